@@ -48,7 +48,17 @@ public record IntegrityReport(
       boolean comparing,
       List<Integer> awaited,
       @Nullable OffsetRange lost,
-      long tieredEnd) {}
+      long tieredEnd,
+      @Nullable Difference difference) {}
+
+  /**
+   * Replicas whose records differ from those of the others.
+   *
+   * @param offsets the difference is somewhere among them
+   * @param outvoted whether these replicas copy the log again. If not, there is no majority, and
+   *     they differ from the leader
+   */
+  public record Difference(OffsetRange offsets, List<Integer> differing, boolean outvoted) {}
 
   /** What a replica has reported about its log. */
   public record ReplicaLog(

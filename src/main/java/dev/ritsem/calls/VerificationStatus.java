@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param pending replicas that are not verified yet
  * @param totalBytes of all requested replicas, when they were requested
  * @param findings the unresolved ones first
- * @param omitted findings that did not fit
+ * @param comparisons those that have not found all replicas equal
+ * @param omitted findings and comparisons that did not fit
  */
 public record VerificationStatus(
     long sinceMs,
@@ -19,14 +20,25 @@ public record VerificationStatus(
     long totalBytes,
     long verifiedBytes,
     List<Finding> findings,
+    List<Comparison> comparisons,
     int omitted) {
   public VerificationStatus {
     findings = List.copyOf(findings);
+    comparisons = List.copyOf(comparisons);
   }
 
-  /** The same progress with other findings. */
-  public VerificationStatus with(List<Finding> other) {
-    return new VerificationStatus(sinceMs, pending, totalBytes, verifiedBytes, other, omitted);
+  /**
+   * A partition whose replicas had different records, or could not all be compared.
+   *
+   * @param differing the nodes whose replicas differed from the majority, or else from the leader
+   * @param remains whether the replicas are still known to differ
+   * @param failure why the comparison is incomplete; null if it is complete
+   */
+  public record Comparison(
+      String partition, List<Integer> differing, boolean remains, @Nullable String failure) {
+    public Comparison {
+      differing = List.copyOf(differing);
+    }
   }
 
   /**

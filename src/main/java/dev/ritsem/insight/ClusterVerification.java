@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.calls.RitsemCalls.VerifyRequest;
 import dev.ritsem.calls.VerificationStatus;
+import dev.ritsem.calls.VerificationStatus.Comparison;
 import dev.ritsem.calls.VerificationStatus.Finding;
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.model.OffsetRange;
@@ -59,15 +60,22 @@ public final class ClusterVerification {
   /**
    * The result.
    *
+   * @param differences partitions whose replicas had different records
    * @param suspect partitions that still have a suspect log or lost records
    * @param unverified what could not be verified, with the reason
    */
   public record Result(
-      long verifiedBytes, List<Damage> damage, List<String> suspect, List<String> unverified) {
+      long verifiedBytes,
+      List<Damage> damage,
+      List<Comparison> differences,
+      List<String> suspect,
+      List<String> unverified) {
     /** Whether something is damaged now. */
     @JsonIgnore
     public boolean isDamaged() {
-      return !suspect.isEmpty() || damage.stream().anyMatch(one -> !one.remaining().isEmpty());
+      return !suspect.isEmpty()
+          || differences.stream().anyMatch(Comparison::remains)
+          || damage.stream().anyMatch(one -> !one.remaining().isEmpty());
     }
   }
 
@@ -177,6 +185,11 @@ public final class ClusterVerification {
     return new Result(
         verifiedBytes(),
         damage,
+        statuses.values().stream()
+            .flatMap(status -> status.comparisons().stream())
+            .filter(one -> !one.differing().isEmpty())
+            .sorted(Comparator.comparing(Comparison::partition))
+            .toList(),
         partitions(state).filter(one -> suspects.contains(one.id())).map(Located::name).toList(),
         unverified.stream().distinct().toList());
   }
@@ -190,6 +203,11 @@ public final class ClusterVerification {
       if (one.failure() != null) {
         unverified.add(
             "%s %s: %s".formatted(one.partition(), place(node, one.remote()), one.failure()));
+      }
+    }
+    for (Comparison one : status.comparisons()) {
+      if (one.failure() != null) {
+        unverified.add("%s was not compared: %s".formatted(one.partition(), one.failure()));
       }
     }
     if (status.omitted() > 0) {

@@ -59,6 +59,18 @@ final class DamageProblems {
         "Produce the records again if you can, and check the offsets of consumer groups. Then "
             + ACCEPT
             + " clears this problem"),
+    DISPUTED(
+        Status.FAILING,
+        "partitions-with-different-replicas",
+        "whose replicas have different records and no majority: what consumers get depends on the leader",
+        "Start any replica that is down. Otherwise compare the logs with 'ritsem log dump', and make the node with the right records the leader. Then "
+            + ACCEPT
+            + " lets the other replicas set their logs aside and copy the leader's"),
+    OUTVOTED(
+        Status.DEGRADED,
+        "partitions-with-outvoted-replicas",
+        "with a replica whose records differ from those of the majority",
+        "A running node sets its log aside and copies it again automatically. Check its disk"),
     DAMAGED(
         Status.DEGRADED,
         "damaged-partitions",
@@ -129,6 +141,8 @@ final class DamageProblems {
       case COMPARING -> Stream.ofNullable(logs.comparison()).toList();
       case DIVERGED -> byReplica(logs, log -> listOf(log.diverged()));
       case LOST -> offsets(listOf(logs.lost()));
+      case DISPUTED -> logs.differences(/* outvoted= */ false);
+      case OUTVOTED -> logs.differences(/* outvoted= */ true);
       case DAMAGED -> byReplica(logs, logs::repairable);
       case SHORT -> byReplica(logs, log -> listOf(log.missingEnd()));
     };

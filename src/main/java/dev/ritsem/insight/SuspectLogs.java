@@ -1,5 +1,6 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.IntegrityReport.Difference;
 import dev.ritsem.calls.IntegrityReport.ReplicaLog;
 import dev.ritsem.calls.IntegrityReport.SuspectPartition;
 import dev.ritsem.calls.RemoteCopy;
@@ -74,6 +75,19 @@ public final class SuspectLogs {
   /** Offsets at the end of the log that no replica had at the last election; null if none. */
   @Nullable OffsetRange lost() {
     return known.lost();
+  }
+
+  /** For example {@code node 2 differs within offsets 0-99}, for each such replica. */
+  List<String> differences(boolean outvoted) {
+    Difference difference = known.difference();
+    return difference == null || difference.outvoted() != outvoted
+        ? List.of()
+        : difference.differing().stream()
+            .map(
+                node ->
+                    "node %d differs within %s"
+                        .formatted(node, offsets(List.of(difference.offsets()))))
+            .toList();
   }
 
   /** For example {@code waits for the logs of nodes 2, 3}; null unless it compares logs. */
@@ -177,6 +191,8 @@ public final class SuspectLogs {
                 .formatted(offsets(List.of(log.diverged())), log.broker()));
       }
     }
+    differences(/* outvoted= */ false)
+        .forEach(one -> losses.add("there is no majority, and " + one));
     OffsetRange lost = lost();
     if (lost != null) {
       losses.add("the records at %s are lost on all replicas".formatted(offsets(List.of(lost))));
@@ -208,6 +224,14 @@ public final class SuspectLogs {
       defects.add(
           "still has committed %s, which the leader is missing"
               .formatted(offsets(List.of(log.diverged()))));
+    }
+    Difference difference = known.difference();
+    if (difference != null && difference.differing().contains(replica)) {
+      defects.add(
+          (difference.outvoted()
+                  ? "has other records than the majority within %s, and copies the log again"
+                  : "has other records than the leader within %s")
+              .formatted(offsets(List.of(difference.offsets()))));
     }
     if (known.awaited().contains(replica)) {
       defects.add("has not reported its log yet");

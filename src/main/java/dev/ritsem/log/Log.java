@@ -68,6 +68,7 @@ public final class Log implements Checkpointed {
   private final LeaderEpochFile epochs;
   private final LogIntegrity integrity;
   private final DerivedFiles derivedFiles;
+  private final LogDigests digests = new LogDigests(this);
   private final @Nullable KeyIndex keyIndex;
 
   private volatile Path directory;
@@ -220,6 +221,11 @@ public final class Log implements Checkpointed {
   /** The indexes and producer snapshots. */
   public DerivedFiles derivedFiles() {
     return derivedFiles;
+  }
+
+  /** The digests by which this log is compared with other replicas. */
+  public LogDigests digests() {
+    return digests;
   }
 
   /** Null unless the topic has a key index. */

@@ -65,6 +65,7 @@ public final class LogCleaning {
    */
   public LogCompaction begin(CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
     log.checkUsable();
+    log.digests().compactionBegins();
     return new LogCompaction(
         new LogCompaction.Source(
             log,
@@ -83,13 +84,17 @@ public final class LogCleaning {
    * Replaces segments by their compacted one. For the writer's thread; renames files. If the
    * process dies within it, the next start finishes it ({@link InterruptedSwap}).
    *
-   * @return false if the compaction was interrupted: nothing was changed
+   * @return false if the compaction was interrupted, or a digest reads the segments: nothing was
+   *     changed
    * @throws BrokenLogException if it stopped half-way
    */
   boolean replace(CleanedSegment cleaned) {
     log.checkUsable();
     List<Segment> sources = cleaned.sources();
-    if (!isAt(cleaned.interruptions()) || !chain.holds(sources) || !cleaned.take()) {
+    if (!isAt(cleaned.interruptions())
+        || log.digests().isReading()
+        || !chain.holds(sources)
+        || !cleaned.take()) {
       return false;
     }
     try {
@@ -155,6 +160,10 @@ public final class LogCleaning {
   /** Invalidates running compactions. */
   void interrupt() {
     interruptions.incrementAndGet();
+  }
+
+  int interruptions() {
+    return interruptions.get();
   }
 
   boolean isAt(int known) {

@@ -358,6 +358,11 @@ final class CurrentRole implements ReplicaRole.Owner {
   }
 
   @Override
+  public boolean mayRejoin(BrokerId follower, long brokerEpoch) {
+    return partition.comparer().mayRejoin(partition, follower, brokerEpoch);
+  }
+
+  @Override
   public void propose(IsrProposal proposal) {
     parts.isrWatch().propose(proposal, self::tell);
   }

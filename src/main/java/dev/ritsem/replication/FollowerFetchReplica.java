@@ -344,6 +344,11 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     return new RepairReads(partition);
   }
 
+  @Override
+  public FollowerFetchTarget forDigests() {
+    return new DigestReads(partition);
+  }
+
   /**
    * A leader's role begins without state of the followers, so the owner needs all messages again.
    */

@@ -74,7 +74,8 @@ final class IdleLeader implements IdleDuty {
       long brokerEpoch = brokerEpochAtEnd(replica);
       if (brokerEpoch != IsrCandidates.NO_EPOCH && !committed.isr().contains(replica)) {
         someWait = true;
-        if (node.candidates().mayJoin(replica, brokerEpoch)) {
+        if (node.candidates().mayJoin(replica, brokerEpoch)
+            && partition.comparer().mayRejoin(partition, replica, brokerEpoch)) {
           joining.add(new IsrMember(replica, brokerEpoch));
         }
       }

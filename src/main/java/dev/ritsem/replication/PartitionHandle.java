@@ -52,6 +52,8 @@ public final class PartitionHandle implements Partition {
   private final RefusedBatches refusedBatches;
   private final BrokerTopicMetrics metrics;
   private final LongAdder readBytes = new LongAdder();
+  private final RejoinGate rejoinGate = new RejoinGate();
+  private volatile ReplicaComparer comparer = ReplicaComparer.NONE;
   private volatile ReplicaStatus status;
 
   /** See {@link #lag}. */
@@ -117,7 +119,22 @@ public final class PartitionHandle implements Partition {
     PartitionHandle moved =
         new PartitionHandle(id, status.config(), other, lease, metrics, refusedBatches);
     moved.keep(isrHandover);
+    moved.comparer = comparer;
     return moved;
+  }
+
+  /** From now on this replica is compared with the others of its partition. */
+  public void compareThrough(ReplicaComparer brokers) {
+    comparer = brokers;
+  }
+
+  ReplicaComparer comparer() {
+    return comparer;
+  }
+
+  /** Where followers wait for their comparison while this replica leads. */
+  public RejoinGate rejoinGate() {
+    return rejoinGate;
   }
 
   void keep(@Nullable IsrHandover handover) {
@@ -343,7 +360,7 @@ public final class PartitionHandle implements Partition {
   }
 
   /** Lets a leader check its followers, without the start of an idle one. */
-  void checkFollowers() {
+  public void checkFollowers() {
     IdleReplica resting = idle();
     if (resting == null) {
       tellOwner(PartitionCommand.CheckFollowers.INSTANCE);

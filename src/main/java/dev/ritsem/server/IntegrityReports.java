@@ -6,6 +6,7 @@ import dev.ritsem.calls.IntegrityReport.ReplicaLog;
 import dev.ritsem.calls.IntegrityReport.SuspectPartition;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.ContentDifference;
 import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
@@ -66,7 +67,10 @@ final class IntegrityReports {
   }
 
   private static boolean isSuspect(PartitionRecovery recovery) {
-    return recovery.comparing() || recovery.lost() != null || !recovery.reports().isEmpty();
+    return recovery.comparing()
+        || recovery.lost() != null
+        || recovery.difference() != null
+        || !recovery.reports().isEmpty();
   }
 
   private static SuspectPartition suspect(
@@ -91,6 +95,17 @@ final class IntegrityReports {
         recovery.comparing(),
         partition.awaitedReplicas(image).stream().map(BrokerId::value).toList(),
         recovery.lost(),
-        log == null ? 0 : log.remote().endOffset());
+        log == null ? 0 : log.remote().endOffset(),
+        difference(recovery.difference()));
+  }
+
+  private static IntegrityReport.@Nullable Difference difference(
+      @Nullable ContentDifference known) {
+    return known == null
+        ? null
+        : new IntegrityReport.Difference(
+            known.offsets(),
+            known.differing().stream().map(BrokerId::value).toList(),
+            known.outvoted());
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +111,23 @@ class DamageToolsTest {
     assertThat(run("verify lost").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(run("elect lost-0 --accept-data-loss").out())
         .isEqualTo("There is no loss to accept.\n");
+  }
+
+  @Test
+  void verifyFindsARecordThatWasChangedTogetherWithItsChecksum() throws Exception {
+    fill("altered", Map.of());
+    Path segment = Collections.min(segments(2, "altered"));
+    byte[] bytes = Files.readAllBytes(segment);
+    RecordBatch first = RecordBatch.at(ByteBuffer.wrap(bytes), 0);
+    bytes[first.sizeInBytes() - 2] ^= 1;
+    first.writeCrc();
+    Files.write(segment, bytes);
+
+    ToolRun run = run("verify altered --repair-wait 60");
+
+    assertThat(run.out())
+        .contains("altered-0 on node 2: the records differ from another replica's, repaired");
+    assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.calls.VerificationStatus;
+import dev.ritsem.calls.VerificationStatus.Comparison;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.model.BrokerId;
 import java.util.ArrayList;
@@ -69,6 +70,21 @@ class ClusterVerificationTest {
         .containsExactly("node 1: it has restarted");
   }
 
+  @Test
+  void replicasThatDifferOrWereNotComparedAreNotReportedAsIntact() {
+    poll(1);
+    respond(
+        5,
+        0,
+        new Comparison("a-0", List.of(2), true, null),
+        new Comparison("a-1", List.of(), false, "no leader"));
+
+    ClusterVerification.Result result = verification.result(state, Set.of());
+    assertThat(result.isDamaged()).isTrue();
+    assertThat(result.differences()).map(Comparison::partition).containsExactly("a-0");
+    assertThat(result.unverified()).containsExactly("a-1 was not compared: no leader");
+  }
+
   private void poll(int times) {
     for (int i = 0; i < times; i++) {
       verification.poll();
@@ -85,11 +101,12 @@ class ClusterVerificationTest {
     return response;
   }
 
-  private void respond(long sinceMs, int pending) {
+  private void respond(long sinceMs, int pending, Comparison... comparisons) {
     responses
         .remove(0)
         .complete(
             RitsemCalls.VERIFY_REPLICAS.response(
-                new VerificationStatus(sinceMs, pending, 0, 0, List.of(), 0)));
+                new VerificationStatus(
+                    sinceMs, pending, 0, 0, List.of(), List.of(comparisons), 0)));
   }
 }

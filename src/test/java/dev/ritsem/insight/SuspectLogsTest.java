@@ -81,7 +81,7 @@ class SuspectLogsTest {
     isr = List.of(1);
     suspect(
         new SuspectPartition(
-            "orders", 0, 1, List.of(damaged(1, 20, 40)), false, List.of(), null, 30));
+            "orders", 0, 1, List.of(damaged(1, 20, 40)), false, List.of(), null, 30, null));
 
     assertThat(examples("unreadable-partitions")).containsExactly("orders-0: offsets 30-39");
   }
@@ -106,7 +106,7 @@ class SuspectLogsTest {
         List.of(
             new ReplicaLog(1, 440, END, List.of(), null),
             new ReplicaLog(2, 500, 0, List.of(), null));
-    suspect(new SuspectPartition("orders", 0, 1, logs, true, List.of(3), null, 0));
+    suspect(new SuspectPartition("orders", 0, 1, logs, true, List.of(3), null, 0, null));
 
     assertThat(examples("partitions-comparing-logs"))
         .containsExactly("orders-0: waiting for the log of node 3");
@@ -137,7 +137,7 @@ class SuspectLogsTest {
   void aLostEndIsAProblemAlthoughAllReplicasAreInSync() {
     suspect(
         new SuspectPartition(
-            "orders", 0, 1, List.of(), false, List.of(), new OffsetRange(600, END), 0));
+            "orders", 0, 1, List.of(), false, List.of(), new OffsetRange(600, END), 0, null));
 
     assertThat(health().status()).isEqualTo(Status.FAILING);
     assertThat(why().verdict()).contains("the records at offsets 600-899 are lost on all replicas");
@@ -163,12 +163,39 @@ class SuspectLogsTest {
                 List.of("orders-0: offsets 20-39", "the replica journal")));
   }
 
+  @Test
+  void anOutvotedReplicaIsBeingRepaired() {
+    isr = List.of(1, 3);
+    differ(/* outvoted= */ true);
+
+    assertThat(health().status()).isEqualTo(Status.DEGRADED);
+    assertThat(examples("partitions-with-outvoted-replicas"))
+        .containsExactly("orders-0: node 2 differs within offsets 0-899");
+    assertThat(why().verdict()).contains("node 2 has other records than the majority");
+  }
+
+  @Test
+  void replicasWithoutAMajorityNeedAnOperator() {
+    differ(/* outvoted= */ false);
+
+    assertThat(health().status()).isEqualTo(Status.FAILING);
+    assertThat(examples("partitions-with-different-replicas")).hasSize(1);
+    assertThat(why().verdict()).contains("there is no majority");
+    assertThat(why().next()).contains("'ritsem elect orders:0 --accept-data-loss'");
+  }
+
+  private void differ(boolean outvoted) {
+    IntegrityReport.Difference difference =
+        new IntegrityReport.Difference(new OffsetRange(0, END), List.of(2), outvoted);
+    suspect(new SuspectPartition("orders", 0, 1, List.of(), false, List.of(), null, 0, difference));
+  }
+
   private static ReplicaLog damaged(int node, long from, long to) {
     return new ReplicaLog(node, END, 0, List.of(new OffsetRange(from, to)), null);
   }
 
   private void suspect(ReplicaLog... logs) {
-    suspect(new SuspectPartition("orders", 0, 1, List.of(logs), false, List.of(), null, 0));
+    suspect(new SuspectPartition("orders", 0, 1, List.of(logs), false, List.of(), null, 0, null));
   }
 
   private void suspect(SuspectPartition partition) {

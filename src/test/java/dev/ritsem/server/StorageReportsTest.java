@@ -42,7 +42,17 @@ class StorageReportsTest {
     ReplicaLog log = new ReplicaLog(1, 50, 90, List.of(offsets), null);
     IntegrityReport integrity =
         new IntegrityReport(
-            List.of(new SuspectPartition("a-b", 1, 7, List.of(log), true, List.of(2), offsets, 10)),
+            List.of(
+                new SuspectPartition(
+                    "a-b",
+                    1,
+                    7,
+                    List.of(log),
+                    true,
+                    List.of(2),
+                    offsets,
+                    10,
+                    new IntegrityReport.Difference(offsets, List.of(3), true))),
             List.of(new IntegrityReport.Offsets("a-b", 0, offsets)),
             List.of(),
             true);

@@ -1,5 +1,6 @@
 package dev.ritsem.cli.insight;
 
+import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Each node reads one log at a time, as fast as its disk allows, and repairs what it finds.",
+      "The replicas of each partition are then compared, and a majority repairs any difference.",
       "Verification continues if you interrupt the command; run it again to follow the progress.",
       "Requires the Alter ACL on the cluster.",
       "",
@@ -113,6 +115,14 @@ public final class VerifyCommand extends InsightCommand {
                   ? "damaged %s, repaired".formatted(SuspectLogs.offsets(one.found()))
                   : "damaged %s, NOT repaired".formatted(SuspectLogs.offsets(one.remaining())));
     }
+    for (VerificationStatus.Comparison one : result.differences()) {
+      for (int node : one.differing()) {
+        out()
+            .printf(
+                "%s on node %d: the records differ from another replica's, %s%n",
+                one.partition(), node, one.remains() ? "NOT repaired" : "repaired");
+      }
+    }
     result
         .suspect()
         .forEach(
@@ -133,7 +143,7 @@ public final class VerifyCommand extends InsightCommand {
     if (!result.unverified().isEmpty()) {
       return "The result is partial: unverified data may be damaged.";
     }
-    return result.damage().isEmpty()
+    return result.damage().isEmpty() && result.differences().isEmpty()
         ? "No damage was found."
         : "All damage was repaired. Check the affected disks.";
   }

@@ -1,7 +1,9 @@
 package dev.ritsem.metadata.history;
 
+import dev.ritsem.metadata.topic.ContentDifference;
 import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.metadata.topic.PartitionRecovery;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,25 @@ final class RecoveryChanges {
     if (before.lost() != null && after.lost() == null) {
       changes.add(new Change("loss of records accepted", List.of(before.lost())));
     }
+    compared(before.difference(), after.difference(), changes);
     return changes;
+  }
+
+  private static void compared(
+      @Nullable ContentDifference old, @Nullable ContentDifference now, List<Change> changes) {
+    if (now == null) {
+      if (old != null) {
+        changes.add(new Change("replicas no longer differ", List.of()));
+      }
+      return;
+    }
+    for (BrokerId replica : now.differing()) {
+      if (old == null || !old.differing().contains(replica) || old.outvoted() != now.outvoted()) {
+        String text =
+            now.outvoted() ? "different records to be replaced" : "different records found";
+        changes.add(new Change(text + " on node " + replica, List.of(now.offsets())));
+      }
+    }
   }
 
   /** The records that a comparison of logs has found to be lost; it ends for many reasons. */

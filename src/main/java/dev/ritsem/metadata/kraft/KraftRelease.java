@@ -152,6 +152,9 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
       if (recovery.isIsrInDoubt()) {
         findings.add(new Finding(true, subject, "its in-sync replicas may lack committed records"));
       }
+      if (recovery.difference() != null) {
+        findings.add(new Finding(false, subject, "its replicas have different records"));
+      }
       for (LogReport report : recovery.reports()) {
         if (report.isDamaged()) {
           findings.add(

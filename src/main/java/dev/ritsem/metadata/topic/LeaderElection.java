@@ -139,6 +139,29 @@ final class LeaderElection {
     return changes;
   }
 
+  /** Returns the change after the replicas of a partition have compared their digests. */
+  ControllerResult<PartitionRegistration> afterComparison(
+      ClusterImage image, PartitionRef ref, ComparedDigests digests) {
+    TopicImage topic = TopicsImage.of(image).find(ref.topicId());
+    PartitionRegistration before = topic == null ? null : topic.partition(ref.partition());
+    if (topic == null || before == null) {
+      throw new WireException(ErrorCode.UNKNOWN_TOPIC_ID);
+    }
+    BrokerId leader = before.leader();
+    if (before.leaderEpoch() != digests.leaderEpoch()
+        || leader == null
+        || !digests.replicas().contains(leader)) {
+      throw new WireException(ErrorCode.FENCED_LEADER_EPOCH, "The partition has another leader.");
+    }
+    Optional<PartitionRegistration> after =
+        next(image, topic, before).withDigests(digests, leader).decide();
+    return new ControllerResult<>(
+        PartitionChanges.events(
+            after.map(next -> new PartitionChange(topic.id(), ref.partition(), next)).stream()
+                .toList()),
+        after.orElse(before));
+  }
+
   /** Returns the changes for partitions whose files have failed on a broker. */
   List<PartitionChange> afterLogFailure(
       ClusterImage image, BrokerRegistration broker, List<PartitionRef> lost) {

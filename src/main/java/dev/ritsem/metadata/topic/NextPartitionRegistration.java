@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
  *       the {@linkplain LogSelection best log} becomes the ISR. Until then there is no leader.
  *   <li>Replicas on fenced brokers, brokers in controlled shutdown and failed log directories leave
  *       the ISR. The last in-sync replicas stay in it, because they have all acknowledged records.
- *       Damaged logs leave it if an intact one remains.
+ *       Damaged and outvoted logs leave it if an intact one remains.
  *   <li>If none of them is available, the first eligible leader that can lead replaces them.
  *       Without one, any replica does if unclean elections are allowed: records that only other
  *       replicas have are lost.
  *   <li>A reassignment completes when all added replicas are in sync, or all remaining ones if
- *       these are fewer than before, and a remaining replica can lead.
+ *       these are fewer than before, and a remaining replica can lead. It removes replicas only
+ *       when all in-sync replicas have read their logs and found them equal.
  *   <li>The leader is kept if possible. Otherwise the first in-sync replica that can lead is
  *       elected. A broker in controlled shutdown still leads if no other replica can.
  *   <li>While the ISR is smaller than {@code min.insync.replicas}, the replicas that leave it are
@@ -52,7 +53,11 @@ final class NextPartitionRegistration {
   private List<LogReport> reports;
   private long deletedBefore;
   private @Nullable OffsetRange lost;
+  private @Nullable ContentDifference difference;
   private boolean electedUncleanly;
+
+  /** The replicas that have just read their logs for a comparison. */
+  private List<BrokerId> compared = List.of();
 
   private List<BrokerId> adding;
   private List<BrokerId> removing;
@@ -78,6 +83,7 @@ final class NextPartitionRegistration {
     this.reports = before.recovery().reports();
     this.deletedBefore = before.recovery().deletedBefore();
     this.lost = before.recovery().lost();
+    this.difference = before.recovery().difference();
     this.adding = before.addingReplicas();
     this.removing = before.removingReplicas();
     this.offline = before.offlineReplicas();
@@ -170,11 +176,23 @@ final class NextPartitionRegistration {
     return this;
   }
 
+  /** Sets the result of a comparison under this leader. */
+  NextPartitionRegistration withDigests(ComparedDigests digests, BrokerId leader) {
+    difference = ContentDifference.after(digests, before, leader);
+    compared = digests.replicas();
+    return this;
+  }
+
   /** An operator gives up the records that no available replica has. */
   NextPartitionRegistration acceptingLoss() {
     uncleanAllowed = true;
     lossAccepted = true;
-    if (before.leader() != null) {
+    BrokerId leader = before.leader();
+    if (leader != null) {
+      difference =
+          difference == null || difference.outvoted()
+              ? difference
+              : difference.decidedFor(leader, replicas);
       lost = null;
       reports = reports.stream().map(report -> report.withLossAccepted(true)).toList();
     }
@@ -201,6 +219,7 @@ final class NextPartitionRegistration {
     if (!comparing) {
       dropUnavailable();
       replaceUnavailableIsr();
+      dropOutvoted();
       dropDamaged();
       completeReassignment();
     }
@@ -242,7 +261,8 @@ final class NextPartitionRegistration {
             .toList(),
         electedUncleanly ? before.leaderEpoch() + 1 : before.recovery().uncleanEpoch(),
         deletedBefore,
-        lost);
+        lost,
+        difference == null ? null : difference.among(replicas));
   }
 
   /**
@@ -354,6 +374,19 @@ final class NextPartitionRegistration {
     }
   }
 
+  /** An outvoted replica is no eligible leader either: it is about to set its records aside. */
+  private void dropOutvoted() {
+    List<BrokerId> agreeing = only(isr, id -> !isOutvoted(id));
+    if (agreeing.stream().anyMatch(this::mayLead)) {
+      isr = agreeing;
+      complete = only(complete, id -> !isOutvoted(id));
+    }
+  }
+
+  private boolean isOutvoted(BrokerId replica) {
+    return difference != null && difference.outvoted() && difference.differing().contains(replica);
+  }
+
   private List<BrokerId> eligibleLeaders() {
     return hasEnoughInSync()
         ? List.of()
@@ -393,12 +426,8 @@ final class NextPartitionRegistration {
       return;
     }
     List<BrokerId> staying = only(isr, replica -> !removing.contains(replica));
-    // A lower replication factor must not leave fewer copies than it names (KAFKA-19975).
-    List<BrokerId> awaited =
-        adding.size() < removing.size()
-            ? only(replicas, replica -> !removing.contains(replica))
-            : adding;
-    if (isr.containsAll(awaited)
+    if (isr.containsAll(PartitionRegistration.awaitedInIsr(replicas, adding, removing))
+        && (removing.isEmpty() || areProvenEqual())
         && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))
         && reports.stream()
             .noneMatch(report -> removing.contains(report.broker()) && report.keepsLastCopy())) {
@@ -407,6 +436,13 @@ final class NextPartitionRegistration {
       adding = List.of();
       removing = List.of();
     }
+  }
+
+  /** Otherwise a removed replica might have the only intact copy, although nobody knows yet. */
+  private boolean areProvenEqual() {
+    return compared.containsAll(isr)
+        && (difference == null
+            || (difference.outvoted() && removing.containsAll(difference.differing())));
   }
 
   private @Nullable BrokerId elect() {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     comparison had a lower one; else 0. A leader deletes the records before it
  * @param lost offsets that a replica once had, and that none had at the last comparison; until an
  *     operator accepts the loss. New records use these offsets again
+ * @param difference replicas whose records differ from those of the others; null if none is known
  */
 public record PartitionRecovery(
     @Stored(value = "c", omittedIfEmpty = true) List<BrokerId> candidates,
@@ -29,10 +30,11 @@ public record PartitionRecovery(
     @Stored(value = "r", omittedIfEmpty = true) List<LogReport> reports,
     @Stored(value = "u", omittedIfEmpty = true) int uncleanEpoch,
     @Stored(value = "s", omittedIfEmpty = true) long deletedBefore,
-    @Stored("l") @Nullable OffsetRange lost) {
+    @Stored("l") @Nullable OffsetRange lost,
+    @Stored("d") @Nullable ContentDifference difference) {
 
   public static final PartitionRecovery NONE =
-      new PartitionRecovery(List.of(), false, List.of(), 0, 0, null);
+      new PartitionRecovery(List.of(), false, List.of(), 0, 0, null, null);
 
   private static final int STORED_BYTES_MAX = 62;
 
@@ -57,6 +59,11 @@ public record PartitionRecovery(
     return report != null && report.isDamaged();
   }
 
+  /** Whether a replica is known to have other records than the majority, or else the leader. */
+  public boolean differs(BrokerId replica) {
+    return difference != null && difference.differing().contains(replica);
+  }
+
   /**
    * Whether the ISR may lack committed records that another replica has, so that an election by the
    * ISR alone could destroy them.
@@ -68,6 +75,7 @@ public record PartitionRecovery(
   /** Whether there is a loss that an operator can accept. */
   boolean hasUnacceptedLoss() {
     return lost != null
+        || (difference != null && !difference.outvoted())
         || reports.stream()
             .anyMatch(
                 report ->
@@ -76,6 +84,7 @@ public record PartitionRecovery(
 
   long storedBytesMax() {
     return STORED_BYTES_MAX
+        + (difference == null ? 0 : difference.storedBytesMax())
         + (long) CborFields.NUMBER_BYTES_MAX * candidates.size()
         + reports.stream().mapToLong(LogReport::storedBytesMax).sum();
   }

@@ -6,6 +6,7 @@ import dev.ritsem.metadata.image.CborFields;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.Stored;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -210,13 +211,49 @@ public record PartitionRegistration(
 
   /**
    * Whether a replica may join the ISR. A short log may not, because the leader may still count the
-   * records that it has lost; a damaged log may if the leader's log is damaged, too.
+   * records that it has lost; nor may one with different records; a damaged log may if the leader's
+   * log is damaged, too.
    */
-  boolean admitsToIsr(BrokerId replica) {
+  public boolean admitsToIsr(BrokerId replica) {
+    if (recovery().differs(replica)) {
+      return false;
+    }
     LogReport report = recovery().reportOf(replica);
     return report == null
         || (!report.isShort()
             && (!report.isDamaged() || (leader != null && recovery().isDamaged(leader))));
+  }
+
+  /**
+   * Whether a replica with this digest has to set its log aside and copy the leader's: it is
+   * outvoted and has left the ISR, and nothing is known against the leader's log.
+   */
+  public boolean mustRecopy(BrokerId replica, OffsetRange offsets, long digest) {
+    ContentDifference difference = recovery().difference();
+    return difference != null
+        && difference.outvoted()
+        && difference.offsets().equals(offsets)
+        && difference.digest() != digest
+        && recovery().differs(replica)
+        && !isr.contains(replica)
+        && leader != null
+        && !recovery().differs(leader)
+        && recovery().reportOf(leader) == null;
+  }
+
+  /** Whether a reassignment has copied the log, and removes replicas after their comparison. */
+  public boolean awaitsComparison() {
+    return !removingReplicas.isEmpty()
+        && isr.containsAll(awaitedInIsr(replicas, addingReplicas, removingReplicas));
+  }
+
+  /** The replicas that must be in sync before a reassignment completes. */
+  static List<BrokerId> awaitedInIsr(
+      List<BrokerId> replicas, List<BrokerId> adding, List<BrokerId> removing) {
+    // A lower replication factor must not leave fewer copies than it names (KAFKA-19975).
+    return adding.size() < removing.size()
+        ? replicas.stream().filter(replica -> !removing.contains(replica)).toList()
+        : adding;
   }
 
   /** Whether a report describes its log as it is now, when the partition has no leader. */

@@ -21,6 +21,7 @@ import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.metadata.topic.TopicRequest.FindTieredTopics;
+import dev.ritsem.metadata.topic.TopicRequest.ReportDigests;
 import dev.ritsem.metadata.topic.TopicRequest.ReportLogs;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
@@ -114,6 +115,10 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     decisions.on(ReportOfflineReplicas.class, this::reportOfflineReplicas);
     decisions.on(ReportOnlineReplicas.class, this::reportOnlineReplicas);
     decisions.on(ReportLogs.class, this::reportLogs);
+    decisions.on(
+        ReportDigests.class,
+        (image, request) ->
+            election.afterComparison(image, request.partition(), request.digests()));
     decisions.on(
         ElectLeaders.class,
         (image, request) -> election.elect(image, request.type(), request.partitions()));

@@ -96,6 +96,18 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
   }
 
   /**
+   * Reports a comparison of a partition's replicas. The response is the partition's registration
+   * after it. Rejected with UNKNOWN_TOPIC_ID, or with FENCED_LEADER_EPOCH after an election.
+   */
+  record ReportDigests(PartitionRef partition, ComparedDigests digests)
+      implements TopicRequest<PartitionRegistration> {
+    @Override
+    public Duration timeout() {
+      return SHORT_TIMEOUT;
+    }
+  }
+
+  /**
    * Elects leaders (KIP-460): PREFERRED where the preferred replica is in sync and does not lead,
    * UNCLEAN where there is no leader. With a leader, UNCLEAN accepts the loss of records that its
    * {@link PartitionRecovery} names.

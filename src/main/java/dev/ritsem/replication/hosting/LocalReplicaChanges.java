@@ -135,7 +135,7 @@ final class LocalReplicaChanges {
   }
 
   private boolean hasReport(PartitionRegistration registration) {
-    return registration.recovery().reportOf(self) != null;
+    return registration.recovery().reportOf(self) != null || registration.recovery().differs(self);
   }
 
   private LogConfig configOf(TopicImage topic) {

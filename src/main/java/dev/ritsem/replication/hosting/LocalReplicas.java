@@ -168,7 +168,11 @@ public final class LocalReplicas implements Replicas {
         proposals,
         system.systemActorOf(
             RequestedVerifications.create(
-                registry, parts.images()::current, parts.clock(), blockingIo),
+                registry,
+                parts.images()::current,
+                parts.clock(),
+                blockingIo,
+                request -> supervisor.tell(new ReplicaSupervisor.CompareReplicas(request))),
             "verifications",
             Props.empty()),
         ready,

@@ -164,6 +164,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
           && log.config().compacts()
           && !partition.isUncleanable()
           && !log.integrity().isSuspect()
+          && !log.digests().isReading()
           && !underWay.contains(partition.id().topicPartition())) {
         examine(partition, log).ifPresent(found::add);
       }

@@ -1,5 +1,6 @@
 package dev.ritsem.replication.hosting;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -7,11 +8,15 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogRepair;
+import dev.ritsem.log.digest.LogDigest;
+import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.RepairMetrics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Schedules the work on suspect logs, a few at a time: first the verification of segments in which
  * a reader has met damage, then a {@link ReplicaRepair}. A repair that finds no intact copy is
- * retried with growing pauses, and at once when the partition's registration changes.
+ * retried with growing pauses, and at once when the partition's registration changes. A log that
+ * the other replicas have outvoted is copied again.
  */
 final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
   private static final Logger logger = LoggerFactory.getLogger(LogRepairs.class);
@@ -43,7 +49,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
   sealed interface Command {}
 
   /** A log may need work. */
-  record Check(TopicIdPartition id) implements Command {}
+  record Check(TopicIdPartition id) implements Command, DeadLetterSuppression {}
 
   private record Ended(TopicIdPartition id, @Nullable Throwable fault) implements Command {}
 
@@ -124,7 +130,44 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
       CompletableFuture<Void> ended = new CompletableFuture<>();
       getContext().spawnAnonymous(ReplicaRepair.create(parts, replica, log, ended));
       await(id, ended);
+    } else {
+      recopyIfOutvoted(replica, log);
     }
+  }
+
+  /**
+   * The decision must be about this very log, and not about the one that an earlier copy has
+   * replaced. So the replica must have computed the deviating digest since the log was opened.
+   */
+  private void recopyIfOutvoted(PartitionHandle replica, Log log) {
+    PartitionRegistration partition = parts.registration(replica.id());
+    LogDigest own = log.digests().latest();
+    if (partition == null
+        || own == null
+        || !partition.mustRecopy(parts.self(), own.offsets(), own.value())) {
+      return;
+    }
+    logger.error(
+        "{}: offsets {} differ from those of the other replicas; setting the log aside and copying"
+            + " it from broker {}. Check the disk",
+        replica.id().topicPartition(),
+        own.offsets(),
+        partition.leader());
+    RepairMetrics metrics = parts.registry().repairMetrics();
+    RepairMetrics.Repair repair =
+        new RepairMetrics.Repair(
+            replica.id().topicPartition(), own.offsets(), parts.clock().nowMs());
+    await(
+        replica.id(),
+        replica
+            .repair(new LogRepair.Recopy(log))
+            .thenAccept(
+                started -> {
+                  if (started) {
+                    metrics.foundDamage(1);
+                    metrics.repaired(repair);
+                  }
+                }));
   }
 
   private void await(TopicIdPartition id, CompletionStage<?> work) {

@@ -9,11 +9,13 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.peer.DigestRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies all local segments in the background, one log at a time and within {@code
  * ritsem.scrub.bytes.per.second}, so that damage is repaired before a second copy fails. Idle
- * replicas are started for it.
+ * replicas are started for it. One replica of each partition then has all of them compared.
  *
  * <p>Each replica has a fixed time in every {@code ritsem.scrub.interval.ms}, which follows from
  * its id and its broker. So the work is spread evenly, and a restart does not begin it again.
@@ -38,6 +40,7 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
   private record Scrubbed(TopicIdPartition id, @Nullable String failure) implements Command {}
 
   private final SelfHealing.Parts parts;
+  private final BrokerComparer comparer;
   private final TimerScheduler<Command> timers;
 
   private final Set<TopicIdPartition> due = new LinkedHashSet<>();
@@ -45,19 +48,24 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
   private boolean scrubbing;
 
   private LogScrubber(
-      ActorContext<Command> context, TimerScheduler<Command> timers, SelfHealing.Parts parts) {
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SelfHealing.Parts parts,
+      BrokerComparer comparer) {
     super(context);
     this.timers = timers;
     this.parts = parts;
+    this.comparer = comparer;
 
     this.lastTickMs = parts.clock().nowMs();
     scheduleTick();
   }
 
   /** An exception in this actor is a broken invariant, so it is not restarted. */
-  static Behavior<Command> create(SelfHealing.Parts parts) {
+  static Behavior<Command> create(SelfHealing.Parts parts, BrokerComparer comparer) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new LogScrubber(context, timers, parts)));
+        context ->
+            Behaviors.withTimers(timers -> new LogScrubber(context, timers, parts, comparer)));
   }
 
   @Override
@@ -124,8 +132,18 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
                     () -> parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND),
                     parts.registry().repairMetrics()::verified,
                     result)));
-    getContext().pipeToSelf(result, (found, fault) -> new Scrubbed(id, found.failure()));
+    getContext().pipeToSelf(result.thenCompose(found -> compare(id, found)), (done, fault) -> done);
     return this;
+  }
+
+  /** On any thread. */
+  private CompletionStage<Scrubbed> compare(TopicIdPartition id, ReplicaVerification.Result local) {
+    if (local.failure() != null) {
+      return CompletableFuture.completedStage(new Scrubbed(id, local.failure()));
+    }
+    CompletableFuture<ReplicaComparison.Result> compared = new CompletableFuture<>();
+    comparer.compare(new ReplicaComparisons.Request(id, DigestRequest.Occasion.SCRUB, compared));
+    return compared.thenApply(found -> new Scrubbed(id, found.failure()));
   }
 
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {

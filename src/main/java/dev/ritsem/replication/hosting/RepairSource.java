@@ -5,8 +5,6 @@ import dev.ritsem.log.RemoteLog;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.RecordsSlice;
-import dev.ritsem.replication.peer.FollowedPartition;
-import dev.ritsem.replication.peer.FollowerFetchListener;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.PeerLinks;
@@ -45,48 +43,19 @@ sealed interface RepairSource {
   record Replica(BrokerId broker, PeerLinks links, TopicIdPartition id) implements RepairSource {
     @Override
     public CompletableFuture<ByteBuffer> read(long offset) {
-      CompletableFuture<ByteBuffer> batches = new CompletableFuture<>();
-      CompletableFuture<Void> connected = new CompletableFuture<>();
-      FollowedPartition link =
-          links.link(broker).follow(id.topicId(), id.partition(), new Listener(connected, batches));
-      CompletableFuture<Void> unusedFetch =
-          connected.thenRun(
-              () -> link.fetch(FollowerFetchRequest.forRepair(id, offset, READ_BYTES)));
-      CompletableFuture<Void> unusedEnd = batches.thenRun(link::cancel);
-      return batches;
+      return PeerRequest.send(
+          links.link(broker),
+          FollowerFetchRequest.forRepair(id, offset, READ_BYTES),
+          response ->
+              response instanceof FollowerFetchResponse.Records found
+                  ? copyOf(found.records())
+                  : nothing(),
+          nothing());
     }
 
     @Override
     public String toString() {
       return "broker " + broker;
-    }
-
-    private record Listener(
-        CompletableFuture<Void> connected, CompletableFuture<ByteBuffer> batches)
-        implements FollowerFetchListener {
-      @Override
-      public void linkUp() {
-        connected.complete(null);
-      }
-
-      @Override
-      public void linkDown() {
-        batches.complete(nothing());
-      }
-
-      @Override
-      public void answered(FollowerFetchResponse response, Runnable release) {
-        try {
-          if (response.endsFetch()) {
-            batches.complete(
-                response instanceof FollowerFetchResponse.Records found
-                    ? copyOf(found.records())
-                    : nothing());
-          }
-        } finally {
-          release.run();
-        }
-      }
     }
   }
 

@@ -144,6 +144,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (registration.hasReplica(parts.self())) {
       assign(id, registration, config);
       if (registration.recovery().comparing()
+          || registration.recovery().difference() != null
+          || registration.awaitsComparison()
           || registration.recovery().reportOf(parts.self()) != null) {
         healing.check(id);
       }
@@ -222,8 +224,11 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   private PartitionHandle newHandle(TopicIdPartition id, LogConfig config) {
-    return new PartitionHandle(
-        id, config, parts.placement().place(id), parts.lease(), parts.registry().metricsOf(id));
+    PartitionHandle handle =
+        new PartitionHandle(
+            id, config, parts.placement().place(id), parts.lease(), parts.registry().metricsOf(id));
+    handle.compareThrough(healing.comparer());
+    return handle;
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.ritsem.replication.hosting;
 import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -78,6 +79,10 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   /** From a replica: its log has become suspect, or has ceased to be. */
   record IntegrityChanged(PartitionHandle partition) implements Command {}
+
+  /** From {@link RequestedVerifications}. */
+  record CompareReplicas(ReplicaComparisons.Request request)
+      implements Command, DeadLetterSuppression {}
 
   /** From {@link Reopenings}: failed replicas can be tried again. */
   record ReopeningDue() implements Command {}
@@ -245,6 +250,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         .onMessage(ReplicaSettled.class, this::onReplicaSettled)
         .onMessage(ReplicaFailed.class, this::onReplicaFailed)
         .onMessage(IntegrityChanged.class, this::onIntegrityChanged)
+        .onMessage(CompareReplicas.class, this::onCompareReplicas)
         .onMessage(ReopeningDue.class, message -> onReopeningDue())
         .onMessage(ReplicaNeeded.class, this::onReplicaNeeded)
         .onMessage(ReplicaStaysInUse.class, this::onReplicaStaysInUse)
@@ -336,6 +342,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private Behavior<Command> onIntegrityChanged(IntegrityChanged changed) {
     healing.check(changed.partition().id());
+    return this;
+  }
+
+  private Behavior<Command> onCompareReplicas(CompareReplicas message) {
+    healing.comparer().compare(message.request());
     return this;
   }
 

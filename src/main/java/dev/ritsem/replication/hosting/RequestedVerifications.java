@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import dev.ritsem.calls.VerificationStatus;
+import dev.ritsem.calls.VerificationStatus.Comparison;
 import dev.ritsem.calls.VerificationStatus.Finding;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
@@ -15,6 +16,7 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
@@ -22,8 +24,10 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.Role;
 import dev.ritsem.replication.hosting.ReplicaVerification.Result;
+import dev.ritsem.replication.peer.DigestRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,13 +39,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The verifications that operators request with {@code ritsem verify}: one {@link
- * ReplicaVerification} at a time. A <em>round</em> lasts until no replica waits, and verifies each
- * replica at most once, so further requests join it instead of adding work.
+ * ReplicaVerification} at a time, followed by the comparison of the replicas. A <em>round</em>
+ * lasts until no replica waits, and verifies each replica at most once, so further requests join it
+ * instead of adding work.
  */
 final class RequestedVerifications extends AbstractBehavior<RequestedVerifications.Command> {
   private static final int FINDINGS_MAX = 1_000;
@@ -62,6 +68,9 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
   private record LocalVerified(Check check, Result result)
       implements Command, DeadLetterSuppression {}
 
+  private record Compared(Check check, ReplicaComparison.Result result)
+      implements Command, DeadLetterSuppression {}
+
   private record RemoteVerified(Check check, Result result)
       implements Command, DeadLetterSuppression {}
 
@@ -69,6 +78,7 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
   private static final class Check {
     final TopicIdPartition id;
     final long round;
+    final long requestedMs;
     final long totalBytes;
     final AtomicLong verifiedBytes = new AtomicLong();
 
@@ -77,9 +87,11 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
 
     Result local = Result.INTACT;
     Result remote = Result.INTACT;
+    ReplicaComparison.Result compared = ReplicaComparison.Result.EQUAL;
     boolean done;
 
-    Check(TopicIdPartition id, long round, long totalBytes, boolean led) {
+    Check(TopicIdPartition id, long round, long requestedMs, long totalBytes, boolean led) {
+      this.requestedMs = requestedMs;
       this.led = led;
       this.id = id;
       this.round = round;
@@ -91,6 +103,7 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
   private final Supplier<ClusterImage> image;
   private final Clock clock;
   private final Executor blockingIo;
+  private final Consumer<ReplicaComparisons.Request> comparer;
   private final long sinceMs;
   private final Map<TopicIdPartition, Check> checks = new HashMap<>();
 
@@ -105,8 +118,10 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
       ReplicaRegistry registry,
       Supplier<ClusterImage> image,
       Clock clock,
-      Executor blockingIo) {
+      Executor blockingIo,
+      Consumer<ReplicaComparisons.Request> comparer) {
     super(context);
+    this.comparer = comparer;
     this.registry = registry;
     this.image = image;
     this.clock = clock;
@@ -116,9 +131,14 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
 
   /** An exception in this actor is a broken invariant, so it is not restarted. */
   static Behavior<Command> create(
-      ReplicaRegistry registry, Supplier<ClusterImage> image, Clock clock, Executor blockingIo) {
+      ReplicaRegistry registry,
+      Supplier<ClusterImage> image,
+      Clock clock,
+      Executor blockingIo,
+      Consumer<ReplicaComparisons.Request> comparer) {
     return Behaviors.setup(
-        context -> new RequestedVerifications(context, registry, image, clock, blockingIo));
+        context ->
+            new RequestedVerifications(context, registry, image, clock, blockingIo, comparer));
   }
 
   @Override
@@ -127,6 +147,7 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
         .onMessage(Request.class, this::onRequest)
         .onMessage(LocalVerified.class, this::onLocalVerified)
         .onMessage(RemoteVerified.class, this::onRemoteVerified)
+        .onMessage(Compared.class, this::onCompared)
         .onMessage(Close.class, message -> onClose())
         .build();
   }
@@ -158,7 +179,8 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
         PartitionView view = replica.view();
         LogView log = view.log();
         long bytes = log == null ? 0 : log.sizeInBytes() + log.remote().state().bytes();
-        Check check = new Check(replica.id(), round, bytes, view.role() == Role.LEADER);
+        Check check =
+            new Check(replica.id(), round, clock.nowMs(), bytes, view.role() == Role.LEADER);
         checks.put(check.id, check);
         waiting.add(check);
       }
@@ -237,8 +259,18 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
   }
 
   private Behavior<Command> onRemoteVerified(RemoteVerified verified) {
-    verified.check().remote = verified.result();
-    verified.check().done = true;
+    Check check = verified.check();
+    check.remote = verified.result();
+    CompletableFuture<ReplicaComparison.Result> result = new CompletableFuture<>();
+    comparer.accept(
+        new ReplicaComparisons.Request(check.id, DigestRequest.Occasion.VERIFICATION, result));
+    getContext().pipeToSelf(result, (compared, fault) -> new Compared(check, compared));
+    return this;
+  }
+
+  private Behavior<Command> onCompared(Compared compared) {
+    compared.check().compared = compared.result();
+    compared.check().done = true;
     waiting.remove();
     verifyNext();
     return this;
@@ -256,13 +288,31 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
     List<Finding> findings = new ArrayList<>();
     included.forEach(check -> addFindings(check, findings));
     findings.sort(Comparator.comparing(Finding::resolved).thenComparing(Finding::partition));
+    List<Comparison> comparisons =
+        included.stream()
+            .filter(check -> check.done && !check.compared.equals(ReplicaComparison.Result.EQUAL))
+            .filter(check -> replica(check.id) != null)
+            .map(this::comparison)
+            .sorted(Comparator.comparing(Comparison::partition))
+            .toList();
     return new VerificationStatus(
         sinceMs,
         (int) included.stream().filter(check -> !check.done).count(),
         included.stream().mapToLong(check -> check.totalBytes).sum(),
         included.stream().mapToLong(check -> check.verifiedBytes.get()).sum(),
         findings.subList(0, Math.min(findings.size(), FINDINGS_MAX)),
-        Math.max(0, findings.size() - FINDINGS_MAX));
+        comparisons.subList(0, Math.min(comparisons.size(), FINDINGS_MAX)),
+        Math.max(0, findings.size() - FINDINGS_MAX)
+            + Math.max(0, comparisons.size() - FINDINGS_MAX));
+  }
+
+  private Comparison comparison(Check check) {
+    PartitionRegistration now = TopicsImage.of(image.get()).partition(check.id.topicPartition());
+    return new Comparison(
+        check.id.topicPartition().toString(),
+        check.compared.differing().stream().map(BrokerId::value).toList(),
+        now != null && now.recovery().difference() != null,
+        check.compared.failure());
   }
 
   private void addFindings(Check check, List<Finding> findings) {
@@ -274,9 +324,9 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
     String name = check.id.topicPartition().toString();
     Log log = replica.log();
     List<OffsetRange> remaining = log == null ? List.of() : log.integrity().damage();
-    if (!local.equals(Result.INTACT) || !remaining.isEmpty()) {
-      findings.add(
-          new Finding(name, /* remote= */ false, local.damaged(), remaining, local.failure()));
+    List<OffsetRange> found = local.damaged().isEmpty() ? repairedSince(check) : local.damaged();
+    if (!found.isEmpty() || !remaining.isEmpty() || local.failure() != null) {
+      findings.add(new Finding(name, /* remote= */ false, found, remaining, local.failure()));
     }
     Result remote = check.remote;
     if (!remote.equals(Result.INTACT)) {
@@ -291,6 +341,15 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
               now.equals(RemoteLogState.NONE) ? remote.damaged() : now.damaged(),
               remote.failure()));
     }
+  }
+
+  /** Another broker's comparison may have found the damage before this replica's turn. */
+  private List<OffsetRange> repairedSince(Check check) {
+    return registry.repairMetrics().recent(clock.nowMs()).stream()
+        .filter(one -> one.timeMs() > check.requestedMs)
+        .filter(one -> one.partition().equals(check.id.topicPartition()))
+        .map(RepairMetrics.Repair::offsets)
+        .toList();
   }
 
   private @Nullable PartitionHandle replica(TopicIdPartition id) {

@@ -3,6 +3,7 @@ package dev.ritsem.replication.hosting;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.config.Settings;
+import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -14,6 +15,7 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
 import dev.ritsem.replication.peer.PeerLinks;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The actors that find damage in this broker's logs, report it to the controller and repair it:
- * {@link LogScrubber}, {@link LogReporter} and {@link LogRepairs}. Used on the supervisor's thread
- * only.
+ * {@link LogScrubber}, {@link LogReporter}, {@link LogRepairs} and those of the {@link
+ * BrokerComparer}. Used on the supervisor's thread only.
  */
 final class SelfHealing {
   /**
-   * What the three actors need.
+   * What the actors need.
    *
    * @param image the one whose roles the replicas have
    */
@@ -45,6 +47,16 @@ final class SelfHealing {
       return registry.find(id.topicId(), id.partition());
     }
 
+    /** Null unless the current image has a replica of the partition on this broker. */
+    @Nullable PartitionRegistration registration(TopicIdPartition id) {
+      return registration(image.get(), id, self);
+    }
+
+    List<BrokerId> onlineReplicas(PartitionRegistration partition) {
+      BrokersImage brokers = BrokersImage.of(image.get());
+      return partition.replicas().stream().filter(id -> partition.isOnline(id, brokers)).toList();
+    }
+
     /** Null unless the image has a replica of the partition on this broker. */
     static @Nullable PartitionRegistration registration(
         ClusterImage image, TopicIdPartition id, BrokerId self) {
@@ -58,6 +70,7 @@ final class SelfHealing {
   private final ActorRef<LogScrubber.Command> scrubber;
   private final ActorRef<LogReporter.Command> reporter;
   private final ActorRef<LogRepairs.Command> repairs;
+  private final BrokerComparer comparer;
   private boolean stopped;
 
   SelfHealing(
@@ -77,9 +90,15 @@ final class SelfHealing {
             node.leading().clock(),
             host.blockingIo());
     this.supervisor = supervisor;
-    this.scrubber = supervisor.spawn(LogScrubber.create(parts), "scrubber");
     this.reporter = supervisor.spawn(LogReporter.create(parts), "log-reports");
     this.repairs = supervisor.spawn(LogRepairs.create(parts), "repairs");
+    this.comparer =
+        new BrokerComparer(supervisor, parts, id -> repairs.tell(new LogRepairs.Check(id)));
+    this.scrubber = supervisor.spawn(LogScrubber.create(parts, comparer), "scrubber");
+  }
+
+  BrokerComparer comparer() {
+    return comparer;
   }
 
   /** A log, or what the controller knows about it, has changed. */
@@ -87,6 +106,7 @@ final class SelfHealing {
     if (!stopped) {
       reporter.tell(new LogReporter.Check(id));
       repairs.tell(new LogRepairs.Check(id));
+      comparer.check(id);
     }
   }
 
@@ -96,5 +116,6 @@ final class SelfHealing {
     supervisor.stop(scrubber);
     supervisor.stop(reporter);
     supervisor.stop(repairs);
+    comparer.stop(supervisor);
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.replication.peer;
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A follower's request for the records after its log end offset, like Kafka's Fetch request of a
@@ -20,6 +21,7 @@ import dev.ritsem.model.TopicIdPartition;
  *     from a broker of an earlier version
  * @param purgeMark the follower's if its log ends below it, as during a copy of a compacted log;
  *     otherwise {@link PurgeMark#NONE}
+ * @param digest null unless that is the purpose
  */
 public record FollowerFetchRequest(
     TopicId topicId,
@@ -31,7 +33,8 @@ public record FollowerFetchRequest(
     int maxBytes,
     long logStartOffset,
     Purpose purpose,
-    PurgeMark purgeMark) {
+    PurgeMark purgeMark,
+    @Nullable DigestRequest digest) {
 
   /**
    * In place of a log start offset: the leader does not wait for this follower to delete records.
@@ -49,7 +52,9 @@ public record FollowerFetchRequest(
     /**
      * For a damaged range, from any replica. Confirms nothing, and the leader epochs are ignored.
      */
-    REPAIR
+    REPAIR,
+    /** For the digest of any replica in this leader epoch, instead of records. Confirms nothing. */
+    DIGEST
   }
 
   /** The value for "the log has no record". */
@@ -63,6 +68,10 @@ public record FollowerFetchRequest(
       throw new IllegalArgumentException(
           "out of range: partition %d, leader epoch %d, fetch offset %d, %d bytes"
               .formatted(partition, leaderEpoch, fetchOffset, maxBytes));
+    }
+    if ((purpose == Purpose.DIGEST) != (digest != null)) {
+      throw new IllegalArgumentException(
+          "the purpose %s does not fit %s".formatted(purpose, digest));
     }
     if (logStartOffset < 0) {
       throw new IllegalArgumentException("out of range: log start offset " + logStartOffset);
@@ -95,7 +104,8 @@ public record FollowerFetchRequest(
         maxBytes,
         logStartOffset,
         purpose,
-        PurgeMark.NONE);
+        PurgeMark.NONE,
+        null);
   }
 
   /** A request as version 1 of the protocol has it. */
@@ -133,6 +143,23 @@ public record FollowerFetchRequest(
         Purpose.REPAIR);
   }
 
+  /** A request for the digest of a replica. */
+  public static FollowerFetchRequest forDigest(
+      TopicIdPartition id, int leaderEpoch, DigestRequest digest) {
+    return new FollowerFetchRequest(
+        id.topicId(),
+        id.partition(),
+        leaderEpoch,
+        0,
+        NO_EPOCH,
+        NO_OFFSET,
+        1,
+        UNREPORTED,
+        Purpose.DIGEST,
+        PurgeMark.NONE,
+        digest);
+  }
+
   /** This request without the fields of version 2. */
   public FollowerFetchRequest inVersion1() {
     return new FollowerFetchRequest(
@@ -156,6 +183,7 @@ public record FollowerFetchRequest(
         bytes,
         logStartOffset,
         purpose,
-        purgeMark);
+        purgeMark,
+        digest);
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.replication.peer;
 
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
+import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.record.MemoryRecordsSlice;
@@ -93,6 +94,15 @@ public sealed interface FollowerFetchResponse {
    * @param endOffset the end of that epoch in the leader's log
    */
   record Diverging(TopicId topicId, int partition, int leaderEpoch, int epoch, long endOffset)
+      implements FollowerFetchResponse {
+    @Override
+    public boolean endsFetch() {
+      return true;
+    }
+  }
+
+  /** The response to a {@link DigestRequest}. */
+  record Digest(TopicId topicId, int partition, int leaderEpoch, LogDigest digest)
       implements FollowerFetchResponse {
     @Override
     public boolean endsFetch() {

@@ -3,6 +3,7 @@ package dev.ritsem.replication.peer;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.Waiter;
+import dev.ritsem.replication.peer.PendingFollowerFetch.Kind;
 import dev.ritsem.replication.peer.PendingFollowerFetch.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -142,10 +143,7 @@ public final class FollowerFetchSession {
 
   private void onFetch(long fetchId, FollowerFetchRequest fetch) {
     PendingFollowerFetch.Key key =
-        new PendingFollowerFetch.Key(
-            fetch.topicId(),
-            fetch.partition(),
-            fetch.purpose() == FollowerFetchRequest.Purpose.REPAIR);
+        new PendingFollowerFetch.Key(fetch.topicId(), fetch.partition(), Kind.of(fetch));
     PendingFollowerFetch pending = fetches.get(key);
     if (pending == null) {
       if (ready.size() >= READY_MAX && source.find(key.topicId(), key.partition()) == null) {
@@ -173,13 +171,13 @@ public final class FollowerFetchSession {
   }
 
   private void onForget(PeerFrame.Forget forget) {
-    PendingFollowerFetch pending =
-        fetches.get(
-            new PendingFollowerFetch.Key(
-                forget.topicId(), forget.partition(), /* repair= */ false));
-    if (pending != null && pending.fetchId == forget.fetchId()) {
-      fetches.remove(pending.key);
-      giveUp(pending);
+    for (Kind kind : Kind.values()) {
+      PendingFollowerFetch pending =
+          fetches.get(new PendingFollowerFetch.Key(forget.topicId(), forget.partition(), kind));
+      if (pending != null && pending.fetchId == forget.fetchId()) {
+        fetches.remove(pending.key);
+        giveUp(pending);
+      }
     }
   }
 
@@ -195,7 +193,14 @@ public final class FollowerFetchSession {
   private @Nullable FollowerFetchTarget partition(PendingFollowerFetch pending) {
     if (pending.partition == null) {
       FollowerFetchTarget found = source.find(pending.key.topicId(), pending.key.partition());
-      pending.partition = found != null && pending.key.repair() ? found.forRepair() : found;
+      pending.partition =
+          found == null
+              ? null
+              : switch (pending.key.kind()) {
+                case REPLICATION -> found;
+                case REPAIR -> found.forRepair();
+                case DIGEST -> found.forDigests();
+              };
     }
     return pending.partition;
   }
@@ -298,7 +303,7 @@ public final class FollowerFetchSession {
         scheduleKeepalive();
       }
     }
-    if (answer instanceof FollowerFetchResponse.Refused || pending.key.repair()) {
+    if (answer instanceof FollowerFetchResponse.Refused || pending.key.kind() != Kind.REPLICATION) {
       // The next fetch may find another replica of the same partition, or none.
       fetches.remove(pending.key);
     }

@@ -63,4 +63,9 @@ public interface FollowerFetchTarget {
   default @Nullable FollowerFetchTarget forRepair() {
     return null;
   }
+
+  /** The replica as it serves one connection's requests for digests; null if it serves none. */
+  default @Nullable FollowerFetchTarget forDigests() {
+    return null;
+  }
 }

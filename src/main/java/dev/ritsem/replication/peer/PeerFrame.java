@@ -2,7 +2,10 @@ package dev.ritsem.replication.peer;
 
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
+import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.record.RecordsSlice;
@@ -18,6 +21,7 @@ import java.nio.ByteBuffer;
  *                                | max bytes i32
  *                                | since version 2, optional: log start offset i64 | purpose u8
  *                                | then, optional: purge offset i64 | purge id i64
+ *                                | or for a digest: occasion u8 | from i64 | to i64 | compacted before i64
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | batches, at least one byte
@@ -29,6 +33,8 @@ import java.nio.ByteBuffer;
  *                                | start offset i64 | state of the records before it
  *                  21 start      as progress, but it ends the fetch; since version 2
  *                  22 purged     fetch id i64 | leader epoch i32 | purge offset i64 | purge id i64
+ *                  23 digest     fetch id i64 | leader epoch i32 | from i64 | to i64
+ *                                | compacted before i64 | value i64
  *  both ways       32 ping
  * </pre>
  *
@@ -49,12 +55,15 @@ public sealed interface PeerFrame {
 
   byte START_MOVED = 21;
   byte PURGED = 22;
+  byte DIGEST = 23;
   byte PING = 32;
 
   int LENGTH_BYTES = 4;
   int FETCH_BYTES = 1 + 8 + 16 + 4 + 4 + 8 + 4 + 8 + 4;
   int LONG_FETCH_BYTES = FETCH_BYTES + 8 + 1;
   int COPY_FETCH_BYTES = LONG_FETCH_BYTES + 8 + 8;
+  int DIGEST_FETCH_BYTES = LONG_FETCH_BYTES + 1 + 8 + 8 + 8;
+  int DIGEST_BYTES = 1 + 8 + 4 + 8 + 8 + 8 + 8;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
@@ -66,10 +75,10 @@ public sealed interface PeerFrame {
   int RESTART_BYTES = PROGRESS_BYTES;
 
   /** The longest frame that a follower sends. */
-  int TO_LEADER_BYTES_MAX = COPY_FETCH_BYTES;
+  int TO_LEADER_BYTES_MAX = DIGEST_FETCH_BYTES;
 
   /** The longest frame that a leader sends, without records. */
-  int TO_FOLLOWER_BYTES_MAX = PROGRESS_BYTES;
+  int TO_FOLLOWER_BYTES_MAX = DIGEST_BYTES;
 
   /** A {@link FollowerFetchRequest} and its number. */
   record FetchFrame(long fetchId, FollowerFetchRequest fetch) implements PeerFrame {}
@@ -145,6 +154,14 @@ public sealed interface PeerFrame {
     }
   }
 
+  /** {@link FollowerFetchResponse.Digest}. */
+  record Digest(long fetchId, int leaderEpoch, LogDigest digest) implements Answer {
+    @Override
+    public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
+      return new FollowerFetchResponse.Digest(topicId, partition, leaderEpoch, digest);
+    }
+  }
+
   /** Proves that the sender lives. */
   record Ping() implements PeerFrame {
     static final Ping INSTANCE = new Ping();
@@ -161,7 +178,7 @@ public sealed interface PeerFrame {
       case FETCH ->
           readFetch(
               switch (frame.remaining() + 1) {
-                case LONG_FETCH_BYTES, COPY_FETCH_BYTES -> frame;
+                case LONG_FETCH_BYTES, COPY_FETCH_BYTES, DIGEST_FETCH_BYTES -> frame;
                 default -> exactly(frame, FETCH_BYTES);
               });
       case FORGET -> readForget(exactly(frame, FORGET_BYTES));
@@ -183,6 +200,7 @@ public sealed interface PeerFrame {
       case START_MOVED -> new StartMoved(readRecords(exactly(frame, PROGRESS_BYTES)));
       case DIVERGING -> readDiverging(exactly(frame, DIVERGING_BYTES));
       case PURGED -> readPurged(exactly(frame, PURGED_BYTES));
+      case DIGEST -> readDigest(exactly(frame, DIGEST_BYTES));
       case REFUSED -> readRefused(exactly(frame, REFUSED_BYTES));
       case RESTART -> readRestart(atLeast(frame, RESTART_BYTES + 1));
       case PING -> readPing(frame);
@@ -191,6 +209,7 @@ public sealed interface PeerFrame {
   }
 
   private static PeerFrame readFetch(ByteBuffer frame) {
+    boolean isCopy = frame.remaining() + 1 == COPY_FETCH_BYTES;
     long fetchId = frame.getLong();
     TopicId topicId = new TopicId(frame.getLong(), frame.getLong());
     try {
@@ -206,7 +225,8 @@ public sealed interface PeerFrame {
               frame.getInt(),
               frame.hasRemaining() ? frame.getLong() : FollowerFetchRequest.UNREPORTED,
               frame.hasRemaining() ? purpose(frame.get()) : FollowerFetchRequest.Purpose.REPLICATE,
-              frame.hasRemaining() ? readPurgeMark(frame) : PurgeMark.NONE));
+              isCopy ? readPurgeMark(frame) : PurgeMark.NONE,
+              frame.hasRemaining() ? readDigestRequest(frame) : null));
     } catch (IllegalArgumentException e) {
       throw new PeerProtocolException("invalid fetch: " + e.getMessage());
     }
@@ -217,8 +237,34 @@ public sealed interface PeerFrame {
       case 0 -> FollowerFetchRequest.Purpose.REPLICATE;
       case 1 -> FollowerFetchRequest.Purpose.REFETCH;
       case 2 -> FollowerFetchRequest.Purpose.REPAIR;
+      case 3 -> FollowerFetchRequest.Purpose.DIGEST;
       default -> throw new IllegalArgumentException("unknown fetch purpose " + code);
     };
+  }
+
+  private static DigestRequest readDigestRequest(ByteBuffer frame) {
+    byte code = frame.get();
+    DigestRequest.Occasion occasion =
+        switch (code) {
+          case 0 -> DigestRequest.Occasion.REJOIN;
+          case 1 -> DigestRequest.Occasion.VERIFICATION;
+          case 2 -> DigestRequest.Occasion.SCRUB;
+          default -> throw new PeerProtocolException("unknown occasion for a digest " + code);
+        };
+    return new DigestRequest(occasion, new DigestScope(readOffsets(frame), frame.getLong()));
+  }
+
+  private static PeerFrame readDigest(ByteBuffer frame) {
+    return new Digest(
+        frame.getLong(),
+        notNegative("leader epoch", frame.getInt()),
+        new LogDigest(readOffsets(frame), frame.getLong(), frame.getLong()));
+  }
+
+  private static OffsetRange readOffsets(ByteBuffer frame) {
+    long from = notNegative("first offset", frame.getLong());
+    long to = notNegative("end offset", frame.getLong());
+    return new OffsetRange(from, from + notNegative("number of offsets", to - from));
   }
 
   private static PeerFrame readForget(ByteBuffer frame) {
@@ -280,6 +326,9 @@ public sealed interface PeerFrame {
     if (!fetch.purgeMark().equals(PurgeMark.NONE)) {
       return COPY_FETCH_BYTES;
     }
+    if (fetch.digest() != null) {
+      return DIGEST_FETCH_BYTES;
+    }
     boolean isShort =
         fetch.logStartOffset() == FollowerFetchRequest.UNREPORTED
             && fetch.purpose() == FollowerFetchRequest.Purpose.REPLICATE;
@@ -302,7 +351,18 @@ public sealed interface PeerFrame {
                 case REPLICATE -> (byte) 0;
                 case REFETCH -> (byte) 1;
                 case REPAIR -> (byte) 2;
+                case DIGEST -> (byte) 3;
               });
+    }
+    DigestRequest digest = fetch.digest();
+    if (digest != null) {
+      to.put(
+          switch (digest.occasion()) {
+            case REJOIN -> (byte) 0;
+            case VERIFICATION -> (byte) 1;
+            case SCRUB -> (byte) 2;
+          });
+      writeOffsets(to, digest.scope().offsets()).putLong(digest.scope().compactedBefore());
     }
     if (bytesOf(fetch) == COPY_FETCH_BYTES) {
       writePurgeMark(to, fetch.purgeMark());
@@ -355,6 +415,11 @@ public sealed interface PeerFrame {
     } else if (answer instanceof FollowerFetchResponse.Purged purged) {
       to.putInt(PURGED_BYTES).put(PURGED).putLong(fetchId).putInt(purged.leaderEpoch());
       writePurgeMark(to, purged.mark());
+    } else if (answer instanceof FollowerFetchResponse.Digest found) {
+      to.putInt(DIGEST_BYTES).put(DIGEST).putLong(fetchId).putInt(found.leaderEpoch());
+      writeOffsets(to, found.digest().offsets())
+          .putLong(found.digest().compactedBefore())
+          .putLong(found.digest().value());
     } else if (answer instanceof FollowerFetchResponse.Refused refused) {
       to.putInt(REFUSED_BYTES)
           .put(REFUSED)
@@ -362,6 +427,10 @@ public sealed interface PeerFrame {
           .putInt(refused.leaderEpoch())
           .putShort(refused.error().code());
     }
+  }
+
+  private static ByteBuffer writeOffsets(ByteBuffer to, OffsetRange offsets) {
+    return to.putLong(offsets.from()).putLong(offsets.to());
   }
 
   private static ByteBuffer writeTopic(ByteBuffer to, TopicId topicId) {

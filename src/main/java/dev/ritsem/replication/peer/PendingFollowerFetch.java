@@ -24,10 +24,23 @@ final class PendingFollowerFetch {
     PARKED
   }
 
-  /**
-   * Identifies a partition of a session. A repair does not replace the request that replicates it.
-   */
-  record Key(TopicId topicId, int partition, boolean repair) {}
+  /** Identifies a partition of a session. A request replaces only one of the same kind. */
+  record Key(TopicId topicId, int partition, Kind kind) {}
+
+  /** The requests that can be pending side by side. */
+  enum Kind {
+    REPLICATION,
+    REPAIR,
+    DIGEST;
+
+    static Kind of(FollowerFetchRequest fetch) {
+      return switch (fetch.purpose()) {
+        case REPLICATE, REFETCH -> REPLICATION;
+        case REPAIR -> REPAIR;
+        case DIGEST -> DIGEST;
+      };
+    }
+  }
 
   final Key key;
 

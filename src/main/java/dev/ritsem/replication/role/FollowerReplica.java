@@ -183,7 +183,8 @@ public final class FollowerReplica implements ReplicaRole {
             refetches
                 ? FollowerFetchRequest.Purpose.REFETCH
                 : FollowerFetchRequest.Purpose.REPLICATE,
-            view.purgeMark().from(fetchOffset)));
+            view.purgeMark().from(fetchOffset),
+            /* digest= */ null));
     refetches = false;
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** The broker registrations that a leader needs to propose an ISR. */
@@ -20,6 +21,22 @@ public interface IsrCandidates {
 
   /** The epoch of the broker's present registration; {@link #NO_EPOCH} if there is none. */
   long brokerEpoch(BrokerId broker);
+
+  /** The same candidates, of which only those may join that also meet a condition. */
+  default IsrCandidates limitedTo(BiPredicate<BrokerId, Long> condition) {
+    IsrCandidates all = this;
+    return new IsrCandidates() {
+      @Override
+      public boolean mayJoin(BrokerId id, long brokerEpoch) {
+        return all.mayJoin(id, brokerEpoch) && condition.test(id, brokerEpoch);
+      }
+
+      @Override
+      public long brokerEpoch(BrokerId id) {
+        return all.brokerEpoch(id);
+      }
+    };
+  }
 
   /** Reads the newest image. */
   static IsrCandidates in(Supplier<ClusterImage> images) {

@@ -41,6 +41,7 @@ public final class LeaderReplica implements ReplicaRole {
   private final RefusedBatches refused;
   private final Node node;
   private final Owner owner;
+  private final IsrCandidates candidates;
   private final LeaderCore<Waiting> core;
   private final VerificationGuards guards;
 
@@ -125,6 +126,7 @@ public final class LeaderReplica implements ReplicaRole {
     this.refused = refused;
     this.node = node;
     this.owner = owner;
+    this.candidates = node.candidates().limitedTo(owner::mayRejoin);
     this.config = config;
     this.awaitsFlush = tooManyUnflushed();
     long highWatermark = log.view().highWatermark();
@@ -462,7 +464,7 @@ public final class LeaderReplica implements ReplicaRole {
   }
 
   private void propose() {
-    List<IsrMember> isr = core.propose(node.candidates(), node.brokerEpoch().getAsLong(), nowMs());
+    List<IsrMember> isr = core.propose(candidates, node.brokerEpoch().getAsLong(), nowMs());
     if (isr != null) {
       send(
           new IsrProposal(

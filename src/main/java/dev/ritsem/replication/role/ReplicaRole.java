@@ -3,6 +3,7 @@ package dev.ritsem.replication.role;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 
 /**
@@ -34,6 +35,12 @@ public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica {
 
     /** Call {@link #timeReached} after a while; replaces an earlier request. */
     void wakeAfter(long delayMs);
+
+    /**
+     * Whether a follower that has caught up is known to have the same records, as far as that can
+     * be found out. If not yet, {@link LeaderReplica#checkFollowers} follows.
+     */
+    boolean mayRejoin(BrokerId follower, long brokerEpoch);
 
     /** Ask the controller for another ISR; {@link LeaderReplica#isrAnswered} follows. */
     void propose(IsrProposal proposal);

@@ -90,8 +90,9 @@ final class DialledLink implements LinkTransport {
   @Override
   public void sendFetch(long fetchId, FollowerFetchRequest fetch) {
     boolean isOld = connection != null && connection.version == 1;
-    if (isOld && fetch.purpose() == FollowerFetchRequest.Purpose.REPAIR) {
-      // The repair times out, and asks the next replica.
+    if (isOld
+        && (fetch.purpose() == FollowerFetchRequest.Purpose.REPAIR || fetch.digest() != null)) {
+      // The request times out, and the other replicas are asked.
       return;
     }
     FollowerFetchRequest sent = isOld ? fetch.inVersion1() : fetch;

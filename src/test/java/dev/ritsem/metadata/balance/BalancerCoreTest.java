@@ -375,6 +375,9 @@ class BalancerCoreTest {
           cluster.joins(topic.name(), target.value());
         }
       }
+      if (cluster.topic(topic.name()).partitions().get(0).awaitsComparison()) {
+        cluster.compareIsr(topic.name());
+      }
     }
   }
 

@@ -34,6 +34,8 @@ class MoveCancellationTest {
     cluster.fence(0);
     cluster.fence(1);
 
+    assertThat(replicasAfterCancellation()).containsExactly(2, 3, 0, 1);
+    assertThat(cluster.compareIsr("a").replicas()).map(BrokerId::value).containsExactly(2, 3, 0);
     assertThat(replicasAfterCancellation()).containsExactly(2, 3, 0);
     assertThat(BalanceImage.of(cluster.image).moving()).isEmpty();
   }

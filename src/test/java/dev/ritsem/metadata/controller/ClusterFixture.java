@@ -19,6 +19,8 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quota.MutationQuotas;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
+import dev.ritsem.metadata.topic.ComparedDigests;
+import dev.ritsem.metadata.topic.ComparedDigests.ReplicaDigest;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.metadata.topic.LogReport;
@@ -40,6 +42,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.model.WireException;
@@ -238,6 +241,22 @@ public final class ClusterFixture {
         List.of(),
         null,
         false);
+  }
+
+  /** The ISR of partition 0 compares its logs and finds them equal. */
+  public PartitionRegistration compareIsr(String topic) {
+    PartitionRegistration partition = topic(topic).partitions().get(0);
+    return compare(topic, 0, partition.isr().stream().map(id -> new ReplicaDigest(id, 1)).toList());
+  }
+
+  public PartitionRegistration compare(String topic, int partition, List<ReplicaDigest> digests) {
+    int leaderEpoch = topic(topic).partitions().get(partition).leaderEpoch();
+    return commit(
+        core.decide(
+            image,
+            new TopicRequest.ReportDigests(
+                new PartitionRef(topic(topic).id(), partition),
+                new ComparedDigests(leaderEpoch, new OffsetRange(0, 100), digests))));
   }
 
   public void report(TopicImage topic, int partition, LogReport report) {

@@ -195,7 +195,8 @@ class NextPartitionRegistrationTest {
     PartitionRegistration moving =
         new PartitionRegistration(ids(0, 1, 3, 2), ids(0, 2), ids(3), ids(2), id(0), 0, 0);
 
-    assertThat(decided(next(moving, 1).withIsr(ids(0, 2, 3))).replicas()).isEqualTo(ids(0, 1, 3));
+    assertThat(compared(decided(next(moving, 1).withIsr(ids(0, 2, 3)))).replicas())
+        .isEqualTo(ids(0, 1, 3));
   }
 
   @Test
@@ -203,7 +204,7 @@ class NextPartitionRegistrationTest {
     PartitionRegistration before =
         recovering(led(ids(0, 1), ids(0, 1)), ids(), false, damaged(0, RANGE), damaged(1, RANGE));
 
-    assertThat(decided(next(before, 1).withReplicas(ids(0, 1), ids(), ids(1))).replicas())
+    assertThat(compared(decided(next(before, 1).withReplicas(ids(0, 1), ids(), ids(1)))).replicas())
         .isEqualTo(ids(0, 1));
   }
 
@@ -264,7 +265,7 @@ class NextPartitionRegistrationTest {
     PartitionRegistration grown = decided(next(growing, 1).withIsr(ids(0, 1)));
     assertThat(grown.reassigning()).isFalse();
 
-    assertThat(decided(next(grown, 1).withReplicas(ids(0, 1), ids(), ids(1))).replicas())
+    assertThat(compared(decided(next(grown, 1).withReplicas(ids(0, 1), ids(), ids(1)))).replicas())
         .isEqualTo(ids(0));
   }
 
@@ -295,6 +296,16 @@ class NextPartitionRegistrationTest {
     return new NextPartitionRegistration(cluster.image, before, minInSyncReplicas);
   }
 
+  /** The partition after broker 0 has found the whole ISR equal. */
+  private PartitionRegistration compared(PartitionRegistration before) {
+    List<ComparedDigests.ReplicaDigest> digests =
+        before.isr().stream().map(id -> new ComparedDigests.ReplicaDigest(id, 1)).toList();
+    return next(before, 1)
+        .withDigests(new ComparedDigests(before.leaderEpoch(), RANGE, digests), id(0))
+        .decide()
+        .orElse(before);
+  }
+
   private static PartitionRegistration decided(NextPartitionRegistration next) {
     return next.decide().orElseThrow();
   }
@@ -316,7 +327,7 @@ class NextPartitionRegistrationTest {
       LogReport... reports) {
     return partition.with(
         List.of(),
-        new PartitionRecovery(candidates, comparing, List.of(reports), 0, 0, null),
+        new PartitionRecovery(candidates, comparing, List.of(reports), 0, 0, null, null),
         List.of());
   }
 

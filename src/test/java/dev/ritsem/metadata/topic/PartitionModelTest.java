@@ -99,7 +99,10 @@ class PartitionModelTest {
             commit(cluster.core.decide(cluster.image, new FenceBroker(id, broker.epoch())));
           }
         }
-        case 8, 9, 10 -> propose();
+        case 8, 9, 10 -> {
+          propose();
+          compareLogs();
+        }
         case 11 -> acknowledge();
         case 12 -> {
           reassign();
@@ -259,6 +262,24 @@ class PartitionModelTest {
           && partition.isOnline(replica, BrokersImage.of(cluster.image));
     }
 
+    /** The leaders of some reassignments find all in-sync replicas equal. */
+    private void compareLogs() {
+      for (TopicPartition partition : partitions()) {
+        PartitionRegistration now = registration(partition);
+        if (now.awaitsComparison() && now.leader() != null && random.nextBoolean()) {
+          boolean isDone =
+              now.targetReplicas().stream()
+                  .anyMatch(id -> now.isr().contains(id) && mayLead(now, id));
+          PartitionRegistration after =
+              cluster.compare(
+                  partition.topic(),
+                  partition.partition(),
+                  now.isr().stream().map(id -> new ComparedDigests.ReplicaDigest(id, 1)).toList());
+          assertThat(after.reassigning()).as("%s was compared", now).isEqualTo(!isDone);
+        }
+      }
+    }
+
     private void reassign() {
       TopicPartition partition = pick(partitions());
       if (registration(partition).reassigning() && random.nextInt(3) == 0) {
@@ -320,14 +341,9 @@ class PartitionModelTest {
         }
         assertThat(
                 now.reassigning()
-                    && now.isr()
-                        .containsAll(
-                            now.addingReplicas().size() < now.removingReplicas().size()
-                                ? now.targetReplicas()
-                                : now.addingReplicas())
-                    && now.isr().stream()
-                        .filter(id -> !now.removingReplicas().contains(id))
-                        .anyMatch(id -> mayLead(now, id)))
+                    && now.removingReplicas().isEmpty()
+                    && now.isr().containsAll(now.addingReplicas())
+                    && now.isr().stream().anyMatch(id -> mayLead(now, id)))
             .as("a reassignment is done but not ended: %s", now)
             .isFalse();
         PartitionRegistration earlier = TopicsImage.of(before).partition(partition);

@@ -73,8 +73,11 @@ class ReassignmentsTest {
   }
 
   @Test
-  void replicasAreRemovedImmediately() {
+  void replicasAreRemovedOnlyAfterTheIsrWasCompared() {
     assertThat(reassign(1, 2)).isEqualTo(ErrorCode.NONE);
+    assertThat(partition().awaitsComparison()).isTrue();
+
+    cluster.compareIsr("a");
 
     assertThat(partition().replicas()).isEqualTo(ids(1, 2));
     assertThat(partition().isr()).isEqualTo(ids(1, 2));
@@ -181,13 +184,13 @@ class ReassignmentsTest {
 
   @Test
   void aNewControllerCompletesFinishedReassignments() {
-    reassign(3, 4, 2);
+    reassign(3, 0, 1, 2);
     PartitionRegistration before = partition();
     // What an earlier controller would leave behind if it committed no more than this.
     PartitionRegistration inSync =
         before.next(
             before.replicas(),
-            ids(0, 1, 2, 3, 4),
+            ids(0, 1, 2, 3),
             before.addingReplicas(),
             before.removingReplicas(),
             before.leader());
@@ -195,7 +198,7 @@ class ReassignmentsTest {
 
     cluster.commit(cluster.core.start(cluster.image, ClusterFixture.CLUSTER_ID, new BrokerId(1)));
 
-    assertThat(partition().replicas()).isEqualTo(ids(3, 4, 2));
+    assertThat(partition().reassigning()).isFalse();
   }
 
   private ErrorCode reassign(Integer... target) {
@@ -218,9 +221,10 @@ class ReassignmentsTest {
         .error();
   }
 
-  /** The leader proposes the present ISR and one more. */
+  /** The leader proposes the present ISR and one more, and finds all of them equal. */
   private void joins(int id) {
     cluster.joins("a", id);
+    cluster.compareIsr("a");
   }
 
   private PartitionRegistration partition() {

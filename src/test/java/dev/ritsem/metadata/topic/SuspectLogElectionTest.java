@@ -300,10 +300,10 @@ class SuspectLogElectionTest {
             false));
 
     reassign(List.of(0, 1));
-    assertThat(partition().replicas()).hasSize(3);
+    assertThat(cluster.compareIsr("a").replicas()).hasSize(3);
 
     acceptLoss();
-    assertThat(partition().replicas()).hasSize(2);
+    assertThat(cluster.compareIsr("a").replicas()).hasSize(2);
   }
 
   @Test

@@ -117,7 +117,11 @@ class DamagedReplicaTest {
       var verifications =
           kit.spawn(
               RequestedVerifications.create(
-                  registry, () -> ClusterImage.EMPTY, cluster.clock, disk));
+                  registry,
+                  () -> ClusterImage.EMPTY,
+                  cluster.clock,
+                  disk,
+                  request -> request.reply().complete(ReplicaComparison.Result.EQUAL)));
 
       for (int i = 0; i < 3; i++) {
         assertThat(verify(verifications, /* start= */ true).pending()).isOne();

@@ -84,7 +84,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
     private @Nullable FollowerFetchRequest fetch;
     private long toldHighWatermark = -1;
     private long toldLogStartOffset;
-    private @Nullable FollowerFetchTarget repair;
+    private @Nullable FollowerFetchTarget special;
     private boolean ended;
 
     Direct(BrokerId leader, TopicId topicId, int number, FollowerFetchListener listener) {
@@ -119,7 +119,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
           () -> {
             if (source != null && !ended) {
               fetch = next;
-              repair = null;
+              special = null;
               toldHighWatermark = next.seenHighWatermark();
               serve(next);
             }
@@ -133,8 +133,11 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
       }
       FollowerFetchTarget partition = from.find(topicId, number);
       if (partition != null && served.purpose() == FollowerFetchRequest.Purpose.REPAIR) {
-        repair = repair == null ? partition.forRepair() : repair;
-        partition = repair;
+        special = special == null ? partition.forRepair() : special;
+        partition = special;
+      } else if (partition != null && served.digest() != null) {
+        special = special == null ? partition.forDigests() : special;
+        partition = special;
       }
       if (partition == null) {
         fetch = null;

@@ -28,6 +28,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.RepairMetrics;
+import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.FollowerId;
 import dev.ritsem.testing.ManualClock;
@@ -139,6 +140,7 @@ final class ReplicationTestCluster implements AutoCloseable {
         return request instanceof TopicRequest.ReportLogs
                 || request instanceof TopicRequest.ReportOfflineReplicas
                 || request instanceof TopicRequest.ReportOnlineReplicas
+                || request instanceof TopicRequest.ReportDigests
             ? decide(request)
             : proposals.ask(request, timeout);
       }
@@ -320,6 +322,10 @@ final class ReplicationTestCluster implements AutoCloseable {
   synchronized void register(BrokerId id) {
     core.start(id.value(), new Endpoint("PLAINTEXT", "PLAINTEXT", "", 9090 + id.value()));
     tellAll();
+  }
+
+  Replicas replicas(BrokerId id) {
+    return Objects.requireNonNull(nodes.get(id)).replicas();
   }
 
   Partition partition(BrokerId id) {

@@ -34,7 +34,8 @@ public interface TestController {
         }
         if (request instanceof ReportOfflineReplicas
             || request instanceof ReportOnlineReplicas
-            || request instanceof TopicRequest.ReportLogs) {
+            || request instanceof TopicRequest.ReportLogs
+            || request instanceof TopicRequest.ReportDigests) {
           return new CompletableFuture<>();
         }
         throw new UnsupportedOperationException(request.toString());

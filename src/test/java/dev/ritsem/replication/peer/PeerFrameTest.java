@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
+import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.record.RecordsSlice;
 import dev.ritsem.testing.Seeds;
@@ -122,7 +126,7 @@ class PeerFrameTest {
     PurgeMark mark = new PurgeMark(7, -8);
     FollowerFetchRequest fetch =
         new FollowerFetchRequest(
-            TOPIC, 3, 4, 5, 2, 5, 100, 0, FollowerFetchRequest.Purpose.REPLICATE, mark);
+            TOPIC, 3, 4, 5, 2, 5, 100, 0, FollowerFetchRequest.Purpose.REPLICATE, mark, null);
     FollowerFetchResponse purged = new FollowerFetchResponse.Purged(TOPIC, 3, 4, mark);
 
     assertThat(PeerFrame.readAtLeader(frame(to -> PeerFrame.writeFetch(to, 9, fetch))))
@@ -176,6 +180,23 @@ class PeerFrameTest {
           readOrRefuse(PeerHandshake::readRequest, bytes);
           readOrRefuse(PeerHandshake::readResponse, bytes);
         });
+  }
+
+  @Test
+  void aDigestAndItsRequestSurviveTheWire() {
+    OffsetRange offsets = new OffsetRange(5, 70);
+    for (DigestRequest.Occasion occasion : DigestRequest.Occasion.values()) {
+      FollowerFetchRequest fetch =
+          FollowerFetchRequest.forDigest(
+              new TopicIdPartition(TOPIC, "t", 3),
+              4,
+              new DigestRequest(occasion, new DigestScope(offsets, 6)));
+      assertThat(PeerFrame.readAtLeader(frame(to -> PeerFrame.writeFetch(to, 9, fetch))))
+          .isEqualTo(new PeerFrame.FetchFrame(9, fetch));
+    }
+    FollowerFetchResponse digest =
+        new FollowerFetchResponse.Digest(TOPIC, 3, 4, new LogDigest(offsets, 6, -7));
+    assertThat(readAnswer(digest)).isEqualTo(digest);
   }
 
   private static void readOrRefuse(Function<ByteBuffer, Object> reader, byte[] bytes) {

@@ -1,6 +1,7 @@
 package dev.ritsem.replication.role;
 
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.model.BrokerId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,11 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   /** The delays of all requested wake-ups. */
   List<Long> wakeUps() {
     return wakeUps;
+  }
+
+  @Override
+  public boolean mayRejoin(BrokerId follower, long brokerEpoch) {
+    return true;
   }
 
   @Override

@@ -1,0 +1,23 @@
+package dev.ritsem.log.digest;
+
+import dev.ritsem.model.OffsetRange;
+
+/**
+ * What a digest covers. Only digests of the same scope can be compared.
+ *
+ * @param offsets committed ones; they end between two batches
+ * @param compactedBefore batches before this offset may be compacted differently on each replica,
+ *     so only the key-value state of their records counts; {@link #COMPACTED} for a compacted topic
+ */
+public record DigestScope(OffsetRange offsets, long compactedBefore) {
+  /** The cleanup policy is compaction, which may also remove any record without a key. */
+  public static final long COMPACTED = Long.MAX_VALUE;
+
+  /** The scope without records, for asking a replica what it can compare. */
+  public static final DigestScope NOTHING = new DigestScope(new OffsetRange(0, 0), 0);
+
+  /** Whether the digest includes the key-value state. */
+  public boolean includesState() {
+    return compactedBefore > offsets.from();
+  }
+}

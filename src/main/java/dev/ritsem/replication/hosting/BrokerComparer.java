@@ -1,0 +1,65 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ritsem.log.digest.LogDigest;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.ReplicaComparer;
+import dev.ritsem.replication.peer.DigestRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** The way to the actors that compute digests and compare replicas. Thread-safe. */
+final class BrokerComparer implements ReplicaComparer {
+  private final SelfHealing.Parts parts;
+  private final ActorRef<DigestWorkers.Command> digests;
+  private final ActorRef<ReplicaComparisons.Command> comparisons;
+
+  /**
+   * @param onComputed is told of each digest of a replica
+   */
+  BrokerComparer(
+      ActorContext<?> supervisor, SelfHealing.Parts parts, Consumer<TopicIdPartition> onComputed) {
+    this.parts = parts;
+    this.digests = supervisor.spawn(DigestWorkers.create(parts, onComputed), "digests");
+    this.comparisons = supervisor.spawn(ReplicaComparisons.create(parts, this), "comparisons");
+  }
+
+  @Override
+  public CompletableFuture<Optional<LogDigest>> digest(
+      TopicIdPartition id, int leaderEpoch, DigestRequest request) {
+    CompletableFuture<Optional<LogDigest>> reply = new CompletableFuture<>();
+    digests.tell(new DigestWorkers.Compute(id, leaderEpoch, request, reply));
+    return reply;
+  }
+
+  /** An idle leader compares nothing: a rolling restart would open every log of the cluster. */
+  @Override
+  public boolean mayRejoin(PartitionHandle leader, BrokerId follower, long brokerEpoch) {
+    PartitionRegistration partition = parts.registration(leader.id());
+    return (partition == null || partition.admitsToIsr(follower))
+        && (leader.idle() != null
+            || leader
+                .rejoinGate()
+                .admits(follower, brokerEpoch, parts.clock().nanoTime(), () -> check(leader.id())));
+  }
+
+  /** The controller may wait for a comparison of a partition. */
+  void check(TopicIdPartition id) {
+    comparisons.tell(new ReplicaComparisons.Check(id));
+  }
+
+  /** Compares all replicas of a partition, unless another broker is responsible for that. */
+  void compare(ReplicaComparisons.Request request) {
+    comparisons.tell(request);
+  }
+
+  void stop(ActorContext<?> supervisor) {
+    supervisor.stop(comparisons);
+    supervisor.stop(digests);
+  }
+}

@@ -1,0 +1,216 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import dev.ritsem.log.DigestReading;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.LogDigest;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.IdleReplica;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.ReplicaStatus;
+import dev.ritsem.replication.peer.DigestRequest;
+import dev.ritsem.replication.peer.DigestRequest.Occasion;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes the digests that this broker and others request of its replicas, a few at a time for
+ * each {@link Occasion}. Each broker has at most one request per partition, which bounds the
+ * queues.
+ */
+final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(DigestWorkers.class);
+
+  /** What a follower and its leader read before the follower joins the ISR. */
+  static final long REJOIN_BYTES = 8 << 20;
+
+  sealed interface Command {}
+
+  /** See {@link dev.ritsem.replication.ReplicaComparer#digest}. */
+  record Compute(
+      TopicIdPartition id,
+      int leaderEpoch,
+      DigestRequest request,
+      CompletableFuture<Optional<LogDigest>> reply)
+      implements Command, DeadLetterSuppression {}
+
+  private record Begun(Compute job, PartitionHandle replica, @Nullable DigestReading reading)
+      implements Command, DeadLetterSuppression {}
+
+  private record Ended(Compute job, @Nullable LogDigest digest, @Nullable Throwable fault)
+      implements Command, DeadLetterSuppression {}
+
+  /** The work of one occasion. */
+  private static final class Queue {
+    final LogWorkers workers;
+    final Deque<Runnable> waiting = new ArrayDeque<>();
+    int running;
+
+    Queue(LogWorkers workers) {
+      this.workers = workers;
+    }
+  }
+
+  private final SelfHealing.Parts parts;
+  private final Consumer<TopicIdPartition> onComputed;
+  private final Map<Occasion, Queue> queues = new EnumMap<>(Occasion.class);
+
+  private DigestWorkers(
+      ActorContext<Command> context,
+      SelfHealing.Parts parts,
+      Consumer<TopicIdPartition> onComputed) {
+    super(context);
+    this.parts = parts;
+    this.onComputed = onComputed;
+  }
+
+  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  static Behavior<Command> create(SelfHealing.Parts parts, Consumer<TopicIdPartition> onComputed) {
+    return Behaviors.setup(context -> new DigestWorkers(context, parts, onComputed));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Compute.class, this::onCompute)
+        .onMessage(Begun.class, this::onBegun)
+        .onMessage(Ended.class, this::onEnded)
+        .build();
+  }
+
+  private Behavior<Command> onCompute(Compute job) {
+    PartitionHandle replica = parts.replica(job.id());
+    DigestScope scope = job.request().scope();
+    IdleReplica idle = replica == null ? null : replica.idle();
+    if (replica == null || job.reply().isDone()) {
+      job.reply().complete(Optional.empty());
+    } else if (replica.isUnwritten()) {
+      job.reply()
+          .complete(
+              Optional.of(new LogDigest(scope.offsets(), 0, 0))
+                  .filter(empty -> scope.equals(DigestScope.NOTHING)));
+    } else if (idle != null) {
+      getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> job);
+    } else if (replica.status().leaderEpoch().value() != job.leaderEpoch()) {
+      job.reply().complete(Optional.empty());
+    } else if (scope.equals(DigestScope.NOTHING)) {
+      job.reply().complete(offer(replica, job.request().occasion()));
+    } else {
+      getContext()
+          .pipeToSelf(
+              replica.runOnLog("a digest", log -> log.digests().begin(scope)),
+              (begun, fault) ->
+                  new Begun(
+                      job, replica, begun == null ? null : begun.flatMap(one -> one).orElse(null)));
+    }
+    return this;
+  }
+
+  /**
+   * What a replica can compare. A leader's offer reaches beyond all records that were ever
+   * committed, so no replica has compacted further, even while its own high watermark is still
+   * behind (KIP-207).
+   */
+  private Optional<LogDigest> offer(PartitionHandle replica, Occasion occasion) {
+    ReplicaStatus status = replica.status();
+    Log log = status.log();
+    if (log == null || log.integrity().isSuspect()) {
+      return Optional.empty();
+    }
+    LogView view = log.view();
+    if (view.highWatermark() < status.epochStart() && !hasIsrTruncated(replica)) {
+      return Optional.empty();
+    }
+    long end = Math.max(view.highWatermark(), status.epochStart());
+    long start =
+        occasion == Occasion.REJOIN
+            ? log.digests().startOfNewest(REJOIN_BYTES)
+            : view.localLogStartOffset();
+    return Optional.of(
+        new LogDigest(
+            new OffsetRange(Math.min(start, end), end),
+            log.config().compacts() ? DigestScope.COMPACTED : 0,
+            0));
+  }
+
+  /** Until it has fetched from a new leader, a follower may have the records of a deposed one. */
+  private boolean hasIsrTruncated(PartitionHandle leader) {
+    PartitionRegistration partition = parts.registration(leader.id());
+    return partition != null
+        && partition.isr().stream()
+            .allMatch(id -> id.equals(parts.self()) || leader.followerEnd(id).isPresent());
+  }
+
+  private Behavior<Command> onBegun(Begun begun) {
+    Compute job = begun.job();
+    DigestReading reading = begun.reading();
+    if (reading == null) {
+      job.reply().complete(Optional.empty());
+      return this;
+    }
+    Queue queue = queues.computeIfAbsent(job.request().occasion(), this::newQueue);
+    queue.waiting.add(() -> start(queue, job, begun.replica(), reading));
+    return startWaiting(job.request().occasion(), queue);
+  }
+
+  private Queue newQueue(Occasion occasion) {
+    return new Queue(
+        new LogWorkers(
+            getContext(),
+            parts.blockingIo(),
+            parts.clock(),
+            () ->
+                occasion == Occasion.SCRUB
+                    ? parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND)
+                    : Double.MAX_VALUE));
+  }
+
+  private Behavior<Command> startWaiting(Occasion occasion, Queue queue) {
+    while (queue.running < occasion.runningMax() && !queue.waiting.isEmpty()) {
+      queue.running++;
+      queue.waiting.remove().run();
+    }
+    return this;
+  }
+
+  private void start(Queue queue, Compute job, PartitionHandle replica, DigestReading reading) {
+    LogWorkers.Started<DigestReading> work =
+        queue.workers.start(replica, CompletableFuture.completedStage(Optional.of(reading)));
+    CompletableFuture<Void> unused = job.reply().thenRun(work::cancel);
+    getContext()
+        .pipeToSelf(
+            work.end().thenApply(done -> done.map(DigestReading::result).orElse(null)),
+            (digest, fault) -> new Ended(job, digest, fault));
+  }
+
+  private Behavior<Command> onEnded(Ended ended) {
+    Compute job = ended.job();
+    if (ended.fault() != null) {
+      logger.warn("{}: cannot compute a digest", job.id().topicPartition(), ended.fault());
+    }
+    job.reply().complete(Optional.ofNullable(ended.digest()));
+    onComputed.accept(job.id());
+    Queue queue = Objects.requireNonNull(queues.get(job.request().occasion()));
+    queue.running--;
+    return startWaiting(job.request().occasion(), queue);
+  }
+}

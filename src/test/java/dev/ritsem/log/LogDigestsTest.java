@@ -1,0 +1,141 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.LogDigest;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
+import dev.ritsem.testing.ManualClock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Two replicas of one compacted log, with different segment sizes. */
+class LogDigestsTest {
+  private static final long NOW_MS = 1_700_000_000_000L;
+  private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "t", 0);
+  private static final CleanerLimits LIMITS = new CleanerLimits(1 << 20, 0.9, 4096, 1 << 20);
+  private static final int RECORDS = 40;
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final Log log = filled("/one/t-0", 1_000);
+  private final Log other = filled("/two/t-0", 700);
+
+  @Test
+  void segmentBoundariesAndLogStartOffsetsDoNotMatter() {
+    other.deleteRecordsBefore(11);
+    DigestScope common = new DigestScope(new OffsetRange(11, 33), 0);
+
+    assertThat(digest(log, common)).isEqualTo(digest(other, common));
+    assertThat(digest(log, common).value())
+        .isNotEqualTo(digest(log, new DigestScope(new OffsetRange(11, 32), 0)).value());
+    assertThat(other.digests().begin(new DigestScope(new OffsetRange(10, 33), 0))).isEmpty();
+    assertThat(other.digests().begin(state(RECORDS + 1))).isEmpty();
+  }
+
+  @Test
+  void compactionKeepsTheStateAtTheHighWatermarkButNoEarlierOne() {
+    assertThat(compact()).isEqualTo(LogWork.End.DONE);
+
+    assertThat(log.view().sizeInBytes()).isLessThan(other.view().sizeInBytes());
+    assertThat(digest(log, state(RECORDS)).value())
+        .isEqualTo(digest(other, state(RECORDS)).value());
+    assertThat(log.digests().begin(state(RECORDS - 1))).isEmpty();
+  }
+
+  @Test
+  void noSegmentIsReplacedWhileItIsRead() {
+    DigestReading reading = log.digests().begin(state(RECORDS)).orElseThrow();
+    assertThat(compact()).isEqualTo(LogWork.End.OVERTAKEN);
+
+    reading.abandon();
+    assertThat(compact()).isEqualTo(LogWork.End.DONE);
+  }
+
+  @Test
+  void aTruncationEndsTheReading() {
+    DigestReading reading = log.digests().begin(state(RECORDS)).orElseThrow();
+    log.truncateTo(5);
+
+    assertThat(run(reading)).isEqualTo(LogWork.End.OVERTAKEN);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(log.digests().isReading()).isFalse();
+  }
+
+  @Test
+  void damageGivesNoDigestButASuspectLog() throws IOException {
+    Path segment = log.published().segments().get(1).file().path();
+    byte[] bytes = disk.content(segment);
+    bytes[bytes.length - 3] ^= 1;
+    disk.put(segment, bytes);
+
+    assertThat(run(log.digests().begin(state(RECORDS)).orElseThrow()))
+        .isEqualTo(LogWork.End.OVERTAKEN);
+    assertThat(log.integrity().needsVerification()).isTrue();
+    assertThat(log.digests().begin(state(RECORDS))).isEmpty();
+  }
+
+  @Test
+  void theNewestBytesMayBeginInAnySegment() {
+    long size = log.view().sizeInBytes();
+
+    assertThat(log.digests().startOfNewest(size / 2)).isEqualTo(RECORDS / 2);
+    assertThat(log.digests().startOfNewest(2 * size)).isZero();
+  }
+
+  private Log filled(String directory, int segmentBytes) {
+    LogConfig config =
+        LogConfig.defaults()
+            .with(TopicSettings.CLEANUP_POLICY, List.of("compact"))
+            .with(TopicSettings.SEGMENT_BYTES, segmentBytes);
+    Log opened =
+        Log.open(disk, Path.of(directory), ID, config, new ManualClock(NOW_MS), OpenState.UNKNOWN);
+    for (int i = 0; i < RECORDS; i++) {
+      try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+        builder.append(
+            NOW_MS,
+            ByteBuffer.wrap(new byte[] {(byte) (i % 4)}),
+            ByteBuffer.allocate(50),
+            List.of());
+        opened.appendAsLeader(TestBatches.validated(builder.build(), NOW_MS), 0);
+      }
+    }
+    opened.advanceHighWatermark(RECORDS);
+    opened.flush();
+    return opened;
+  }
+
+  private static DigestScope state(long end) {
+    return new DigestScope(new OffsetRange(0, end), DigestScope.COMPACTED);
+  }
+
+  private LogDigest digest(Log of, DigestScope scope) {
+    DigestReading reading = of.digests().begin(scope).orElseThrow();
+    assertThat(run(reading)).isEqualTo(LogWork.End.DONE);
+    return reading.result();
+  }
+
+  private LogWork.End compact() {
+    return run(
+        log.cleaning().begin(log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
+  }
+
+  private LogWork.End run(LogWork work) {
+    while (true) {
+      LogWork.Step step = work.step();
+      if (step instanceof LogWork.Commit commit) {
+        boolean unused = commit.change().test(log);
+      } else if (step instanceof LogWork.End end) {
+        return end;
+      }
+    }
+  }
+}

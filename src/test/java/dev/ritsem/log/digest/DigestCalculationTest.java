@@ -1,0 +1,190 @@
+package dev.ritsem.log.digest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.BatchFilter;
+import dev.ritsem.record.Compression;
+import dev.ritsem.record.CompressionLevels;
+import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.testing.Seeds;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DigestCalculationTest {
+  private static final long NOW_MS = 1_700_000_000_000L;
+  private static final long NO_PRODUCER = -1;
+  private static final int KEYS_MAX = 1_000;
+
+  private final List<RecordBatch> log = new ArrayList<>();
+  private long end;
+
+  @Test
+  void theDigestOfBatchesDependsOnEveryBit() {
+    append(NO_PRODUCER, "a=1", "b=2");
+    RecordBatch batch = append(NO_PRODUCER, "a=3");
+    long intact = digest(log, 0).value();
+
+    for (int bit = 0; bit < batch.sizeInBytes() * Byte.SIZE; bit++) {
+      int at = bit / Byte.SIZE;
+      // Readers check the length and the magic byte, and the checksum is computed anew.
+      if (at / Integer.BYTES == RecordBatch.LENGTH_AT / Integer.BYTES
+          || (at >= RecordBatch.MAGIC_AT && at < RecordBatch.ATTRIBUTES_AT)
+          || bit == Byte.SIZE - 1) {
+        continue;
+      }
+      flip(batch, bit);
+      assertThat(digest(log, Long.MIN_VALUE).value()).as("bit %d", bit).isNotEqualTo(intact);
+      flip(batch, bit);
+    }
+  }
+
+  @Test
+  void theStateIgnoresWhatCompactionRemoves() {
+    append(NO_PRODUCER, "a=1", "deleted=1");
+    append(7, "a=aborted");
+    append(8, "b=committed");
+    end(7, ControlRecordType.ABORT);
+    append(NO_PRODUCER, "deleted", "=keyless");
+    RecordBatch commit = end(8, ControlRecordType.COMMIT);
+    RecordBatch first =
+        BatchFilter.apply(log.get(0), (offset, key, tombstone) -> offset == 0)
+            .writeWithHorizon(CompressionLevels.DEFAULTS, NOW_MS + 5);
+
+    assertThat(state(List.of(first, log.get(2), commit))).isEqualTo(state(log));
+  }
+
+  @Test
+  void aMissedTombstoneChangesTheState() {
+    append(NO_PRODUCER, "a=1");
+    RecordBatch tombstone = append(NO_PRODUCER, "a");
+
+    assertThat(state(without(tombstone))).isNotEqualTo(state(log));
+  }
+
+  @Test
+  void aMissedAbortMarkerChangesTheState() {
+    append(7, "a=aborted");
+    RecordBatch abort = end(7, ControlRecordType.ABORT);
+    append(7, "b=committed");
+    end(7, ControlRecordType.COMMIT);
+
+    assertThat(state(without(abort))).isNotEqualTo(state(log));
+  }
+
+  @Test
+  void anOpenTransactionIsNoPartOfTheState() {
+    append(NO_PRODUCER, "a=1");
+    RecordBatch open = append(7, "a=2");
+
+    assertThat(state(without(open))).isEqualTo(state(log));
+  }
+
+  @Test
+  void anotherValueChangesTheState() {
+    append(NO_PRODUCER, "a=1");
+    long before = state(log);
+    log.clear();
+    end = 0;
+    append(NO_PRODUCER, "a=2");
+
+    assertThat(state(log)).isNotEqualTo(before);
+  }
+
+  @Test
+  void theStateDoesNotDependOnTheMemory() {
+    Random random = Seeds.random(1);
+    for (int i = 0; i < 600; i++) {
+      long producer = random.nextInt(3) - 1L;
+      append(producer, "key-" + random.nextInt(200) + (random.nextInt(5) == 0 ? "" : "=" + i));
+      if (producer != NO_PRODUCER && random.nextBoolean()) {
+        end(producer, random.nextBoolean() ? ControlRecordType.COMMIT : ControlRecordType.ABORT);
+      }
+    }
+
+    assertThat(digest(log, DigestScope.COMPACTED, 7).value()).isEqualTo(state(log));
+  }
+
+  @Test
+  void aGapIsATraceOfCompaction() {
+    append(NO_PRODUCER, "a=1");
+    RecordBatch superseded = append(NO_PRODUCER, "a=2");
+    append(NO_PRODUCER, "a=3");
+
+    assertThat(digest(log, 0).compactedBefore()).isZero();
+    assertThat(digest(without(superseded), 0).compactedBefore()).isEqualTo(2);
+    assertThat(digest(without(superseded), 2).value()).isEqualTo(digest(log, 2).value());
+  }
+
+  @Test
+  void aLostBatchWithoutKeysDoesNotPassForAnEarlierCompaction() {
+    RecordBatch lost = append(NO_PRODUCER, "=1");
+    append(NO_PRODUCER, "=2");
+
+    assertThat(digest(without(lost), 1).value()).isNotEqualTo(digest(log, 1).value());
+  }
+
+  /** Each record is {@code key=value}, a tombstone's key, or {@code =value} without a key. */
+  private RecordBatch append(long producerId, String... records) {
+    try (BatchBuilder builder = new BatchBuilder(Compression.GZIP)) {
+      if (producerId != NO_PRODUCER) {
+        builder.producer(producerId, (short) 0, 0).transactional(true);
+      }
+      for (String record : records) {
+        String[] parts = record.split("=", -1);
+        builder.append(NOW_MS, bytes(parts[0]), bytes(parts.length > 1 ? parts[1] : ""), List.of());
+      }
+      return add(builder.build());
+    }
+  }
+
+  private RecordBatch end(long producerId, ControlRecordType outcome) {
+    return add(BatchBuilder.endTransaction(outcome, 0, producerId, (short) 0, NOW_MS));
+  }
+
+  private RecordBatch add(ByteBuffer bytes) {
+    RecordBatch batch = RecordBatch.at(bytes, bytes.position());
+    batch.assign(end, 0);
+    end = batch.nextOffset();
+    log.add(batch);
+    return batch;
+  }
+
+  private static void flip(RecordBatch batch, int bit) {
+    int at = batch.position() + bit / Byte.SIZE;
+    batch.buffer().put(at, (byte) (batch.buffer().get(at) ^ (1 << (bit % Byte.SIZE))));
+    batch.writeCrc();
+  }
+
+  private List<RecordBatch> without(RecordBatch lost) {
+    return log.stream().filter(batch -> batch.baseOffset() != lost.baseOffset()).toList();
+  }
+
+  private long state(List<RecordBatch> batches) {
+    return digest(batches, DigestScope.COMPACTED).value();
+  }
+
+  private LogDigest digest(List<RecordBatch> batches, long compactedBefore) {
+    return digest(batches, compactedBefore, KEYS_MAX);
+  }
+
+  private LogDigest digest(List<RecordBatch> batches, long compactedBefore, int keysMax) {
+    DigestCalculation calculation =
+        new DigestCalculation(new DigestScope(new OffsetRange(0, end), compactedBefore), keysMax);
+    do {
+      batches.forEach(calculation::add);
+    } while (calculation.endPass());
+    return calculation.result();
+  }
+
+  private static @Nullable ByteBuffer bytes(String text) {
+    return text.isEmpty() ? null : ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,205 @@
+package dev.ritsem.metadata.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.metadata.controller.ClusterFixture;
+import dev.ritsem.metadata.topic.ComparedDigests.ReplicaDigest;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicPartition;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the controller makes of the digests of three replicas, of which broker 0 leads. */
+class ContentDifferenceTest {
+  private static final TopicPartition PARTITION = new TopicPartition("a", 0);
+  private static final OffsetRange OFFSETS = new OffsetRange(0, 100);
+
+  private final ClusterFixture cluster = ClusterFixture.ofBrokers(5);
+
+  @BeforeEach
+  void onePartition() {
+    cluster.assigned("a", 0, 1, 2);
+  }
+
+  @Test
+  void equalDigestsChangeNothing() {
+    long version = cluster.image.version();
+    compare("AAA");
+
+    assertThat(cluster.image.version()).isEqualTo(version);
+  }
+
+  @Test
+  void anOutvotedFollowerStaysOutOfTheIsrUntilItIsEqual() {
+    assertThat(compare("ABA").isr()).isEqualTo(ids(0, 2));
+    assertThat(partition().admitsToIsr(new BrokerId(1))).isFalse();
+    assertThat(mustRecopy(1, 'B')).isTrue();
+    assertThat(mustRecopy(1, 'A')).as("it has copied the log").isFalse();
+    assertThat(partition().mustRecopy(new BrokerId(1), new OffsetRange(0, 99), 'B')).isFalse();
+
+    assertThat(compare("A-A").admitsToIsr(new BrokerId(1))).isFalse();
+    assertThat(compare("AA-").recovery().difference()).isNull();
+  }
+
+  @Test
+  void anOutvotedLeaderGivesWay() {
+    assertThat(compare("BAA").leader()).isEqualTo(new BrokerId(1));
+    assertThat(partition().isr()).isEqualTo(ids(1, 2));
+    assertThat(mustRecopy(0, 'B')).isTrue();
+  }
+
+  @Test
+  void anOutvotedReplicaRemainsOutvotedWhenTheMajorityIsAway() {
+    compare("ABA");
+    compare("AB-");
+
+    assertThat(mustRecopy(1, 'B')).isTrue();
+  }
+
+  @Test
+  void nothingIsCopiedFromADamagedLeader() {
+    compare("ABA");
+    cluster.fence(2);
+    LogReport intact = cluster.log(partition(), 0, 100);
+    cluster.report(
+        cluster.topic("a"),
+        0,
+        new LogReport(
+            intact.broker(),
+            intact.brokerEpoch(),
+            0,
+            0,
+            0,
+            100,
+            List.of(),
+            0,
+            List.of(new OffsetRange(4, 5)),
+            null,
+            false));
+
+    assertThat(mustRecopy(1, 'B')).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ABC", "AB-"})
+  void withoutAMajorityNothingChangesUntilAnOperatorDecides(String digests) {
+    assertThat(compare(digests).isr()).isEqualTo(ids(0, 1, 2));
+    assertThat(partition().recovery().differs(new BrokerId(1))).isTrue();
+    assertThat(mustRecopy(1, 'B')).isFalse();
+
+    acceptLoss();
+    compare(digests);
+
+    assertThat(mustRecopy(1, 'B')).isTrue();
+  }
+
+  @Test
+  void theOperatorDecidesForTheCurrentLeader() {
+    compare("ABC");
+    reassign(1, 0, 2);
+    cluster.commit(
+        cluster.core.decide(
+            cluster.image,
+            new TopicRequest.ElectLeaders(ElectionType.PREFERRED, List.of(PARTITION))));
+
+    acceptLoss();
+    compare("ABC");
+
+    assertThat(partition().isr()).isEqualTo(ids(1));
+    assertThat(mustRecopy(0, 'A')).isTrue();
+    assertThat(mustRecopy(1, 'B')).isFalse();
+  }
+
+  @Test
+  void aDifferenceIsNotForgottenWhenOnlyOneSideIsCompared() {
+    compare("AB-");
+    cluster.fence(0);
+
+    assertThat(compare("-B-").recovery().difference()).isNotNull();
+  }
+
+  @Test
+  void aNewCopyOfTheLeaderHasNoVote() {
+    reassign(0, 1, 2, 3, 4);
+
+    assertThat(compare("BAABB").leader()).isEqualTo(new BrokerId(1));
+  }
+
+  @Test
+  void theOnlyCopyThatRemainsMustBeTheRightOne() {
+    reassign(0);
+
+    assertThat(compare("A-A").replicas()).as("one was not compared").hasSize(3);
+    assertThat(compare("BAA").replicas()).as("the remaining one is outvoted").hasSize(3);
+    assertThat(compare("AAA").replicas()).as("it is not in sync yet").hasSize(3);
+    cluster.joins("a", 0);
+    assertThat(compare("AAA").replicas()).isEqualTo(ids(0));
+  }
+
+  @Test
+  void anOutvotedReplicaMayBeRemovedButNoDisputedOne() {
+    reassign(0);
+
+    assertThat(compare("ABC").replicas()).hasSize(3);
+    assertThat(compare("AAC").replicas()).isEqualTo(ids(0));
+    assertThat(partition().recovery().difference()).isNull();
+  }
+
+  @Test
+  void digestsOfAnEarlierLeaderEpochAreRejected() {
+    cluster.fence(0);
+    TopicRequest.ReportDigests late =
+        new TopicRequest.ReportDigests(
+            new PartitionRef(cluster.topic("a").id(), 0),
+            new ComparedDigests(0, OFFSETS, digests("ABA")));
+
+    assertThatThrownBy(() -> cluster.commit(cluster.core.decide(cluster.image, late)))
+        .hasMessageContaining("another leader");
+  }
+
+  /** A letter for each broker; a hyphen if it has no digest. */
+  private PartitionRegistration compare(String digests) {
+    return cluster.compare("a", 0, digests(digests));
+  }
+
+  private static List<ReplicaDigest> digests(String letters) {
+    return IntStream.range(0, letters.length())
+        .filter(id -> letters.charAt(id) != '-')
+        .mapToObj(id -> new ReplicaDigest(new BrokerId(id), letters.charAt(id)))
+        .toList();
+  }
+
+  private boolean mustRecopy(int id, char digest) {
+    return partition().mustRecopy(new BrokerId(id), OFFSETS, digest);
+  }
+
+  private void acceptLoss() {
+    cluster.commit(
+        cluster.core.decide(
+            cluster.image,
+            new TopicRequest.ElectLeaders(ElectionType.UNCLEAN, List.of(PARTITION))));
+  }
+
+  private void reassign(Integer... target) {
+    cluster.commit(
+        cluster.core.decide(
+            cluster.image,
+            new TopicRequest.AlterReassignments(
+                List.of(new NewReassignment(PARTITION, List.of(target))), true)));
+  }
+
+  private PartitionRegistration partition() {
+    return cluster.topic("a").partitions().get(0);
+  }
+
+  private static List<BrokerId> ids(int... ids) {
+    return Arrays.stream(ids).mapToObj(BrokerId::new).toList();
+  }
+}

@@ -1,0 +1,177 @@
+package dev.ritsem.replication.hosting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.calls.VerificationStatus;
+import dev.ritsem.calls.VerificationStatus.Comparison;
+import dev.ritsem.metadata.topic.ElectionType;
+import dev.ritsem.metadata.topic.NewReassignment;
+import dev.ritsem.metadata.topic.TopicRequest;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.replication.Replicas;
+import dev.ritsem.replication.role.AppendOutcomes;
+import dev.ritsem.replication.role.Batches;
+import dev.ritsem.testing.Patience;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three replicas, of which some have another record although all checksums are valid. */
+@Tag("pre-merge")
+class DifferentReplicasTest {
+  private static final BrokerId ONE = new BrokerId(1);
+  private static final BrokerId TWO = new BrokerId(2);
+  private static final BrokerId THREE = new BrokerId(3);
+  private static final List<BrokerId> ALL = List.of(ONE, TWO, THREE);
+  private static final int RECORDS = 20;
+
+  @TempDir Path home;
+
+  private ReplicationTestCluster cluster;
+  private byte[] original;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster = ReplicationTestCluster.start(home, Map.of("min.insync.replicas", "2"));
+    AppendOutcomes answers = new AppendOutcomes();
+    for (int i = 0; i < RECORDS; i++) {
+      cluster.leader(ONE).append(Batches.allReplicas("value-%02d".formatted(i)), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+    }
+    ALL.forEach(id -> cluster.awaitHighWatermark(id, RECORDS));
+    original = content(ONE);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void equalReplicasAreNotMentioned() {
+    assertThat(verify()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theMajorityRepairsTheLeaderOrAFollower(int id) throws IOException {
+    byte[] altered = alter(new BrokerId(id), 7);
+
+    assertThat(verify()).flatMap(Comparison::differing).containsExactly(id);
+
+    awaitAllEqualTo(original);
+    try (Stream<Path> files = Files.walk(home.resolve("node-" + id))) {
+      assertThat(files.filter(file -> file.toString().matches(".*-stray/.*\\.log")))
+          .singleElement()
+          .satisfies(aside -> assertThat(aside).hasBinaryContent(altered));
+    }
+  }
+
+  @Test
+  void aReplicaThatWasNotComparedIsNamed() {
+    cluster.stop(THREE);
+    cluster.fence(THREE);
+
+    assertThat(verify()).singleElement().extracting(Comparison::failure).asString().contains("[3]");
+  }
+
+  @Test
+  void withoutAMajorityAllCopiesStayUntilAnOperatorDecides() throws IOException {
+    byte[] second = alter(TWO, 7);
+    byte[] third = alter(THREE, 8);
+
+    assertThat(verify()).containsExactly(new Comparison("topic-0", List.of(2, 3), true, null));
+    assertThat(cluster.registration().isr()).isEqualTo(ALL);
+    assertThat(content(TWO)).isEqualTo(second);
+    assertThat(content(THREE)).isEqualTo(third);
+
+    cluster.decide(
+        new TopicRequest.ElectLeaders(
+            ElectionType.UNCLEAN, List.of(ReplicationTestCluster.PARTITION)));
+    awaitAllEqualTo(original);
+  }
+
+  @Test
+  void aReplicaIsComparedBeforeItRejoinsTheIsr() throws IOException {
+    cluster.stop(TWO);
+    cluster.fence(TWO);
+    alter(TWO, 7);
+
+    cluster.restart(TWO);
+
+    cluster.awaitIsr(ONE, TWO, THREE);
+    assertThat(content(TWO)).isEqualTo(original);
+  }
+
+  @Test
+  void theOnlyCopyThatRemainsIsComparedFirst() throws IOException {
+    alter(ONE, 7);
+
+    keepOnlyTheFirstReplica();
+  }
+
+  @Test
+  void theOnlyCopyThatRemainsIsVerifiedFirst() throws IOException {
+    byte[] damaged = original.clone();
+    damaged[damaged.length / 2 - 3] ^= 1;
+    Files.write(cluster.segments(ONE).get(0), damaged);
+
+    keepOnlyTheFirstReplica();
+  }
+
+  private void keepOnlyTheFirstReplica() throws IOException {
+    cluster.decide(
+        new TopicRequest.AlterReassignments(
+            List.of(new NewReassignment(ReplicationTestCluster.PARTITION, List.of(1))), true));
+
+    Patience.await("the others are removed", () -> cluster.registration().replicas().size() == 1);
+    assertThat(content(ONE)).isEqualTo(original);
+  }
+
+  private List<Comparison> verify() {
+    Replicas first = cluster.replicas(ONE);
+    assertThat(first.verify(null, /* start= */ true).toCompletableFuture().join().pending())
+        .isOne();
+    Supplier<VerificationStatus> status =
+        () -> first.verify(null, /* start= */ false).toCompletableFuture().join();
+    Patience.await("the replicas are compared", () -> status.get().pending() == 0);
+    return status.get().comparisons();
+  }
+
+  private void awaitAllEqualTo(byte[] expected) throws IOException {
+    Patience.await(
+        "no difference is known", () -> cluster.registration().recovery().difference() == null);
+    cluster.awaitIsr(ONE, TWO, THREE);
+    for (BrokerId id : ALL) {
+      assertThat(content(id)).isEqualTo(expected);
+    }
+  }
+
+  /** Changes a value, and the checksum with it. All batches have the same size. */
+  private byte[] alter(BrokerId id, int offset) throws IOException {
+    byte[] bytes = content(id);
+    int size = bytes.length / RECORDS;
+    bytes[(offset + 1) * size - 3] ^= 1;
+    RecordBatch.at(ByteBuffer.wrap(bytes), offset * size).writeCrc();
+    Files.write(cluster.segments(id).get(0), bytes);
+    return bytes;
+  }
+
+  private byte[] content(BrokerId id) throws IOException {
+    return Files.readAllBytes(cluster.segments(id).get(0));
+  }
+}

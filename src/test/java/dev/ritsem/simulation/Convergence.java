@@ -70,6 +70,9 @@ final class Convergence {
       return "not all replicas are in sync: "
           + registration.replicas().stream().map(broker -> describe(partition, broker)).toList();
     }
+    if (registration.recovery().difference() != null) {
+      return "the replicas differ: " + registration.recovery().difference();
+    }
     for (BrokerId broker : registration.replicas()) {
       String defect = defect(partition, broker);
       if (defect != null) {

@@ -47,8 +47,11 @@ enum Exclusion {
   REPLICA_JOURNAL("Known bug: the replica journal is not repaired"),
   /** A running broker loses neither a directory nor an active segment. */
   OPEN_FILES("Known bug: a replica that loses open files needs a restart"),
-  /** Copies on the replicas that a reassignment adds or removes do not count. */
-  REASSIGNED_COPIES("Known bug: a reassignment can delete the last intact copy");
+  /**
+   * Copies on the replicas that a reassignment adds do not count, nor do those that it removes once
+   * the final comparison has begun.
+   */
+  REASSIGNED_COPIES("A reassignment verifies the remaining replicas only once");
 
   private static final Set<Exclusion> SWITCHED_OFF =
       Stream.of(System.getProperty("ritsem.simulation.allow", "").split(","))

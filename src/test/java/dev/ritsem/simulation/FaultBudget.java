@@ -5,15 +5,14 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -30,9 +29,6 @@ final class FaultBudget {
   private final ClusterObserver observer;
   private final SparedFiles spared;
   private final VoterBudget voters;
-
-  /** The replicas that a reassignment would remove whose result is not known yet. */
-  private final Map<TopicIdPartition, Set<BrokerId>> leaving = new HashMap<>();
 
   /** For each partition, the last process whose active segment was removed while it ran. */
   private final Map<TopicIdPartition, Life> unlinked = new HashMap<>();
@@ -103,6 +99,7 @@ final class FaultBudget {
     if (partition.scanner(victim).segments(damage.before()).stream().anyMatch(damage::changes)
         || partition.losesActiveSegment(damage)) {
       partition.harm(victim);
+      observer.report(partition.id(), Invariant::segmentsAltered);
     }
     if (Exclusion.PAGE_CACHE.applies()) {
       BitSet offsets = new PageCache(cluster, partition, damage).damagedOffsets();
@@ -133,26 +130,6 @@ final class FaultBudget {
     anyDamage = true;
     partition.harmTier(offsets);
     return true;
-  }
-
-  /** Whether a partition may be moved to these brokers now. */
-  boolean takeReassignment(ObservedPartition partition, List<BrokerId> target) {
-    List<BrokerId> staying = holders(partition).stream().filter(target::contains).toList();
-    BitSet lost = copies(partition, observer.registration(partition).replicas());
-    lost.andNot(copies(partition, staying));
-    lost.clear(0, (int) partition.deletedBefore());
-    if (Exclusion.REASSIGNED_COPIES.applies() && anyDamage && !lost.isEmpty()) {
-      return false;
-    }
-    cluster.brokers().stream()
-        .filter(broker -> !target.contains(broker))
-        .forEach(leavingOf(partition)::add);
-    return true;
-  }
-
-  /** The controller has decided on the last reassignment that was requested. */
-  void reassignmentDecided(ObservedPartition partition) {
-    leavingOf(partition).clear();
   }
 
   /**
@@ -253,16 +230,9 @@ final class FaultBudget {
     if (!Exclusion.REASSIGNED_COPIES.applies()) {
       return registration.replicas();
     }
-    return registration.targetReplicas().stream()
-        .filter(
-            broker ->
-                !registration.addingReplicas().contains(broker)
-                    && !leavingOf(partition).contains(broker))
-        .toList();
-  }
-
-  private Set<BrokerId> leavingOf(ObservedPartition partition) {
-    return leaving.computeIfAbsent(partition.id(), id -> new HashSet<>());
+    List<BrokerId> kept =
+        registration.awaitsComparison() ? registration.targetReplicas() : registration.replicas();
+    return kept.stream().filter(broker -> !registration.addingReplicas().contains(broker)).toList();
   }
 
   private BitSet copies(ObservedPartition partition, List<BrokerId> brokers) {

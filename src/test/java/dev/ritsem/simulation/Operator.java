@@ -71,21 +71,18 @@ final class Operator {
 
   private final Cluster cluster;
   private final Random random;
-  private final FaultBudget budget;
   private final ClusterFaults faults;
   private final Workload workload;
   private final List<Operation> operations;
   private final List<NewTopic> topics;
-  private int reassignments;
   private boolean lossAccepted;
   private boolean over;
 
-  Operator(Cluster cluster, FaultBudget budget, ClusterFaults faults, Workload workload) {
+  Operator(Cluster cluster, ClusterFaults faults, Workload workload) {
     this.workload = workload;
     this.faults = faults;
     this.cluster = cluster;
     this.random = cluster.random();
-    this.budget = budget;
     this.topics = cluster.scenario().topics().stream().map(cluster.mutation()::created).toList();
     this.operations = List.copyOf(cluster.scenario().operations());
   }
@@ -96,7 +93,7 @@ final class Operator {
     List<NewTopic> missing =
         topics.stream().filter(topic -> existing.find(topic.name()) == null).toList();
     if (!missing.isEmpty()) {
-      ask(new CreateTopics(missing, /* validateOnly= */ false), () -> {});
+      ask(new CreateTopics(missing, /* validateOnly= */ false));
     }
     cluster.scheduler().afterMs(AGAIN_MS, this::keepTopics);
   }
@@ -129,7 +126,7 @@ final class Operator {
       return;
     }
     switch (operation) {
-      case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null), () -> {});
+      case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null));
       case REASSIGN -> reassign(partition, cluster.brokers(), factorOf(partition));
       case CHANGE_REPLICATION_FACTOR ->
           reassign(partition, cluster.brokers(), 1 + random.nextInt(Replication.FACTOR_MAX));
@@ -153,21 +150,11 @@ final class Operator {
     List<BrokerId> brokers = new ArrayList<>(candidates);
     Collections.shuffle(brokers, random);
     List<BrokerId> target = brokers.subList(0, factor);
-    if (!budget.takeReassignment(partition, target)) {
-      return;
-    }
-    int number = ++reassignments;
     cluster.trace().fault("%s is to be on %s".formatted(partition.log(), target));
     NewReassignment reassignment =
         new NewReassignment(
             partition.id().topicPartition(), target.stream().map(BrokerId::value).toList());
-    ask(
-        new AlterReassignments(List.of(reassignment), /* factorMayChange= */ true),
-        () -> {
-          if (number == reassignments) {
-            budget.reassignmentDecided(partition);
-          }
-        });
+    ask(new AlterReassignments(List.of(reassignment), /* factorMayChange= */ true));
   }
 
   private void replace(BrokerId leaving) {
@@ -186,7 +173,7 @@ final class Operator {
             AGAIN_MS,
             () -> {
               if (!over && partitionsOn(leaving).isEmpty()) {
-                faults.replace(leaving, () -> ask(new UnregisterBroker(leaving), () -> {}));
+                faults.replace(leaving, () -> ask(new UnregisterBroker(leaving)));
               } else if (!over) {
                 leaveOnceDrained(leaving);
               }
@@ -231,8 +218,7 @@ final class Operator {
       ElectLeaders election =
           new ElectLeaders(ElectionType.UNCLEAN, List.of(partition.id().topicPartition()));
       cluster.mutation().announceLoss(partition);
-      new AcceptedLoss(cluster, workload, partition, () -> ask(election, () -> {}), () -> over)
-          .start();
+      new AcceptedLoss(cluster, workload, partition, () -> ask(election), () -> over).start();
     }
   }
 
@@ -256,8 +242,7 @@ final class Operator {
     ask(
         new AlterTopicConfigs(
             List.of(ConfigAlteration.incremental(ClusterScenario.TOPIC, List.of(change))),
-            /* validateOnly= */ false),
-        () -> {});
+            /* validateOnly= */ false));
   }
 
   private void deleteRecords(ObservedPartition partition) {
@@ -300,7 +285,7 @@ final class Operator {
   private void deleteTopicSometimes(TopicIdPartition partition) {
     if (random.nextInt(ONE_IN_RECREATES) == 0) {
       cluster.trace().fault("the topic is to be deleted");
-      ask(new DeleteTopics(List.of(TopicRef.of(partition.topicId())), null), () -> {});
+      ask(new DeleteTopics(List.of(TopicRef.of(partition.topicId())), null));
     }
   }
 
@@ -325,7 +310,7 @@ final class Operator {
    * Requests are only sent while there is a single controller, so that they are decided in order:
    * another one would stash them until it has recovered.
    */
-  private <R> void ask(ControllerRequest<R> request, Runnable decided) {
+  private <R> void ask(ControllerRequest<R> request) {
     List<BrokerId> controllers = cluster.controllers();
     if (controllers.size() == 1) {
       cluster.inProcess(
@@ -335,8 +320,7 @@ final class Operator {
                   .control()
                   .singleton()
                   .<ControllerReply<R>>ask(
-                      replyTo -> new ControllerActor.Ask<>(request, replyTo),
-                      reply -> decided.run()));
+                      replyTo -> new ControllerActor.Ask<>(request, replyTo), reply -> {}));
     }
   }
 

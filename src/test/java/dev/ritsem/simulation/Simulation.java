@@ -15,6 +15,7 @@ import dev.ritsem.simulation.invariant.OldRecordsAreVerified;
 import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
 import dev.ritsem.simulation.invariant.OneLeaderPerEpoch;
 import dev.ritsem.simulation.invariant.OneWriterPerEpoch;
+import dev.ritsem.simulation.invariant.OnlyAlteredReplicasDiffer;
 import dev.ritsem.simulation.invariant.ReadCommittedIsExact;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.SequencesAreWhole;
@@ -49,6 +50,9 @@ final class Simulation {
 
   /** Several times as many as a long run has, so only a busy loop reaches it. */
   private static final long EVENTS_MAX = 300_000;
+
+  /** The share of the runs that end with an {@link AlteredRecord}. */
+  private static final int ONE_IN_ALTERED = 3;
 
   private final Cluster cluster;
   private final ClusterObserver observer;
@@ -86,6 +90,7 @@ final class Simulation {
         new DeletedRecordsStayDeleted(),
         new NobodyServesThePast(SILENT_AFTER_MS),
         new InSyncReplicasAgree(),
+        new OnlyAlteredReplicasDiffer(),
         new CleanMarksAreTrue(),
         new NoFalseAlarms(),
         new SequencesAreWhole(),
@@ -142,7 +147,7 @@ final class Simulation {
   private Summary runToTheEnd(ProductLog log) {
     FaultBudget budget = new FaultBudget(cluster);
     ClusterFaults faults = new ClusterFaults(cluster, budget);
-    Operator operator = new Operator(cluster, budget, faults, workload);
+    Operator operator = new Operator(cluster, faults, workload);
     cluster.brokers().forEach(cluster::start);
     cluster.membership().start();
     operator.keepTopics();
@@ -157,10 +162,9 @@ final class Simulation {
     operator.stop();
     workload.end();
     Convergence convergence = new Convergence(cluster, workload);
-    if (!runUntil(FINISHED_MS, log, () -> convergence.obstacle() == null)) {
-      throw new AssertionError(
-          "the cluster did not recover: %s; unfinished clients: %s"
-              .formatted(convergence.obstacle(), workload.unfinished()));
+    await(convergence, log);
+    if (cluster.random().nextInt(ONE_IN_ALTERED) == 0 && AlteredRecord.inject(cluster)) {
+      await(convergence, log);
     }
     if (!runUntil(VOTERS_REPAIRED_MS, log, () -> convergence.brokenVoter() == null)) {
       throw new AssertionError("the quorum did not recover: " + convergence.brokenVoter());
@@ -172,6 +176,14 @@ final class Simulation {
         observer.leaderships(),
         observer.image().controllerEpoch(),
         faults.damages());
+  }
+
+  private void await(Convergence convergence, ProductLog log) {
+    if (!runUntil(FINISHED_MS, log, () -> convergence.obstacle() == null)) {
+      throw new AssertionError(
+          "the cluster did not recover: %s; unfinished clients: %s"
+              .formatted(convergence.obstacle(), workload.unfinished()));
+    }
   }
 
   private boolean isFormed() {

@@ -96,6 +96,9 @@ public interface Invariant {
   /** A consumer has received bytes that are no batch with a valid checksum. */
   default void consumedDamage(CommittedLog log, long offset) {}
 
+  /** A fault has changed the segments of a replica in a way that checksums may not reveal. */
+  default void segmentsAltered(CommittedLog log) {}
+
   /** A fault has changed records that a broker has just appended or verified. */
   default void damagedInPageCache(CommittedLog log, BitSet offsets) {}
 

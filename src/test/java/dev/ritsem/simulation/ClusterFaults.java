@@ -267,12 +267,13 @@ final class ClusterFaults {
     }
   }
 
-  /** A broker does not use a log directory again before it restarts. */
   private void free(BrokerId broker) {
     Machine machine = cluster.machine(broker);
     if (full.remove(broker, machine.life())) {
       machine.disk().emptied();
-      end(broker, random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP, () -> {});
+      if (Exclusion.FAILED_DIRECTORY.applies()) {
+        end(broker, random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP, () -> {});
+      }
     }
   }
 

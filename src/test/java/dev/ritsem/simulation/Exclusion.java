@@ -34,10 +34,9 @@ enum Exclusion {
    * detects, and consumers may receive them.
    */
   PAGE_CACHE("Memory errors are not detected"),
-  /**
-   * A whole log directory is replaced only while its broker is down, and the operator helps a
-   * broker that cannot identify one.
-   */
+  /** A broker is restarted after its disk was full, and stopped before a log directory is lost. */
+  FAILED_DIRECTORY("A full, failed or replaced disk needs a restart"),
+  /** The operator helps a broker that cannot tell whether it has the right log directories. */
   LOG_DIRECTORY("A node does not repair the identity of a log directory"),
   /** A voter returns to an old copy of its state only if the other voters can tell. */
   UNWITNESSED_BACKUP("A restored voter needs a witness"),

@@ -13,7 +13,7 @@ final class SparedFiles {
   }
 
   boolean excludes(DamageTrial damage) {
-    return (Exclusion.LOG_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
+    return (Exclusion.FAILED_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage))
         || (Exclusion.REPLICA_JOURNAL.applies() && breaksJournal(damage))
         || (Exclusion.OPEN_FILES.applies() && losesOpenFiles(damage));

@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.UndecidedTransactions.Undecided;
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
@@ -12,6 +13,7 @@ import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -44,6 +46,9 @@ public final class SegmentPatch {
   private int bytes;
   private boolean hasGaps;
 
+  /** Where the last result of {@link #readEnclosed} ends in the patch; 0 before the first. */
+  private int enclosedEnd;
+
   /** Whether the batches were written for an accepted loss on another replica. */
   private boolean hasSubstituteMarkers;
 
@@ -68,6 +73,7 @@ public final class SegmentPatch {
     endOffset = damage.offsets().from();
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
+    enclosedEnd = 0;
   }
 
   /** The damaged offsets. */
@@ -142,6 +148,40 @@ public final class SegmentPatch {
     }
     write(batches.duplicate().limit(at));
     return nextOffset > offsetBefore;
+  }
+
+  /**
+   * The next batch, if the damaged range itself has it. An intact batch between damaged ones counts
+   * as damage, because nothing confirms its offset. The batches of another copy do that, if they
+   * end at its position and at its offset. It confirms no further batch.
+   *
+   * @return no bytes if there is none, or if the log is compacted and its batches may be outdated
+   */
+  public ByteBuffer readEnclosed() {
+    Path records = segment.file().path();
+    if (bytes == enclosedEnd || log.config().compacts()) {
+      return ByteBuffer.allocate(0);
+    }
+    try (DiskFile own = disk.openForReading(records)) {
+      int position = damage.position() + bytes;
+      int end = (int) Math.min(damage.endPosition(), own.size());
+      BatchScanner batches = SegmentLookup.scanner(own, position, end);
+      if (position >= end
+          || !BadSectors.areAbsent(own, position, end)
+          || !batches.next()
+          || batches.batch().baseOffset() != nextOffset
+          || !batches.hasValidChecksum()) {
+        return ByteBuffer.allocate(0);
+      }
+      ByteBuffer batch = ByteBuffer.allocate(batches.endPosition() - position);
+      own.read(batch, position);
+      enclosedEnd = bytes + batch.capacity();
+      return batch.flip();
+    } catch (NoSuchFileException lost) {
+      return ByteBuffer.allocate(0);
+    } catch (IOException e) {
+      throw new LogIoException("read", records, e);
+    }
   }
 
   private boolean isNext(RecordBatch batch) {

@@ -829,6 +829,32 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void theOnlyIntactCopyOfABatchMayLieInsideADamagedRange() throws IOException {
+    int[] starts = new int[5];
+    for (int offset = 1; offset < starts.length; offset++) {
+      starts[offset] = starts[offset - 1] + fromTwin(offset - 1).remaining();
+    }
+    Path segment = segments().get(0);
+    byte[] bytes = disk.content(segment);
+    // The record count, and a base offset: neither neighbour confirms the offset of batch 2.
+    bytes[starts[1] + RecordBatch.HEADER_BYTES - 1] ^= 4;
+    bytes[starts[3] + Long.BYTES - 1] ^= 4;
+    bytes[starts[4] + RecordBatch.HEADER_BYTES] ^= 1;
+    disk.put(segment, bytes);
+    run(log.integrity().verification(/* suspectOnly= */ false));
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 5));
+    SegmentPatch patch = log.integrity().patches().get(0);
+
+    assertThat(patch.readEnclosed().remaining()).as("before any confirmation").isZero();
+    patch.add(fromTwin(1));
+    assertThat(patch.add(patch.readEnclosed())).isTrue();
+
+    assertThat(patch.nextOffset()).isEqualTo(3);
+    patch.add(fromTwin(3));
+    assertThat(patch.readEnclosed().remaining()).as("a damaged batch").isZero();
+  }
+
+  @Test
   void recordsThatAreGivenUpLeaveAGap() throws IOException {
     disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
     readUntilError();

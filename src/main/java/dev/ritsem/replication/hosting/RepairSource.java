@@ -2,6 +2,7 @@ package dev.ritsem.replication.hosting;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.RemoteLog;
+import dev.ritsem.log.SegmentPatch;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.RecordsSlice;
@@ -11,6 +12,7 @@ import dev.ritsem.replication.peer.PeerLinks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -70,6 +72,26 @@ sealed interface RepairSource {
     @Override
     public String toString() {
       return "the records that were set aside";
+    }
+  }
+
+  /** The intact batches inside the damaged ranges themselves. */
+  record Enclosed(List<SegmentPatch> patches, Executor blockingIo) implements RepairSource {
+    @Override
+    public CompletableFuture<ByteBuffer> read(long offset) {
+      return CompletableFuture.supplyAsync(
+          () ->
+              patches.stream()
+                  .filter(patch -> !patch.isComplete() && patch.nextOffset() == offset)
+                  .findFirst()
+                  .map(SegmentPatch::readEnclosed)
+                  .orElseGet(RepairSource::nothing),
+          blockingIo);
+    }
+
+    @Override
+    public String toString() {
+      return "the damaged segment";
     }
   }
 

@@ -141,6 +141,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       sources.add(new RepairSource.Tier(log.view().remote()));
     }
     sources.add(new RepairSource.SetAside(log, parts.blockingIo()));
+    sources.add(new RepairSource.Enclosed(patches, parts.blockingIo()));
     return copyNext();
   }
 

@@ -12,10 +12,12 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a compaction reads, replaces and leaves behind. */
 class CompactionStepsTest extends CompactedLogFixture {
@@ -219,6 +221,35 @@ class CompactionStepsTest extends CompactedLogFixture {
     log.roll();
 
     assertThat(SegmentGroups.of(log.published(), Long.MAX_VALUE, 1_000)).hasSize(groups);
+  }
+
+  @Test
+  void aSegmentWhoseAbortedBatchesAreGoneGetsAnEmptyTransactionIndex() throws IOException {
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, NOW_MS, 1), 0);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
+    closeSegment();
+    clock.advanceMs(Duration.ofDays(2).toMillis());
+    log.expireProducers();
+
+    compact(0);
+    compact(0);
+
+    assertThat(disk.content(LogFileNames.file(DIRECTORY, 0, LogFileNames.TRANSACTION_INDEX)))
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  void aCompactionThatIsAbandonedAfterAnyStepLeavesNothing(int steps) {
+    segment("a", "b", "c");
+    LogCompaction compaction = begin(0, new CleanerLimits(1 << 12, 0.9, 4096, 1));
+    for (int i = 0; i < steps; i++) {
+      compaction.step();
+    }
+
+    compaction.abandon();
+
+    assertNothingIsLeft();
   }
 
   private void assertNothingIsLeft() {

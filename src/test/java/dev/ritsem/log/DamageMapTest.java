@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,9 +34,9 @@ class DamageMapTest {
   private boolean compacted;
 
   /**
-   * Each batch has one record, and is written as its offset. A following {@code !} damages its
-   * value, {@code #} its record count, {@code ?} its whole header, and {@code e2} gives it epoch 2.
-   * The result has the offsets of the intact batches.
+   * Each batch has one record and 69 bytes, and is written as its offset. A following {@code !}
+   * damages its value, {@code #} its record count, {@code ?} its whole header, and {@code e2} gives
+   * it epoch 2. The result has the offsets of the intact batches.
    */
   @ParameterizedTest
   @CsvSource(
@@ -65,6 +66,7 @@ class DamageMapTest {
           100 900 901                |     | 901  | 100 900 901
           100 101? 900 901           |     | 102  | 100 900 901
           100 101! 900 901           |     | 103  | 100
+          100 110 120 121            |     | 115  | 100 110 120 121
           100 101 102                | 102 | 102  | 100 101
           100? 100 101               |     | 100  |
           100 101? 101 102           |     | 100  | 101 102
@@ -180,6 +182,8 @@ class DamageMapTest {
     "100 101 102, -1, 100, 101 102",
     "100 101 102, 69, 100, 101 102",
     "100 101 102, 9000, 100, 101 102",
+    "100 101, 9000, 100, 101",
+    "100! 101, 1, 100, ",
     "100! 101 102, 1, 100, 101 102",
     "100! 101 102, 138, 103, ",
     "100! 101 102, 9000, 100, ",
@@ -188,11 +192,48 @@ class DamageMapTest {
   })
   void batchesWithinAStatedLengthCountOnlyIfThatLengthIsDisproved(
       String batches, int excess, long kept, @Nullable String intact) throws IOException {
-    ByteBuffer segment = ByteBuffer.wrap(segment(batches));
-    segment.putInt(RecordBatch.LENGTH_AT, segment.getInt(RecordBatch.LENGTH_AT) + excess);
-
-    assertThat(intact(segment.array(), OPEN, kept))
+    assertThat(intact(lengthened(segment(batches), 0, excess), OPEN, kept))
         .isEqualTo(Objects.requireNonNullElse(intact, ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"69, 102", "138, ", "9000, 101 102"})
+  void theLengthInADamagedHeaderIsBelievedIfItLeadsToABatchOrToTheEnd(
+      int excess, @Nullable String intact) throws IOException {
+    byte[] segment = lengthened(segment("100! 101 102"), 0, excess);
+    segment[RecordBatch.MAGIC_AT] = 7;
+
+    assertThat(intact(segment, 103, BASE)).isEqualTo(Objects.requireNonNullElse(intact, ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100! 101 102, 101, 0", "100! 101 102, 103, 1", "100! 50 101, 102, 1"})
+  void theFirstEnclosedBatchThatMayBeCommittedIsNoted(String batches, long kept, int noted)
+      throws IOException {
+    assertThat(runs(lengthened(segment(batches), 0, 138), kept))
+        .hasSize(noted)
+        .allMatch(BatchRun::isContradicted);
+  }
+
+  @Test
+  void theSearchContinuesAtTheBatchThatDisprovesALength() throws IOException {
+    assertThat(runs(lengthened(segment("100 101! 102"), 69, 1), BASE))
+        .extracting(BatchRun::position)
+        .containsExactly(0, 138);
+  }
+
+  private List<BatchRun> runs(byte[] segment, long kept) throws IOException {
+    disk.put(FILE, segment);
+    try (DiskFile file = disk.openForReading(FILE)) {
+      return BatchSearch.runsIn(
+          file, BASE, new SegmentBounds(segment.length, OPEN, kept, epochs, compacted));
+    }
+  }
+
+  private static byte[] lengthened(byte[] segment, int position, int excess) {
+    ByteBuffer bytes = ByteBuffer.wrap(segment);
+    int at = position + RecordBatch.LENGTH_AT;
+    return bytes.putInt(at, bytes.getInt(at) + excess).array();
   }
 
   private String intact(byte[] segment, long end, long kept) throws IOException {

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.ControlRecordType;
@@ -36,12 +37,13 @@ class LogLoaderTest extends LogFixture {
     log.flush();
   }
 
-  @Test
-  void aCleanStartChangesNoFile() {
+  @ParameterizedTest
+  @ValueSource(longs = {0, END})
+  void aCleanStartChangesNoFile(long recoveryPoint) {
     log.close();
     disk.beforeChange(() -> fail("a file was changed"));
 
-    log = open(new OpenState(true, END, 0, END));
+    log = open(new OpenState(true, recoveryPoint, 0, END));
 
     assertThat(log.cleaning().candidate(0).upToOffset()).as("flushed segments").isEqualTo(6);
     assertIntact();
@@ -296,6 +298,38 @@ class LogLoaderTest extends LogFixture {
     log = open(new OpenState(true, log.recoveryPoint(), 0, 0));
 
     assertThat(disk.content(index)).isNotEmpty().isEqualTo(intact);
+  }
+
+  @Test
+  void aTransactionIndexThatIsRebuiltBelowTheRecoveryPointIsDurable() throws IOException {
+    Path index = file(4, LogFileNames.TRANSACTION_INDEX);
+
+    crashAndOpen(new OpenState(false, 6, 0, END));
+    disk.forceDirectory(DIRECTORY);
+
+    assertThat(disk.durableCopy().content(index)).isNotEmpty().isEqualTo(disk.content(index));
+  }
+
+  @Test
+  void aRequestForAReplayIsCarriedOutOnce() {
+    log.close();
+    disk.put(file(2, LogFileNames.REPLAY), new byte[0]);
+
+    log = open(new OpenState(true, END, 0, END));
+
+    assertIntact();
+    assertThat(disk.files()).doesNotContain(file(2, LogFileNames.REPLAY));
+  }
+
+  @Test
+  void aGapOfACompactedLogAtTheRecoveryPointCutsNothing() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    disk.put(file(2, LogFileNames.LOG), new byte[0]);
+
+    crashAndOpen(new OpenState(false, 4, 0, 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(END);
+    assertThat(log.integrity().damage()).isEmpty();
   }
 
   private void crashAndOpen(OpenState state) {

@@ -9,6 +9,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -281,6 +282,27 @@ class LogRetentionTest extends LogFixture {
     log.applyRetention();
     log.applyRetention();
     assertThat(log.expiredAwaitFlush()).isTrue();
+  }
+
+  @Test
+  void aSegmentDoesNotExpireByAnIndexOfKafkaUntilThatIsRebuilt() {
+    config = config.with(TopicSettings.RETENTION_MS, 1_000L);
+    append("old");
+    log.roll();
+    clock.advanceMs(10_000);
+    append("young");
+    log.close();
+    disk.lose(DIRECTORY.resolve(IndexChecksums.FILE_NAME));
+    disk.put(
+        DIRECTORY.resolve(LogFileNames.PARTITION_METADATA),
+        ("version: 0\ntopic_id: " + ID.topicId()).getBytes(StandardCharsets.UTF_8));
+    log = open(new OpenState(true, 2, 0, 2));
+
+    assertThat(log.applyRetention()).isZero();
+
+    assertThat(log.derivedFiles().prepareRebuild()).isTrue();
+    log.derivedFiles().rebuild();
+    assertThat(log.applyRetention()).isOne();
   }
 
   private Segment firstSegment() {

@@ -145,6 +145,17 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().manifest().replayFrom()).isEqualTo(2);
   }
 
+  @Test
+  void anEmptySegmentBeyondTheManifestIsRemoved() {
+    Stream.of(0, 2, 4).forEach(baseOffset -> disk.lose(segment(baseOffset)));
+    disk.put(segment(6), new byte[0]);
+
+    log = open(OpenState.UNKNOWN.with(manifest(4, 0), 0));
+
+    assertThat(log.integrity().isShort()).isTrue();
+    assertThat(disk.files()).doesNotContain(segment(6));
+  }
+
   private LogManifest manifest(long flushedOffset, int sealed) {
     return new LogManifest(
         0,

@@ -11,6 +11,7 @@ import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.testing.OldMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -170,6 +171,21 @@ class ProducerReplayTest extends LogFixture {
     log = open(new OpenState(false, SECOND_BASE + 1, SECOND_BASE, SECOND_BASE + 1));
 
     assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isEqualTo(!emptied);
+  }
+
+  @Test
+  void aTransactionWithoutBatchesIsEndedInTheSnapshotAfterAGapBetweenSegments() {
+    appendKeyed(1);
+    log.flush();
+    deleteFirstSegment();
+    disk.put(LogFileNames.file(DIRECTORY, 10, LogFileNames.LOG), OldMessages.of(2, 10, 1, 1));
+
+    for (long recoveryPoint : new long[] {10, 11}) {
+      disk.killProcess();
+      log = open(new OpenState(false, recoveryPoint, SECOND_BASE, 11));
+
+      assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
+    }
   }
 
   private void abortAndCompact() {

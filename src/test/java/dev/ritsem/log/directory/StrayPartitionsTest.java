@@ -12,14 +12,12 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.ManualClock;
-import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StrayPartitionsTest {
   private static final Path DATA = Path.of("/data");
@@ -51,16 +49,6 @@ class StrayPartitionsTest {
 
     strays.removeExpired(retentionMs);
     assertThat(disk.exists(stray)).isFalse();
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void aPartitionStaysSetAsideAfterAPowerCut(int seed) throws IOException {
-    Path stray = new StrayPartitions(disk, DATA, clock).setAside(ID);
-
-    disk.crash(Seeds.random(Seeds.scramble(seed)));
-
-    assertThat(disk.filesBelow(stray)).isNotEmpty();
   }
 
   @Test

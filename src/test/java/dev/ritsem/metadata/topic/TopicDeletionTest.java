@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopicDeletionTest {
@@ -145,7 +144,6 @@ class TopicDeletionTest {
   }
 
   @Test
-  @Tag("no-mutants")
   void theNumberOfDeletedPartitionsPerRequestIsLimited() {
     List<NewTopic> topics =
         IntStream.range(0, RequestLimits.EVENTS_MAX)

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, release, docs, other]
+        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, release, docs, mutation, other]
     # --init reaps the nodes that tests kill. The full-disk tests mount a tmpfs, which needs --privileged.
     container:
       image: debian:12
@@ -40,4 +40,6 @@ jobs:
         uses: actions/upload-artifact@v5
         with:
           name: test-logs-${{ matrix.part }}
-          path: target/test-logs
+          path: |
+            target/test-logs
+            target/mutation

@@ -27,6 +27,7 @@ public final class DigestReading implements LogWork {
   private final PublishedView view;
   private final int interruptions;
   private final DigestScope scope;
+  private final int passesMax;
   private final DigestCalculation calculation;
 
   // The next batch.
@@ -36,7 +37,8 @@ public final class DigestReading implements LogWork {
 
   private boolean ended;
 
-  DigestReading(Log log, DigestScope scope) {
+  DigestReading(Log log, DigestScope scope, int passesMax) {
+    this.passesMax = passesMax;
     this.log = log;
     this.view = log.published();
     this.interruptions = log.cleaning().interruptions();
@@ -58,7 +60,7 @@ public final class DigestReading implements LogWork {
 
   @Override
   public Step step() {
-    if (!log.cleaning().isAt(interruptions)) {
+    if (!log.cleaning().isAt(interruptions) || calculation.passesLeft() > passesMax) {
       return overtaken();
     }
     if (index < view.segmentCount() && nextOffset < scope.offsets().to()) {

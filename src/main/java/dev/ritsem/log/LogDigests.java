@@ -33,9 +33,10 @@ public final class LogDigests {
   /**
    * Begins to compute a digest. For the writer's thread; does not block.
    *
+   * @param passesMax the reading ends without a result if the keys need more passes over the log
    * @return empty if the log is suspect, lacks some of the offsets, or was compacted beyond them
    */
-  public Optional<DigestReading> begin(DigestScope scope) {
+  public Optional<DigestReading> begin(DigestScope scope, int passesMax) {
     PublishedView view = log.published();
     OffsetRange offsets = scope.offsets();
     if (log.integrity().isSuspect()
@@ -45,7 +46,7 @@ public final class LogDigests {
       return Optional.empty();
     }
     readings.incrementAndGet();
-    return Optional.of(new DigestReading(log, scope));
+    return Optional.of(new DigestReading(log, scope, passesMax));
   }
 
   /** About where the newest bytes of the log begin. Any thread; reads nothing. */

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Two replicas of one compacted log, with different segment sizes. */
@@ -37,8 +38,8 @@ class LogDigestsTest {
     assertThat(digest(log, common)).isEqualTo(digest(other, common));
     assertThat(digest(log, common).value())
         .isNotEqualTo(digest(log, new DigestScope(new OffsetRange(11, 32), 0)).value());
-    assertThat(other.digests().begin(new DigestScope(new OffsetRange(10, 33), 0))).isEmpty();
-    assertThat(other.digests().begin(state(RECORDS + 1))).isEmpty();
+    assertThat(begin(other, new DigestScope(new OffsetRange(10, 33), 0))).isEmpty();
+    assertThat(begin(other, state(RECORDS + 1))).isEmpty();
   }
 
   @Test
@@ -48,12 +49,12 @@ class LogDigestsTest {
     assertThat(log.view().sizeInBytes()).isLessThan(other.view().sizeInBytes());
     assertThat(digest(log, state(RECORDS)).value())
         .isEqualTo(digest(other, state(RECORDS)).value());
-    assertThat(log.digests().begin(state(RECORDS - 1))).isEmpty();
+    assertThat(begin(log, state(RECORDS - 1))).isEmpty();
   }
 
   @Test
   void noSegmentIsReplacedWhileItIsRead() {
-    DigestReading reading = log.digests().begin(state(RECORDS)).orElseThrow();
+    DigestReading reading = begin(log, state(RECORDS)).orElseThrow();
     assertThat(compact()).isEqualTo(LogWork.End.OVERTAKEN);
 
     reading.abandon();
@@ -61,8 +62,16 @@ class LogDigestsTest {
   }
 
   @Test
+  void aReadingThatNeedsTooManyPassesEnds() {
+    DigestReading reading = log.digests().begin(state(RECORDS), /* passesMax= */ 0).orElseThrow();
+
+    assertThat(run(reading)).isEqualTo(LogWork.End.OVERTAKEN);
+    assertThat(log.digests().isReading()).isFalse();
+  }
+
+  @Test
   void aTruncationEndsTheReading() {
-    DigestReading reading = log.digests().begin(state(RECORDS)).orElseThrow();
+    DigestReading reading = begin(log, state(RECORDS)).orElseThrow();
     log.truncateTo(5);
 
     assertThat(run(reading)).isEqualTo(LogWork.End.OVERTAKEN);
@@ -77,10 +86,9 @@ class LogDigestsTest {
     bytes[bytes.length - 3] ^= 1;
     disk.put(segment, bytes);
 
-    assertThat(run(log.digests().begin(state(RECORDS)).orElseThrow()))
-        .isEqualTo(LogWork.End.OVERTAKEN);
+    assertThat(run(begin(log, state(RECORDS)).orElseThrow())).isEqualTo(LogWork.End.OVERTAKEN);
     assertThat(log.integrity().needsVerification()).isTrue();
-    assertThat(log.digests().begin(state(RECORDS))).isEmpty();
+    assertThat(begin(log, state(RECORDS))).isEmpty();
   }
 
   @Test
@@ -113,12 +121,16 @@ class LogDigestsTest {
     return opened;
   }
 
+  private static Optional<DigestReading> begin(Log of, DigestScope scope) {
+    return of.digests().begin(scope, /* passesMax= */ 1);
+  }
+
   private static DigestScope state(long end) {
     return new DigestScope(new OffsetRange(0, end), DigestScope.COMPACTED);
   }
 
   private LogDigest digest(Log of, DigestScope scope) {
-    DigestReading reading = of.digests().begin(scope).orElseThrow();
+    DigestReading reading = begin(of, scope).orElseThrow();
     assertThat(run(reading)).isEqualTo(LogWork.End.DONE);
     return reading.result();
   }

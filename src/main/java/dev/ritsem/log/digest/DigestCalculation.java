@@ -136,6 +136,11 @@ public final class DigestCalculation {
     return latest.moveToNextKeys();
   }
 
+  /** About how many passes remain, with the current one, as far as the keys so far show. */
+  public long passesLeft() {
+    return latest == null ? 1 : latest.rangesLeft();
+  }
+
   /** The digest, after the last pass. */
   public LogDigest result() {
     return new LogDigest(scope.offsets(), compactedBefore, sum);

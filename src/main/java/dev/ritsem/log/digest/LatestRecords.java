@@ -83,6 +83,11 @@ final class LatestRecords {
     return sum;
   }
 
+  /** How many ranges remain, with the current one, if they are as wide as that. */
+  long rangesLeft() {
+    return (KEY_HASH_END - from - 1) / Math.max(1, to - from) + 1;
+  }
+
   boolean isFirstPass() {
     return from == FREE + 1;
   }

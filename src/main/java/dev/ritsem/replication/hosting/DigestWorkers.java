@@ -43,6 +43,12 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   /** What a follower and its leader read before the follower joins the ISR. */
   static final long REJOIN_BYTES = 8 << 20;
 
+  /** For about eight million keys. A scrub reads slowly, and the log is not compacted meanwhile. */
+  private static final int SCRUB_PASSES_MAX = 8;
+
+  private static final DigestRequest REJOIN_OFFER =
+      new DigestRequest(Occasion.REJOIN, DigestScope.NOTHING);
+
   sealed interface Command {}
 
   /** See {@link dev.ritsem.replication.ReplicaComparer#digest}. */
@@ -108,6 +114,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
           .complete(
               Optional.of(new LogDigest(scope.offsets(), 0, 0))
                   .filter(empty -> scope.equals(DigestScope.NOTHING)));
+    } else if (idle != null && !idle.isNeeded() && job.request().equals(REJOIN_OFFER)) {
+      // Nothing was written while it was away, and a rolling restart must not open every log.
+      long end = idle.log().logEndOffset();
+      job.reply().complete(Optional.of(new LogDigest(new OffsetRange(end, end), 0, 0)));
     } else if (idle != null) {
       getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> job);
     } else if (replica.status().leaderEpoch().value() != job.leaderEpoch()) {
@@ -115,9 +125,11 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     } else if (scope.equals(DigestScope.NOTHING)) {
       job.reply().complete(offer(replica, job.request().occasion()));
     } else {
+      int passesMax =
+          job.request().occasion() == Occasion.SCRUB ? SCRUB_PASSES_MAX : Integer.MAX_VALUE;
       getContext()
           .pipeToSelf(
-              replica.runOnLog("a digest", log -> log.digests().begin(scope)),
+              replica.runOnLog("a digest", log -> log.digests().begin(scope, passesMax)),
               (begun, fault) ->
                   new Begun(
                       job, replica, begun == null ? null : begun.flatMap(one -> one).orElse(null)));

@@ -1,5 +1,6 @@
 package dev.ritsem.replication.hosting;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -12,10 +13,10 @@ import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.peer.DigestRequest;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +40,15 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
 
   private record Scrubbed(TopicIdPartition id, @Nullable String failure) implements Command {}
 
+  private record Compared(TopicIdPartition id, @Nullable String failure)
+      implements Command, DeadLetterSuppression {}
+
   private final SelfHealing.Parts parts;
   private final BrokerComparer comparer;
   private final TimerScheduler<Command> timers;
 
   private final Set<TopicIdPartition> due = new LinkedHashSet<>();
+  private final Set<TopicIdPartition> comparing = new HashSet<>();
   private long lastTickMs;
   private boolean scrubbing;
 
@@ -73,6 +78,7 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     return newReceiveBuilder()
         .onMessage(Tick.class, message -> onTick())
         .onMessage(Scrubbed.class, this::onScrubbed)
+        .onMessage(Compared.class, this::onCompared)
         .build();
   }
 
@@ -132,18 +138,26 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
                     () -> parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND),
                     parts.registry().repairMetrics()::verified,
                     result)));
-    getContext().pipeToSelf(result.thenCompose(found -> compare(id, found)), (done, fault) -> done);
+    getContext().pipeToSelf(result, (found, fault) -> new Scrubbed(id, found.failure()));
     return this;
   }
 
-  /** On any thread. */
-  private CompletionStage<Scrubbed> compare(TopicIdPartition id, ReplicaVerification.Result local) {
-    if (local.failure() != null) {
-      return CompletableFuture.completedStage(new Scrubbed(id, local.failure()));
-    }
+  /** Comparisons have their own queue, so a long one keeps no other log from being verified. */
+  private void compare(TopicIdPartition id) {
     CompletableFuture<ReplicaComparison.Result> compared = new CompletableFuture<>();
     comparer.compare(new ReplicaComparisons.Request(id, DigestRequest.Occasion.SCRUB, compared));
-    return compared.thenApply(found -> new Scrubbed(id, found.failure()));
+    getContext().pipeToSelf(compared, (found, fault) -> new Compared(id, found.failure()));
+  }
+
+  private Behavior<Command> onCompared(Compared compared) {
+    comparing.remove(compared.id());
+    if (compared.failure() != null) {
+      logger.warn(
+          "{}: not all replicas were compared ({}); run 'ritsem verify' or wait for the next interval",
+          compared.id().topicPartition(),
+          compared.failure());
+    }
+    return this;
   }
 
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {
@@ -153,6 +167,8 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
           "{}: cannot be verified ({}); retrying in the next interval",
           scrubbed.id().topicPartition(),
           scrubbed.failure());
+    } else if (comparing.add(scrubbed.id())) {
+      compare(scrubbed.id());
     }
     return scrubNext();
   }

@@ -113,6 +113,22 @@ class DigestCalculationTest {
   }
 
   @Test
+  void tooManyKeysShowInTheFirstPassOverThem() {
+    for (int i = 0; i < 100; i++) {
+      append(NO_PRODUCER, "key-" + i + "=1");
+    }
+    DigestCalculation calculation =
+        new DigestCalculation(new DigestScope(new OffsetRange(0, end), DigestScope.COMPACTED), 10);
+    log.forEach(calculation::add);
+    assertThat(calculation.endPass()).isTrue();
+    assertThat(calculation.passesLeft()).isOne();
+
+    log.forEach(calculation::add);
+
+    assertThat(calculation.passesLeft()).isBetween(8L, 32L);
+  }
+
+  @Test
   void aGapIsATraceOfCompaction() {
     append(NO_PRODUCER, "a=1");
     RecordBatch superseded = append(NO_PRODUCER, "a=2");

@@ -107,7 +107,7 @@ class DifferentReplicasTest {
 
   @Test
   void aReplicaIsComparedBeforeItRejoinsTheIsr() throws IOException {
-    cluster.stop(TWO);
+    cluster.kill(TWO);
     cluster.fence(TWO);
     alter(TWO, 7);
 

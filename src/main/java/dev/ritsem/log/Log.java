@@ -349,6 +349,15 @@ public final class Log implements Checkpointed {
   }
 
   /**
+   * No longer counts the records from an offset on as flushed. If that is stored before they are
+   * truncated, a crash during the truncation does not make them look lost.
+   */
+  public void lowerRecoveryPoint(long offset) {
+    checkUsable();
+    flusher.truncated(offset, chain.firstBase());
+  }
+
+  /**
    * Like {@link #truncateTo}, for committed records: they are kept in the directory of a stray
    * partition.
    */

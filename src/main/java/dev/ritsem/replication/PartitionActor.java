@@ -343,11 +343,16 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   }
 
   /** The log is as the follower wanted it, and other work may change it again. */
-  void truncated() {
+  /** Returns the next step of the truncation; null if it is complete. */
+  @Nullable Runnable truncated() {
     if (role.role() instanceof FollowerReplica follower) {
       follower.truncated();
     }
-    rebuildDerivedFiles();
+    Runnable nextStep = role.takeTruncation();
+    if (nextStep == null) {
+      rebuildDerivedFiles();
+    }
+    return nextStep;
   }
 
   private Behavior<PartitionCommand> onRoleTimeReached() {

@@ -96,7 +96,10 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
       actor.manifests().sendSoon(log);
     }
     // The next role may be the same one.
-    actor.truncated();
+    Runnable nextStep = actor.truncated();
+    if (nextStep != null) {
+      return begin(nextStep);
+    }
     return nextRole == null ? actor : actor.receive(getContext(), nextRole);
   }
 

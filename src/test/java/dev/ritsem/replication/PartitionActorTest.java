@@ -337,6 +337,9 @@ class PartitionActorTest extends PartitionActorFixture {
     assertThat(
             parent.expectMessageClass(PartitionReplica.LogChanged.class).manifest().flushedOffset())
         .isZero();
+    owner(partition).tell(PartitionCommand.TruncationJournaled.MESSAGE);
+    run(disk); // The record was flushed, so it is removed only now.
+    parent.expectMessageClass(PartitionReplica.LogChanged.class);
     parent.expectNoMessage(Duration.ZERO);
     owner(partition).tell(PartitionCommand.TruncationJournaled.MESSAGE);
     parent.expectMessageClass(PartitionReplica.RoleSettled.class);

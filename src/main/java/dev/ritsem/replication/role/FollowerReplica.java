@@ -67,6 +67,9 @@ public final class FollowerReplica implements ReplicaRole {
   /** Whether a truncation is not durable yet. Until then only the truncation changes the log. */
   private boolean truncating;
 
+  /** The second step of the truncation; null if it has none. */
+  private @Nullable Runnable nextTruncation;
+
   /**
    * The next fetch offset at least: the leader has deleted all records before it, and this empty
    * log begins where the batch with that offset does.
@@ -380,7 +383,7 @@ public final class FollowerReplica implements ReplicaRole {
             offset,
             leaderEpoch);
       }
-      truncate(() -> log.truncateTo(offset));
+      truncateUncommitted(offset);
       return;
     }
     OffsetRange committed = new OffsetRange(offset, before.highWatermark());
@@ -418,6 +421,15 @@ public final class FollowerReplica implements ReplicaRole {
     pause();
   }
 
+  private void truncateUncommitted(long offset) {
+    if (offset < log.recoveryPoint()) {
+      nextTruncation = () -> log.truncateTo(offset);
+      truncate(() -> log.lowerRecoveryPoint(offset));
+    } else {
+      truncate(() -> log.truncateTo(offset));
+    }
+  }
+
   private boolean mayLose(OffsetRange committed, LogView view) {
     return (uncleanEpoch > 0 && view.epochAt(committed.to() - 1) < uncleanEpoch)
         || config.value(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)
@@ -431,8 +443,14 @@ public final class FollowerReplica implements ReplicaRole {
     owner.truncate(truncation);
   }
 
-  /** The truncation is durable: the follower can append again. */
+  /** The truncation is durable: the follower can append again, or requests the next step. */
   public void truncated() {
+    Runnable next = nextTruncation;
+    if (next != null) {
+      nextTruncation = null;
+      truncate(next);
+      return;
+    }
     truncating = false;
     awaitsFlush = tooManyUnflushed();
     owner.viewChanged();

@@ -226,6 +226,23 @@ class FollowerReplicaTest {
   }
 
   @Test
+  void aCrashDuringATruncationDoesNotMakeFlushedRecordsLookLost() {
+    follower.appendAsLeader(Batches.of("x"), 1);
+    follower.appendAsLeader(Batches.of("y"), 1);
+    follower.flush();
+    link.take();
+
+    following.responded(new FollowerFetchResponse.Diverging(ID.topicId(), 0, 3, 1, 1));
+    truncate();
+
+    assertThat(follower.integrity().manifest().flushedOffset()).isOne();
+    assertThat(follower.view().logEndOffset()).as("until that is journaled").isEqualTo(2);
+    assertThat(link.take()).isNull();
+    truncate();
+    assertThat(Objects.requireNonNull(link.take()).fetchOffset()).isOne();
+  }
+
+  @Test
   void committedRecordsAreNotTruncatedUnlessTheElectionWasUnclean() {
     follower.appendAsLeader(Batches.of("x", "y"), 1);
     follower.advanceHighWatermark(2);

@@ -58,6 +58,7 @@ record ClusterScenario(
     Set<Operator.Operation> operations,
     Settings settings) {
   static final String TOPIC = "topic";
+  static final int SEGMENT_BYTES_MIN = 1_500;
 
   /** The replication factor and min.insync.replicas of a topic. */
   record Replication(int factor, int minInSync) {
@@ -110,7 +111,7 @@ record ClusterScenario(
         1 + random.nextInt(2),
         Replication.draw(random),
         flushBeforeAck,
-        1_500 + random.nextInt(8_000),
+        SEGMENT_BYTES_MIN + random.nextInt(8_000),
         cleanup,
         tiered,
         random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,
@@ -332,7 +333,8 @@ record ClusterScenario(
                         || fault == Fault.TIER_FAILURE
                         || fault == Fault.DAMAGED_OBJECT
                         || (fault == Fault.POWER_LOSS && !flushBeforeAck))
-        && !operations.contains(Operator.Operation.ACCEPT_LOSS);
+        && !operations.contains(Operator.Operation.ACCEPT_LOSS)
+        && !operations.contains(Operator.Operation.ACCEPT_LOST_MARKER);
   }
 
   int minInSyncOf(ObservedPartition partition) {

@@ -1,9 +1,13 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.config.Setting;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.simulation.ClusterScenario.Replication;
 import dev.ritsem.simulation.Operator.Operation;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -29,6 +33,12 @@ enum Focus {
   /** A backup of a compacted log is older than the tombstones and markers that remain. */
   MISSED_DELETIONS(EnumSet.of(Fault.RESTORED_BACKUP), EnumSet.of(Operation.ELECT_PREFERRED)),
 
+  /** See {@link LostMarker}. */
+  LOST_MARKER(Set.of(), EnumSet.of(Operation.ACCEPT_LOST_MARKER)),
+
+  /** All records expire while the clients rest, and leader epochs change without any records. */
+  EXPIRED_LOG(EnumSet.of(Fault.KILL), EnumSet.of(Operation.ELECT_PREFERRED)),
+
   /** See {@link AcceptedLoss}. The quorum needs five brokers to outlast two replicas. */
   UNCLEAN_ELECTION(Set.of(), EnumSet.of(Operation.ACCEPT_LOSS));
 
@@ -49,22 +59,35 @@ enum Focus {
         1,
         Replication.DURABLE,
         drawn.flushBeforeAck(),
-        drawn.segmentBytes(),
-        new Cleanup(this == OUTAGE_DAMAGE || this == MISSED_DELETIONS, -1, -1),
+        this == MISSED_DELETIONS ? ClusterScenario.SEGMENT_BYTES_MIN : drawn.segmentBytes(),
+        new Cleanup(
+            this == OUTAGE_DAMAGE || this == MISSED_DELETIONS,
+            -1,
+            this == EXPIRED_LOG ? 2_000 : -1),
         this == TIERED_DAMAGE || (this == UNCLEAN_ELECTION && random.nextInt(8) > 0),
         restMs(random),
-        this == MISSED_DELETIONS && random.nextBoolean(),
+        this == LOST_MARKER || (this == MISSED_DELETIONS && random.nextBoolean()),
         this == GROUP_DAMAGE,
         drawn.keyIndex(),
         drawn.logDirectories(),
         faults,
         operations,
-        drawn.settings());
+        drawn.settings().overriddenBy(settings(), "the focus"));
+  }
+
+  private Map<Setting<?>, String> settings() {
+    return switch (this) {
+      case MISSED_DELETIONS -> Map.of(LogSettings.CLEANER_DELETE_RETENTION_MS, "100");
+      case EXPIRED_LOG ->
+          Map.of(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "60000");
+      default -> Map.of();
+    };
   }
 
   /** Rests also make a run cheaper. */
   private int restMs(Random random) {
     return switch (this) {
+      case EXPIRED_LOG -> 4_000;
       case IDLE_DAMAGE -> 2_000 + random.nextInt(2_000);
       case UNCLEAN_ELECTION, MISSED_DELETIONS -> 300;
       default -> 1_000;

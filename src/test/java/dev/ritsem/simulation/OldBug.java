@@ -204,7 +204,44 @@ enum OldBug {
   CLEAN_MARK_WITHOUT_RECOVERY(
       scenario -> has(scenario, Fault.OLD_IMAGE),
       "CleanMarksAreTrue",
-      new SourceEdit("replication.hosting.ReplicaSupervisor", "&& assigner.hasAllLogs()", ""));
+      new SourceEdit("replication.hosting.ReplicaSupervisor", "&& assigner.hasAllLogs()", "")),
+
+  /**
+   * A replica from an old backup continues, although tombstones and markers after its end are gone.
+   */
+  MISSED_DELETIONS(
+      scenario -> scenario.cleanup().compacts() && has(scenario, Fault.RESTORED_BACKUP),
+      "a key has|a transaction without a marker|ReadCommittedIsExact",
+      new SourceEdit(
+          "replication.role.LeaderResponse",
+          "if (!view.purgeMark().from(request.fetchOffset()).equals(request.purgeMark())) {",
+          "if (false) {")),
+
+  /** Compaction removes each tombstone when it first meets it. Ritsem never had this bug. */
+  TOMBSTONES_DROPPED(
+      scenario -> scenario.cleanup().compacts(),
+      Symptoms.LOST_RECORDS + "|ConsumersMissNothing",
+      new SourceEdit("log.BatchCleaner", "tombstone && horizonReached", "tombstone")),
+
+  /** After the accepted loss of an abort marker, the producer's next commit commits its records. */
+  LOST_MARKER_COMMITS(
+      scenario -> scenario.operations().contains(Operator.Operation.ACCEPT_LOST_MARKER),
+      "ReadCommittedIsExact",
+      new SourceEdit(
+          "log.DamageDiscard", "skip(patch, open.subList(0, room));", "skip(patch, List.of());"),
+      new SourceEdit(
+          "log.SegmentPatch",
+          "abortsTransactions = !aborted.isEmpty();",
+          "abortsTransactions = true;")),
+
+  /** A follower reports lost records when retention overtakes its waiting fetch request. */
+  FALSE_DIVERGENCE(
+      scenario -> scenario.sparesDisks() && scenario.cleanup().retentionMs() >= 0,
+      "NoFalseAlarms.*lacks the committed",
+      new SourceEdit(
+          "replication.role.FollowerReplica",
+          "&& reportedHighWatermark < log.view().highWatermark()",
+          "&& false"));
 
   @SuppressWarnings("ImmutableEnumChecker")
   private final Predicate<ClusterScenario> affected;

@@ -51,6 +51,9 @@ final class Operator {
     RECREATE_TOPIC(15),
     /** Once per run, and only with {@link Focus#UNCLEAN_ELECTION}. */
     ACCEPT_LOSS(0),
+
+    /** Once per run, and only with {@link Focus#LOST_MARKER}. */
+    ACCEPT_LOST_MARKER(0),
     /** Changes a topic config that does not affect which records are kept. */
     RECONFIGURE(25),
     /** Drains a broker, which leaves; a new one joins. Needs more brokers than replicas. */
@@ -134,6 +137,7 @@ final class Operator {
       case SEARCH_BY_TIME -> searchByTime(partition);
       case VERIFY -> verify();
       case ACCEPT_LOSS -> acceptLossOnce();
+      case ACCEPT_LOST_MARKER -> loseMarkerOnce();
       case REPLACE_BROKER -> replace(any(cluster.brokers()));
       case DELETE_RECORDS -> deleteRecords(partition);
       case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
@@ -215,11 +219,22 @@ final class Operator {
     if (!lossAccepted) {
       lossAccepted = true;
       ObservedPartition partition = any(cluster.observer().clientPartitions());
-      ElectLeaders election =
-          new ElectLeaders(ElectionType.UNCLEAN, List.of(partition.id().topicPartition()));
       cluster.mutation().announceLoss(partition);
-      new AcceptedLoss(cluster, workload, partition, () -> ask(election), () -> over).start();
+      new AcceptedLoss(cluster, workload, partition, () -> acceptLoss(partition), () -> over)
+          .start();
     }
+  }
+
+  private void loseMarkerOnce() {
+    if (!lossAccepted) {
+      ObservedPartition partition = any(cluster.observer().clientPartitions());
+      lossAccepted =
+          new LostMarker(cluster, partition, this::verify, () -> acceptLoss(partition)).start();
+    }
+  }
+
+  private void acceptLoss(ObservedPartition partition) {
+    ask(new ElectLeaders(ElectionType.UNCLEAN, List.of(partition.id().topicPartition())));
   }
 
   private void verify() {

@@ -71,6 +71,7 @@ public final class CommittedLog {
   private long latestMs;
 
   private long deletionRequestedBefore;
+  private @Nullable StoredBatch lostMarker;
 
   public CommittedLog(TopicIdPartition partition, Cleanup cleanup, Horizons horizons) {
     this.partition = partition;
@@ -221,8 +222,25 @@ public final class CommittedLog {
         deletionRequestedBefore, expired == 0 ? 0 : batches.get(expired - 1).nextOffset());
   }
 
+  /** No copy of a marker remains. Its transaction keeps its outcome. */
+  public void lose(StoredBatch marker) {
+    lostMarker = marker;
+    newest.clear((int) marker.baseOffset());
+  }
+
+  /** {@link ReadCommittedIsExact} judges what has taken the place of a lost marker. */
+  private boolean replacesLostMarker(StoredBatch batch) {
+    return lostMarker != null
+        && batch.baseOffset() == lostMarker.baseOffset()
+        && batch.nextOffset() == lostMarker.nextOffset()
+        && (batch.isMarker() || batch.records().isEmpty());
+  }
+
   /** Whether a batch is a committed one, or what compaction may have made of it. */
   public boolean contains(StoredBatch batch) {
+    if (replacesLostMarker(batch)) {
+      return true;
+    }
     StoredBatch original = at(batch.baseOffset());
     return original != null
         && original.isAppendOf(batch)

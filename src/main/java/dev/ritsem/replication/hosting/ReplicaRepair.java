@@ -116,7 +116,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Copied.class, this::onCopied)
-        .onMessage(Discarded.class, discarded -> apply(discarded.patches()))
+        .onMessage(Discarded.class, this::onDiscarded)
         .onMessage(LeaderRead.class, this::onLeaderRead)
         .onMessage(ReadTimedOut.class, this::onReadTimedOut)
         .onMessage(Ended.class, this::onEnded)
@@ -226,6 +226,10 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       return this;
     }
     return contradicted ? readLeader(log.tiering().verifiedUpTo()) : finish(null, patches);
+  }
+
+  private Behavior<Command> onDiscarded(Discarded discarded) {
+    return apply(discarded.patches());
   }
 
   private Behavior<Command> apply(List<SegmentPatch> usable) {

@@ -215,7 +215,9 @@ enum OldBug {
       new SourceEdit(
           "replication.role.LeaderResponse",
           "if (!view.purgeMark().from(request.fetchOffset()).equals(request.purgeMark())) {",
-          "if (false) {")),
+          "if (false) {"),
+      new SourceEdit(
+          "log.digest.DigestCalculation", "compactedBefore, sum);", "compactedBefore, 0);")),
 
   /** Compaction removes each tombstone when it first meets it. Ritsem never had this bug. */
   TOMBSTONES_DROPPED(

@@ -80,7 +80,7 @@ enum OldBug {
   /** A log consists of whichever segment files are found. */
   MISSING_SEGMENT(
       scenario -> has(scenario, Fault.LOST_FILE),
-      "LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
+      "OneIntactCopyRemains|LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
       new SourceEdit(
           "log.LogLoader",
           "ManifestCheck.of(disk, directory, state.manifest(), found, expected(found), setAside)",
@@ -162,7 +162,7 @@ enum OldBug {
   /** Nothing verifies records after their append, so damage on the leader reaches the consumers. */
   DAMAGED_LEADER(
       scenario -> !scenario.tiered() && has(scenario, Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK),
-      "ConsumersMissNothing|the consumer is at",
+      "OldRecordsAreVerified|ConsumersMissNothing|the consumer is at",
       Edits.notScrubbed(ClusterScenario.TOPIC),
       Edits.readUnverified(ClusterScenario.TOPIC),
       Edits.FOLLOWER_REPORTS_IGNORED),
@@ -172,6 +172,7 @@ enum OldBug {
       scenario -> scenario.groups() && has(scenario, Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK),
       "CommittedOffsetsStay|group-\\d+: offset",
       Edits.notScrubbed("__consumer_offsets"),
+      new SourceEdit("log.DigestReading", "segment.health().suspect();", ""),
       Edits.readUnverified("__consumer_offsets"),
       Edits.FOLLOWER_REPORTS_IGNORED),
 

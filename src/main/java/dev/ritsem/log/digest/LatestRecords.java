@@ -9,7 +9,8 @@ import java.security.NoSuchAlgorithmException;
  * hashes lie in a range, and narrows the range when there are too many. The caller passes the
  * records again for the next range.
  *
- * <p>Open addressing with linear probing, at most half full. Not thread-safe.
+ * <p>Open addressing, at most half full. Double hashing keeps a producer from choosing keys that
+ * form one long chain. Not thread-safe.
  */
 final class LatestRecords {
   /** In place of a record's hash: the key has no value. */
@@ -40,6 +41,11 @@ final class LatestRecords {
   void put(ByteBuffer key, long recordHash) {
     sha256.update(key.duplicate());
     put((ByteBuffer.wrap(sha256.digest()).getLong() >>> 2) + 1, recordHash);
+  }
+
+  /** As above, for the hash of a key. */
+  void put(long keyHash, long recordHash) {
+    insert(keyHash, recordHash);
     while (size > keysMax) {
       to = from + (to - from + 1) / 2;
       rebuild(keys.length);
@@ -49,14 +55,15 @@ final class LatestRecords {
     }
   }
 
-  private void put(long keyHash, long recordHash) {
+  private void insert(long keyHash, long recordHash) {
     if (keyHash < from || keyHash >= to) {
       return;
     }
     int mask = keys.length - 1;
     int slot = (int) keyHash & mask;
+    int step = (int) (keyHash >>> Integer.numberOfTrailingZeros(keys.length)) | 1;
     while (keys[slot] != FREE && keys[slot] != keyHash) {
-      slot = (slot + 1) & mask;
+      slot = (slot + step) & mask;
     }
     size += keys[slot] == FREE ? 1 : 0;
     keys[slot] = keyHash;
@@ -70,7 +77,7 @@ final class LatestRecords {
     records = new long[slots];
     size = 0;
     for (int slot = 0; slot < oldKeys.length; slot++) {
-      put(oldKeys[slot], oldRecords[slot]);
+      insert(oldKeys[slot], oldRecords[slot]);
     }
   }
 
@@ -94,9 +101,11 @@ final class LatestRecords {
 
   /** Forgets all keys and continues with the next range; false if this one was the last. */
   boolean moveToNextKeys() {
-    long width = to - from;
+    long remaining = KEY_HASH_END - to;
+    long width = Math.min(to - from, remaining);
     from = to;
-    to = Math.min(KEY_HASH_END - width, from) + width;
+    // The range widens again after a cluster of hashes.
+    to = from + (size > keysMax / 4 ? width : Math.min(2 * width, remaining));
     rebuild(SLOTS_MIN);
     return from < to;
   }

@@ -210,8 +210,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     CompletableFuture<Void> unused = job.reply().thenRun(work::cancel);
     getContext()
         .pipeToSelf(
-            work.end().thenApply(done -> done.map(DigestReading::result).orElse(null)),
-            (digest, fault) -> new Ended(job, digest, fault));
+            work.end()
+                .thenApply(done -> done.map(DigestReading::result).orElse(null))
+                .handle((digest, fault) -> new Ended(job, digest, fault)),
+            (ended, fault) -> ended);
   }
 
   private Behavior<Command> onEnded(Ended ended) {

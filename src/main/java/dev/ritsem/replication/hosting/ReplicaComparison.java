@@ -176,8 +176,9 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     timers.startSingleTimer(new TimedOut(), read == null ? OFFER_TIMEOUT : readingTimeout);
     getContext()
         .pipeToSelf(
-            CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new)),
-            (all, fault) -> new Answered(round, read));
+            CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
+                .handle((all, fault) -> new Answered(round, read)),
+            (answered, fault) -> answered);
     return this;
   }
 
@@ -283,9 +284,10 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
 
   private Behavior<Command> finish(ComparedDigests digests, PartitionRegistration partition) {
     List<BrokerId> compared = digests.replicas();
-    if (digests.areEqual()) {
-      replica.rejoinGate().letIn(compared, parts.clock().nanoTime());
-    }
+    // Also those that have outvoted the leader: only an in-sync replica can replace it.
+    List<BrokerId> agreeing =
+        compared.stream().filter(id -> !partition.recovery().differs(id)).toList();
+    replica.rejoinGate().letIn(agreeing, parts.clock().nanoTime());
     List<BrokerId> missing =
         partition.replicas().stream().filter(id -> !compared.contains(id)).toList();
     return finish(

@@ -118,6 +118,21 @@ class DifferentReplicasTest {
   }
 
   @Test
+  void theMajorityJoinsAndReplacesALeaderThatIsAloneInTheIsr() throws IOException {
+    cluster.stop(TWO);
+    cluster.fence(TWO);
+    cluster.stop(THREE);
+    cluster.fence(THREE);
+    alter(ONE, 7);
+
+    cluster.restart(TWO);
+    cluster.restart(THREE);
+
+    cluster.awaitIsr(ONE, TWO, THREE);
+    awaitAllEqualTo(original);
+  }
+
+  @Test
   void theOnlyCopyThatRemainsIsComparedFirst() throws IOException {
     alter(ONE, 7);
 

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *       replicas have are lost.
  *   <li>A reassignment completes when all added replicas are in sync, or all remaining ones if
  *       these are fewer than before, and a remaining replica can lead. It removes replicas only
- *       when all in-sync replicas have read their logs and found them equal.
+ *       when all in-sync replicas have read their logs and found them equal. It waits while
+ *       replicas differ without a majority.
  *   <li>The leader is kept if possible. Otherwise the first in-sync replica that can lead is
  *       elected. A broker in controlled shutdown still leads if no other replica can.
  *   <li>While the ISR is smaller than {@code min.insync.replicas}, the replicas that leave it are
@@ -427,7 +428,7 @@ final class NextPartitionRegistration {
     }
     List<BrokerId> staying = only(isr, replica -> !removing.contains(replica));
     if (isr.containsAll(PartitionRegistration.awaitedInIsr(replicas, adding, removing))
-        && (removing.isEmpty() || areProvenEqual())
+        && (removing.isEmpty() ? !isDisputed() : areProvenEqual())
         && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))
         && reports.stream()
             .noneMatch(report -> removing.contains(report.broker()) && report.keepsLastCopy())) {
@@ -436,6 +437,11 @@ final class NextPartitionRegistration {
       adding = List.of();
       removing = List.of();
     }
+  }
+
+  /** Added replicas have copied the leader, so their votes must not settle a dispute. */
+  private boolean isDisputed() {
+    return difference != null && !difference.outvoted();
   }
 
   /** Otherwise a removed replica might have the only intact copy, although nobody knows yet. */

@@ -133,6 +133,18 @@ class ContentDifferenceTest {
   }
 
   @Test
+  void moreCopiesOfTheLeaderDoNotSettleADispute() {
+    compare("ABC");
+    reassign(0, 1, 2, 3, 4);
+    cluster.joins("a", 3);
+    cluster.joins("a", 4);
+
+    compare("ABCAA");
+
+    assertThat(mustRecopy(1, 'B')).isFalse();
+  }
+
+  @Test
   void theOnlyCopyThatRemainsMustBeTheRightOne() {
     reassign(0);
 

@@ -191,6 +191,17 @@ class BatchCleanerTest {
     assertThat(cleaner.inflatedBytes()).isBetween(9_000L, 10_000L);
   }
 
+  @Test
+  void anAbortWithoutBatchesDoesNotReachTheNextTransaction() {
+    note("a", 2);
+    BatchCleaner cleaner = cleaner(NOW_MS);
+    cleaner.expect(List.of(new AbortedTransaction(PRODUCER, 0, 1, 2)));
+
+    clean(cleaner, marker(ControlRecordType.ABORT, 1));
+
+    assertThat(clean(cleaner, transactional(2, "a=1"))).isNotNull();
+  }
+
   private BatchCleaner cleaner(long nowMs) {
     return new BatchCleaner(
         newest,

@@ -252,6 +252,52 @@ class CompactionStepsTest extends CompactedLogFixture {
     assertNothingIsLeft();
   }
 
+  @Test
+  void aRecordThatIsTooYoungReplacesNothing() {
+    configure(config.with(TopicSettings.MIN_COMPACTION_LAG_MS, 1_000L));
+    segment("a");
+    clock.advanceMs(2_000);
+    segment("a");
+
+    assertThat(compact(0).cleanedUpToOffset()).isOne();
+    assertThat(committedOffsets()).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aCompactionThatPurgesNothingKeepsThePurgeMark() {
+    segment("a", "a");
+
+    compact(0);
+
+    assertThat(log.view().purgeMark()).isEqualTo(PurgeMark.NONE);
+  }
+
+  @Test
+  void anInheritedPurgeMarkSurvivesAPowerCutAndTheEndOfCompaction() {
+    segment("a");
+    LogManifest manifest = log.integrity().manifest();
+    PurgeMark inherited = PurgeMark.NONE.next(9, 0, NOW_MS);
+    log.cleaning().continueFrom(inherited);
+
+    disk.undoUnforcedNames();
+    disk.killProcess();
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("delete"));
+    log = open(OpenState.UNKNOWN.with(manifest, 0));
+
+    assertThat(log.view().purgeMark()).isEqualTo(inherited);
+  }
+
+  @Test
+  void aPurgeMarkWithoutAManifestIsDerivedAgainAlsoFromAnEmptySegment() {
+    log.cleaning().continueFrom(PurgeMark.NONE.next(9, 0, NOW_MS));
+    log.close();
+    disk.put(LogFileNames.file(DIRECTORY, 5, LogFileNames.LOG), new byte[0]);
+
+    log = open(new OpenState(true, 5, 0, 5));
+
+    assertThat(log.view().purgeMark().offset()).isEqualTo(5);
+  }
+
   private void assertNothingIsLeft() {
     assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(LogFileNames.CLEANED));
     clock.advanceMs(config.fileDeleteDelayMs());

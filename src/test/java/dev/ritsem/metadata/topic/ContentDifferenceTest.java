@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.metadata.controller.ClusterFixture;
+import dev.ritsem.metadata.image.CborFields;
 import dev.ritsem.metadata.topic.ComparedDigests.ReplicaDigest;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicPartition;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,6 +178,33 @@ class ContentDifferenceTest {
 
     assertThatThrownBy(() -> cluster.commit(cluster.core.decide(cluster.image, late)))
         .hasMessageContaining("another leader");
+  }
+
+  @Test
+  void twoOfFourReplicasAreNoMajority() {
+    cluster.assigned("four", 0, 1, 2, 3);
+
+    assertThat(cluster.compare("four", 0, digests("AABC")).isr()).hasSize(4);
+  }
+
+  @Test
+  void anOutvotedReplicaIsNoEligibleLeader() {
+    cluster.apply(
+        new TopicEvent.TopicConfigsChanged(
+            cluster.topic("a").id(), Map.of("min.insync.replicas", "3"), Set.of()));
+
+    assertThat(compare("ABA").eligibleLeaders()).isEmpty();
+  }
+
+  @Test
+  void theSizeEstimateCoversEachDifferingReplica() {
+    List<BrokerId> many = Collections.nCopies(100, new BrokerId(Integer.MAX_VALUE));
+    ContentDifference difference = new ContentDifference(OFFSETS, -1, many, true);
+
+    assertThat(
+            new PartitionRecovery(List.of(), false, List.of(), 0, 0, null, difference)
+                .storedBytesMax())
+        .isGreaterThan(100L * CborFields.NUMBER_BYTES_MAX);
   }
 
   /** A letter for each broker; a hyphen if it has no digest. */

@@ -284,6 +284,14 @@ class NextPartitionRegistrationTest {
         .isGreaterThanOrEqualTo(storedBytes(large) - storedBytes(plain));
   }
 
+  @Test
+  void aLogWhoseEndIsUnknownDoesNotHideWhatAnotherOneHasLost() {
+    LogReport best = report(0, 100, 900);
+
+    assertThat(LogSelection.missingFrom(best, List.of(best, report(1, 50, Long.MAX_VALUE))))
+        .isEqualTo(new OffsetRange(100, 900));
+  }
+
   private static int storedBytes(PartitionRegistration partition) {
     TopicEvent.PartitionChange change =
         new TopicEvent.PartitionChange(new TopicId(1, 2), 0, partition);

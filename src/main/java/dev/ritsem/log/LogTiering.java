@@ -91,7 +91,7 @@ public final class LogTiering {
    *
    * @throws LogIoException if the segment is damaged, or no longer part of the log
    */
-  public void verify(ClosedSegment closed) {
+  public IndexCrcs verify(ClosedSegment closed) {
     PublishedView view = log.published();
     int index = view.floor(closed.baseOffset());
     try {
@@ -105,21 +105,25 @@ public final class LogTiering {
             "damaged offsets %s; it will be uploaded after it is repaired"
                 .formatted(verifier.damage().stream().map(Damage::offsets).toList()));
       }
-      verifyDerivedFiles(view, index, closed);
+      return verifyDerivedFiles(view, index, closed);
     } catch (IOException e) {
       throw new LogIoException("verify", closed.records(), e);
     }
   }
 
-  private void verifyDerivedFiles(PublishedView view, int index, ClosedSegment closed)
+  private IndexCrcs verifyDerivedFiles(PublishedView view, int index, ClosedSegment closed)
       throws IOException {
     Segment segment = view.segments().get(index);
     segment.verifyIndexes();
     log.derivedFiles().rebuild(view, index);
-    if (segment.hasDamagedTransactionIndex() || !closed(view, index).equals(closed)) {
+    if (!closed(view, index).equals(closed)) {
       throw new CorruptFileException(
-          closed.records(), "it will be uploaded after its indexes are rebuilt");
+          closed.records(), "it will be uploaded with its rebuilt indexes");
     }
+    return new IndexCrcs(
+        segment.offsetIndex().file().fileCrc(),
+        segment.timeIndex().file().fileCrc(),
+        segment.transactionIndex().file().fileCrc());
   }
 
   /** The size of the active segment. */

@@ -1,5 +1,7 @@
 package dev.ritsem.tier;
 
+import dev.ritsem.log.IndexCrcs;
+import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.LruCache;
 import dev.ritsem.model.OffsetRange;
@@ -15,6 +17,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +57,24 @@ final class ObjectScans {
   ScannedObject scan(RemoteLogSegmentMetadata segment) throws IOException, RemoteStorageException {
     ScannedObject scanned =
         calls.run(segment.segmentSizeInBytes(), () -> ObjectScan.of(storage, segment));
-    // The offset and time indexes only speed up reads, but read_committed depends on this one.
+    // Readers do without a damaged offset or time index, but must rebuild this one again and again.
     return indexes.hasIntactTransactionIndex(segment)
         ? scanned
         : new ScannedObject(
             scanned.pieces(),
             List.of(new OffsetRange(segment.startOffset(), segment.endOffset() + 1)));
+  }
+
+  /** Whether an object has exactly these indexes. Blocks. */
+  boolean hasIndexes(RemoteLogSegmentMetadata segment, IndexCrcs expected)
+      throws IOException, RemoteStorageException {
+    return expected.equals(
+        new IndexCrcs(
+            CheckpointFile.checksum(indexes.download(segment, IndexType.OFFSET)),
+            CheckpointFile.checksum(indexes.download(segment, IndexType.TIMESTAMP)),
+            segment.isTxnIdxEmpty()
+                ? 0
+                : CheckpointFile.checksum(indexes.download(segment, IndexType.TRANSACTION))));
   }
 
   /** Scans an object, and updates what is known about its damage. Blocks. */

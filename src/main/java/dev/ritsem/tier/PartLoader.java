@@ -272,7 +272,7 @@ final class PartLoader {
       if (later.endOffset() < fromOffset || later.startOffset() > gap) {
         continue;
       }
-      for (AbortedTransaction aborted : node.indexes().abortedTransactions(later)) {
+      for (AbortedTransaction aborted : node.indexes().abortedTransactions(segments, later)) {
         if (aborted.lastOffset() >= segments.abandonedFrom(later)) {
           break;
         }

@@ -1,6 +1,8 @@
 package dev.ritsem.tier;
 
+import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.index.TransactionIndex;
 import dev.ritsem.model.Clock;
 import java.io.EOFException;
 import java.io.IOException;
@@ -136,8 +138,14 @@ final class RemoteIndexes {
   /** An offset before which no record is as new as the timestamp. */
   long offsetBefore(RemoteLogSegmentMetadata segment, long timestampMs)
       throws IOException, RemoteStorageException {
-    ByteBuffer index = index(segment, IndexType.TIMESTAMP);
     long offset = segment.startOffset();
+    ByteBuffer index;
+    try {
+      index = index(segment, IndexType.TIMESTAMP);
+    } catch (DamagedIndexException e) {
+      logger.debug("{}; searching the whole segment", e.getMessage());
+      return offset;
+    }
     for (int at = 0; at + TIME_ENTRY_BYTES <= index.limit(); at += TIME_ENTRY_BYTES) {
       if (index.getLong(at) >= timestampMs) {
         break;
@@ -147,12 +155,31 @@ final class RemoteIndexes {
     return offset;
   }
 
-  /** The transactions whose abort marker is in a segment. */
-  List<AbortedTransaction> abortedTransactions(RemoteLogSegmentMetadata segment)
+  /**
+   * The transactions whose abort marker is in a segment.
+   *
+   * @param segments of the log, from which a damaged index is rebuilt
+   */
+  List<AbortedTransaction> abortedTransactions(
+      RemoteSegments segments, RemoteLogSegmentMetadata segment)
       throws IOException, RemoteStorageException {
-    return segment.isTxnIdxEmpty()
-        ? List.of()
-        : transactions(index(segment, IndexType.TRANSACTION));
+    if (segment.isTxnIdxEmpty()) {
+      return List.of();
+    }
+    try {
+      return transactions(index(segment, IndexType.TRANSACTION));
+    } catch (DamagedIndexException e) {
+      List<AbortedTransaction> rebuilt =
+          new RemoteReplay(storage, calls, this, segments).abortedIn(segment);
+      logger.warn(
+          "{}: {}; rebuilt it from the records",
+          segment.topicIdPartition().topicPartition(),
+          e.getMessage());
+      keep(
+          new Key(segment.remoteLogSegmentId().id(), IndexType.TRANSACTION),
+          TransactionIndex.encode(rebuilt));
+      return rebuilt;
+    }
   }
 
   /** Downloads the transaction index of a segment again, if it has one, and checks it. */
@@ -160,8 +187,8 @@ final class RemoteIndexes {
       throws IOException, RemoteStorageException {
     forget(segment);
     try {
-      List<AbortedTransaction> unused = abortedTransactions(segment);
-      return true;
+      return segment.isTxnIdxEmpty()
+          || isSound(segment, IndexType.TRANSACTION, download(segment, IndexType.TRANSACTION));
     } catch (DamagedIndexException e) {
       return false;
     }
@@ -190,17 +217,27 @@ final class RemoteIndexes {
         return known.index();
       }
     }
-    ByteBuffer read = calls.run(BYTES_MAX, () -> read(segment, type));
+    ByteBuffer read = download(segment, type);
     if (!isSound(segment, type, read)) {
       throw new DamagedIndexException(segment, type, null);
     }
+    keep(key, read);
+    return read;
+  }
+
+  /** Reads an index from the storage, whose backend may verify its checksum. */
+  ByteBuffer download(RemoteLogSegmentMetadata segment, IndexType type)
+      throws IOException, RemoteStorageException {
+    return calls.run(BYTES_MAX, () -> read(segment, type));
+  }
+
+  private void keep(Key key, ByteBuffer index) {
     synchronized (cached) {
-      if (cached.putIfAbsent(key, new Cached(read, clock.nanoTime())) == null) {
-        bytes += read.limit();
+      if (cached.putIfAbsent(key, new Cached(index, clock.nanoTime())) == null) {
+        bytes += index.limit();
       }
     }
     removeUnused(-1);
-    return read;
   }
 
   /** Whether a search in the index ends within the segment. */
@@ -313,7 +350,7 @@ final class RemoteIndexes {
       byte[] content = index.readNBytes(USUAL_BYTES_MAX);
       return ByteBuffer.wrap(
           content.length < USUAL_BYTES_MAX ? content : readLarge(segment, type, content, index));
-    } catch (EOFException e) {
+    } catch (EOFException | CorruptFileException e) {
       throw new DamagedIndexException(segment, type, e);
     } catch (RemoteResourceNotFoundException e) {
       if (type != IndexType.TRANSACTION) {

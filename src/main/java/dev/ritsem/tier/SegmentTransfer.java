@@ -1,6 +1,7 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.log.ClosedSegment;
+import dev.ritsem.log.IndexCrcs;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.OffsetAndEpoch;
@@ -98,13 +99,15 @@ final class SegmentTransfer {
    * Copies a segment and reads it back. Only then does it count as finished, which allows replicas
    * to delete their local records.
    *
+   * @param indexes as they were verified; their files may be damaged before they are read
    * @param tieredEpoch of the topic
    * @return the finished remote segment
    * @throws RemoteStorageException if the storage fails; then nothing remains of the segment there,
    *     or its deletion is repeated later
    * @throws IOException if the metadata cannot be written; then the copy may exist
    */
-  RemoteLogSegmentMetadata copy(TopicIdPartition partition, ClosedSegment segment, int tieredEpoch)
+  RemoteLogSegmentMetadata copy(
+      TopicIdPartition partition, ClosedSegment segment, IndexCrcs indexes, int tieredEpoch)
       throws RemoteStorageException, IOException, InterruptedException {
     RemoteLogSegmentMetadata started = describe(partition, segment, tieredEpoch);
     metrics.count(partition.topic(), Event.COPY_REQUESTS, 1);
@@ -118,7 +121,8 @@ final class SegmentTransfer {
       stored = custom;
       verify(
           started.createWithUpdates(
-              update(started, stored, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)));
+              update(started, stored, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)),
+          indexes);
     } catch (RemoteStorageException | IOException | RuntimeException e) {
       metrics.count(partition.topic(), Event.COPY_ERRORS, 1);
       deleteFailed(
@@ -133,13 +137,18 @@ final class SegmentTransfer {
     return started.createWithUpdates(finished);
   }
 
-  private void verify(RemoteLogSegmentMetadata uploaded)
+  private void verify(RemoteLogSegmentMetadata uploaded, IndexCrcs indexes)
       throws RemoteStorageException, IOException {
     List<OffsetRange> damaged = scans.scan(uploaded).damaged();
     if (!damaged.isEmpty()) {
       throw new DamagedUploadException(
           "offsets %s of %s are damaged or missing when the upload is read back"
               .formatted(damaged.get(0), uploaded.topicIdPartition().topicPartition()));
+    }
+    if (!scans.hasIndexes(uploaded, indexes)) {
+      throw new DamagedUploadException(
+          "an index of the segment at offset %d of %s is damaged when the upload is read back"
+              .formatted(uploaded.startOffset(), uploaded.topicIdPartition().topicPartition()));
     }
     scans.scanned(uploaded);
   }

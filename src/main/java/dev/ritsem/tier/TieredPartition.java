@@ -1,6 +1,7 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.log.ClosedSegment;
+import dev.ritsem.log.IndexCrcs;
 import dev.ritsem.log.LogTiering;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLogState;
@@ -255,8 +256,8 @@ final class TieredPartition {
     if (tiering == null) {
       return false;
     }
-    tiering.verify(segment);
-    RemoteLogSegmentMetadata copied = transfer.copy(name, segment, log.tieredEpoch());
+    IndexCrcs indexes = tiering.verify(segment);
+    RemoteLogSegmentMetadata copied = transfer.copy(name, segment, indexes, log.tieredEpoch());
     unlisted = new Upload(copied.remoteLogSegmentId(), copied.eventTimestampMs());
     return refresh();
   }

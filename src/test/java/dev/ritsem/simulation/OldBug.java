@@ -46,7 +46,10 @@ enum OldBug {
   DAMAGED_SEGMENT_UPLOADED(
       scenario -> scenario.tiered() && hasDamage(scenario) && !has(scenario, Fault.TIER_FAILURE),
       Symptoms.LOST_RECORDS,
-      new SourceEdit("tier.TieredPartition", "tiering.verify(segment);", ""),
+      new SourceEdit(
+          "log.LogTiering",
+          "verifier.verify(Integer.MAX_VALUE); view.verified(index, verifier);",
+          ""),
       new SourceEdit("tier.SegmentTransfer", "scans.scan(uploaded).damaged();", "List.of();"),
       Edits.DELETED_WITHOUT_VERIFIED_COPY),
 

@@ -114,24 +114,17 @@ final class SimulatedTier {
 
   private String damageContent(Path file) {
     byte[] bytes = SegmentScanner.content(objects, file);
-    int exposed =
-        Exclusion.OBJECT_INDEXES.applies() ? ObservedStore.recordBytes(bytes) : bytes.length;
     Fault fault = any(Stream.of(Fault.values()).filter(Fault::changesContent).toList());
     ContentDamage.Result result =
         ContentDamage.of(
             fault,
             new ContentDamage.Target(
-                Arrays.copyOf(bytes, exposed),
+                bytes,
                 List.copyOf(SegmentScanner.batchesIn(bytes).keySet()),
                 new byte[0],
                 () -> SegmentScanner.content(objects, any(objects.files()))),
             random);
-    byte[] changed = result.bytes();
-    if (changed.length == exposed) {
-      System.arraycopy(changed, 0, bytes, 0, exposed);
-      changed = bytes;
-    }
-    objects.put(file, changed);
+    objects.put(file, result.bytes());
     return "has %s: %s".formatted(fault, result.description());
   }
 

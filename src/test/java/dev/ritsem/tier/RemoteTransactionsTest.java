@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.TestBatches;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,17 +55,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
   @ValueSource(booleans = {true, false})
   void aLostSegmentWithAMarkerStopsOnlyReadersOfCommittedRecords(
       boolean inMetadata, @TempDir Path directory) throws Exception {
-    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
-    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
-    log.roll();
-    log.appendAsLeader(
-        TestBatches.validated(
-            BatchBuilder.endTransaction(
-                ControlRecordType.ABORT, 0, PRODUCER, (short) 0, clock.nowMs()),
-            clock.nowMs()),
-        0);
-    log.roll();
-    append(log, 1, 0);
+    Log log = withAbortedTransaction(directory);
     work(lead(log, 1));
     assertThat(log.applyRetention()).isEqualTo(2);
     RemoteLogSegmentMetadata withMarker = remote.segments().get(1);
@@ -76,6 +70,53 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     assertThatThrownBy(() -> abortedAtTheStart(log)).isInstanceOf(WireException.class);
     assertThat(read(log, 0).hasRemaining()).isTrue();
     log.abandon();
+  }
+
+  /** The transaction begins in the object before the one with its marker. */
+  @Test
+  void aDamagedTransactionIndexIsRebuiltFromTheRecords(@TempDir Path directory) throws Exception {
+    Log log = withAbortedTransaction(directory);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(2);
+    RemoteLogSegmentMetadata withMarker = remote.segments().get(1);
+    indexes.forget(withMarker);
+
+    remote.damageFile(withMarker, IndexType.TRANSACTION.name(), bytes -> new byte[3]);
+
+    assertThat(abortedAtTheStart(log)).isOne();
+    log.abandon();
+  }
+
+  @Test
+  void aDamagedTransactionIndexIsRebuiltBeforeItsUpload(@TempDir Path directory) throws Exception {
+    Log log = withAbortedTransaction(directory);
+    Path index = LogFileNames.file(directory, 1, LogFileNames.TRANSACTION_INDEX);
+    byte[] bytes = Files.readAllBytes(index);
+    bytes[9] ^= 1;
+    Files.write(index, bytes);
+
+    work(lead(log, 1));
+
+    assertThat(log.applyRetention()).isEqualTo(2);
+    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    assertThat(log.view().abortedTransactions(0, 1))
+        .containsExactly(new AbortedTransaction(PRODUCER, 0, 1, 2));
+    log.abandon();
+  }
+
+  private Log withAbortedTransaction(Path directory) {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    log.roll();
+    log.appendAsLeader(
+        TestBatches.validated(
+            BatchBuilder.endTransaction(
+                ControlRecordType.ABORT, 0, PRODUCER, (short) 0, clock.nowMs()),
+            clock.nowMs()),
+        0);
+    log.roll();
+    append(log, 1, 0);
+    return log;
   }
 
   private void moveClosedSegments(Log log, TieredPartition partition) throws Exception {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.zip.CRC32C;
 
 /**
  * An immutable snapshot of the entries of an {@link IndexFile}, for any thread. The entries are
@@ -196,6 +197,16 @@ final class IndexEntries {
     ByteBuffer all = ByteBuffer.allocate((blockCount() + 1) * Integer.BYTES);
     all.asIntBuffer().put(blocks.checksums().duplicate()).put(crc(bytesFrom(tailStart())));
     return (long) count << Integer.SIZE | Integer.toUnsignedLong(crc(all));
+  }
+
+  /** The CRC-32C of a file with exactly these entries. */
+  long fileCrc() throws IOException {
+    CRC32C crc = new CRC32C();
+    for (int number = 0; number < blockCount(); number++) {
+      crc.update(block(number).duplicate().clear());
+    }
+    crc.update(bytesFrom(tailStart()));
+    return crc.getValue();
   }
 
   private ByteBuffer block(int number) throws IOException {

@@ -191,6 +191,19 @@ public final class IndexFile {
     }
   }
 
+  /**
+   * The CRC-32C that a copy of the file must have. Blocks.
+   *
+   * @throws CorruptFileException if the index is damaged
+   */
+  public long fileCrc() throws IOException {
+    Long crc = search(IndexEntries::fileCrc);
+    if (crc == null) {
+      throw new CorruptFileException(path(), "it must be rebuilt");
+    }
+    return crc;
+  }
+
   // Reading.
 
   /** Searches the entries; null if the index is damaged. */

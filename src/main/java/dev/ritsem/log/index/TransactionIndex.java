@@ -68,13 +68,21 @@ public final class TransactionIndex {
     if (!present && file.damage() == null) {
       create();
     }
-    file.append(
-        ByteBuffer.allocate(ENTRY_BYTES)
-            .putShort(CURRENT_VERSION)
-            .putLong(aborted.producerId())
-            .putLong(aborted.firstOffset())
-            .putLong(aborted.lastOffset())
-            .putLong(aborted.lastStableOffset()));
+    file.append(encode(List.of(aborted)));
+  }
+
+  /** The content of a file with these entries. */
+  public static ByteBuffer encode(List<AbortedTransaction> entries) {
+    ByteBuffer content = ByteBuffer.allocate(entries.size() * ENTRY_BYTES);
+    for (AbortedTransaction aborted : entries) {
+      content
+          .putShort(CURRENT_VERSION)
+          .putLong(aborted.producerId())
+          .putLong(aborted.firstOffset())
+          .putLong(aborted.lastOffset())
+          .putLong(aborted.lastStableOffset());
+    }
+    return content.flip();
   }
 
   /** Creates the file of an index without entries. */

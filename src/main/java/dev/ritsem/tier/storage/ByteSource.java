@@ -6,12 +6,15 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Parts of files and arrays, one after the other, that can be read more than once. */
@@ -85,6 +88,13 @@ final class ByteSource {
   /** All bytes. Reading fails if a file has become shorter. */
   InputStream open() {
     return new Reading(pieces.iterator());
+  }
+
+  int crc32c() throws IOException {
+    try (CheckedInputStream bytes = new CheckedInputStream(open(), new CRC32C())) {
+      bytes.transferTo(OutputStream.nullOutputStream());
+      return (int) bytes.getChecksum().getValue();
+    }
   }
 
   @Override

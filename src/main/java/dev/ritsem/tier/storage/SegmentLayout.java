@@ -1,58 +1,57 @@
 package dev.ritsem.tier.storage;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /**
- * The lengths of a segment's files in their object, where they follow each other in this order. The
- * last {@link #BYTES} of the object are the layout itself. It is also the custom metadata of the
- * segment, so that reads need no request for it.
+ * The lengths of a segment's files in their object, and the checksums of all but the log, whose
+ * batches have their own. The last {@link #BYTES} of the object are the layout itself. It is also
+ * the custom metadata of the segment, so that reads need no request for it.
+ *
+ * @param log the length of the records, which come first
+ * @param indexes those that follow, in the order of {@link #INDEXES}
  */
-record SegmentLayout(
-    int log,
-    int offsetIndex,
-    int timeIndex,
-    int transactionIndex,
-    int producerSnapshot,
-    int leaderEpochs) {
-  /** The version, and six lengths. */
-  static final int BYTES = 1 + 6 * Integer.BYTES;
+record SegmentLayout(int log, List<StoredIndex> indexes) {
+  static final List<IndexType> INDEXES =
+      List.of(
+          IndexType.OFFSET,
+          IndexType.TIMESTAMP,
+          IndexType.TRANSACTION,
+          IndexType.PRODUCER_SNAPSHOT,
+          IndexType.LEADER_EPOCH);
 
-  private static final byte VERSION = 1;
+  /** The version, the length of the log, and a length and a checksum for each index. */
+  static final int BYTES = 1 + Integer.BYTES + INDEXES.size() * 2 * Integer.BYTES;
+
+  private static final byte VERSION = 2;
+
+  /** The length and the CRC-32C of an index. */
+  record StoredIndex(int length, int checksum) {}
 
   SegmentLayout {
-    if ((log | offsetIndex | timeIndex | transactionIndex | producerSnapshot | leaderEpochs) < 0) {
+    indexes = List.copyOf(indexes);
+    if (log < 0 || indexes.stream().anyMatch(index -> index.length() < 0)) {
       throw new IllegalArgumentException("negative length");
     }
   }
 
-  /** Where a file is in the object. */
-  record Part(long position, int length) {}
+  StoredIndex index(IndexType type) {
+    return indexes.get(INDEXES.indexOf(type));
+  }
 
-  Part part(IndexType index) {
-    long timeIndexAt = (long) log + offsetIndex;
-    long transactionIndexAt = timeIndexAt + timeIndex;
-    long producerSnapshotAt = transactionIndexAt + transactionIndex;
-    return switch (index) {
-      case OFFSET -> new Part(log, offsetIndex);
-      case TIMESTAMP -> new Part(timeIndexAt, timeIndex);
-      case TRANSACTION -> new Part(transactionIndexAt, transactionIndex);
-      case PRODUCER_SNAPSHOT -> new Part(producerSnapshotAt, producerSnapshot);
-      case LEADER_EPOCH -> new Part(producerSnapshotAt + producerSnapshot, leaderEpochs);
-    };
+  /** Where an index begins in the object. */
+  long position(IndexType type) {
+    return log
+        + indexes.subList(0, INDEXES.indexOf(type)).stream().mapToLong(StoredIndex::length).sum();
   }
 
   byte[] toBytes() {
-    return ByteBuffer.allocate(BYTES)
-        .put(VERSION)
-        .putInt(log)
-        .putInt(offsetIndex)
-        .putInt(timeIndex)
-        .putInt(transactionIndex)
-        .putInt(producerSnapshot)
-        .putInt(leaderEpochs)
-        .array();
+    ByteBuffer out = ByteBuffer.allocate(BYTES).put(VERSION).putInt(log);
+    indexes.forEach(index -> out.putInt(index.length()).putInt(index.checksum()));
+    return out.array();
   }
 
   /**
@@ -67,9 +66,13 @@ record SegmentLayout(
           "the segment has an unknown format: it was stored by a newer version, or by a"
               + " plugin (remote.log.storage.manager.class.name)");
     }
+    int log = in.getInt();
+    List<StoredIndex> indexes = new ArrayList<>();
+    while (in.hasRemaining()) {
+      indexes.add(new StoredIndex(in.getInt(), in.getInt()));
+    }
     try {
-      return new SegmentLayout(
-          in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
+      return new SegmentLayout(log, indexes);
     } catch (IllegalArgumentException e) {
       throw new RemoteStorageException("the layout of the segment is damaged", e);
     }

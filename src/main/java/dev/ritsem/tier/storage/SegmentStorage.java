@@ -9,10 +9,10 @@ import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.tier.config.TierSettings;
+import dev.ritsem.tier.storage.SegmentLayout.StoredIndex;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,14 +78,14 @@ public final class SegmentStorage implements RemoteStorageManager {
     List<ByteSource> files = new ArrayList<>();
     SegmentLayout layout;
     try {
-      layout =
-          new SegmentLayout(
-              add(files, data.logSegment()),
-              add(files, data.offsetIndex()),
-              add(files, data.timeIndex()),
-              data.transactionIndex().isPresent() ? add(files, data.transactionIndex().get()) : 0,
-              add(files, data.producerSnapshotIndex()),
-              add(files, ByteSource.of(bytes(data.leaderEpochIndex()))));
+      files.add(ByteSource.of(disk, data.logSegment()));
+      List<StoredIndex> indexes = new ArrayList<>();
+      for (IndexType type : SegmentLayout.INDEXES) {
+        ByteSource index = source(data, type);
+        files.add(index);
+        indexes.add(new StoredIndex(Math.toIntExact(index.length()), index.crc32c()));
+      }
+      layout = new SegmentLayout(Math.toIntExact(files.get(0).length()), indexes);
     } catch (IOException e) {
       throw new RemoteStorageException(
           "cannot copy %s: %s".formatted(data.logSegment(), FileFaults.explain(e)), e);
@@ -95,13 +95,17 @@ public final class SegmentStorage implements RemoteStorageManager {
     return Optional.of(new CustomMetadata(layout.toBytes()));
   }
 
-  private int add(List<ByteSource> files, Path file) throws IOException {
-    return add(files, ByteSource.of(disk, file));
-  }
-
-  private static int add(List<ByteSource> files, ByteSource file) {
-    files.add(file);
-    return Math.toIntExact(file.length());
+  private ByteSource source(LogSegmentData data, IndexType type) throws IOException {
+    return switch (type) {
+      case OFFSET -> ByteSource.of(disk, data.offsetIndex());
+      case TIMESTAMP -> ByteSource.of(disk, data.timeIndex());
+      case TRANSACTION ->
+          data.transactionIndex().isPresent()
+              ? ByteSource.of(disk, data.transactionIndex().get())
+              : ByteSource.EMPTY;
+      case PRODUCER_SNAPSHOT -> ByteSource.of(disk, data.producerSnapshotIndex());
+      case LEADER_EPOCH -> ByteSource.of(bytes(data.leaderEpochIndex()));
+    };
   }
 
   private static byte[] bytes(ByteBuffer buffer) {
@@ -129,11 +133,15 @@ public final class SegmentStorage implements RemoteStorageManager {
   @Override
   public InputStream fetchIndex(RemoteLogSegmentMetadata segment, IndexType index)
       throws RemoteStorageException {
-    SegmentLayout.Part part = layout(segment).part(index);
-    if (index == IndexType.TRANSACTION && part.length() == 0) {
+    SegmentLayout layout = layout(segment);
+    StoredIndex stored = layout.index(index);
+    if (index == IndexType.TRANSACTION && stored.length() == 0) {
       throw new RemoteResourceNotFoundException("no aborted transactions in " + name(segment));
     }
-    return objects.read(name(segment), part.position(), part.length());
+    return new VerifiedIndexStream(
+        objects.read(name(segment), layout.position(index), stored.length()),
+        name(segment),
+        stored.checksum());
   }
 
   private SegmentLayout layout(RemoteLogSegmentMetadata segment) throws RemoteStorageException {

@@ -3,6 +3,7 @@ package dev.ritsem.tier.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.IdSource;
 import java.io.EOFException;
@@ -10,14 +11,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Segments in a directory that nodes share. */
@@ -105,11 +110,31 @@ class DirectoryStorageTest extends StorageContract {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(IndexType.class)
+  void aFlippedBitInAnIndexIsDetected(IndexType type) throws Exception {
+    RemoteStorageManager storage = open();
+    CopiedSegment segment = CopiedSegment.write(directory, "orders", 0, 100, true);
+    segment.copyTo(storage);
+    byte[] object = Files.readAllBytes(files().get(0));
+    SegmentLayout layout =
+        SegmentLayout.read(
+            Arrays.copyOfRange(object, object.length - SegmentLayout.BYTES, object.length));
+    object[(int) layout.position(type)] ^= 1;
+    Files.write(files().get(0), object);
+
+    try (InputStream in = storage.fetchIndex(segment.metadata(), type)) {
+      assertThatThrownBy(in::readAllBytes).isInstanceOf(CorruptFileException.class);
+    }
+  }
+
   @Test
   void theFormatDoesNotChange() throws Exception {
-    assertThat(new SegmentLayout(1, 2, 3, 4, 5, 6).toBytes())
+    assertThat(
+            new SegmentLayout(1, Collections.nCopies(5, new SegmentLayout.StoredIndex(2, 3)))
+                .toBytes())
         .asHexString()
-        .isEqualTo("01000000010000000200000003000000040000000500000006");
+        .isEqualTo("0200000001" + "0000000200000003".repeat(5));
     assertThat(SegmentStorage.name(CopiedSegment.write(directory, "a", 42, 1, false).metadata()))
         .isEqualTo(
             "a/AAAAAAAAAAUAAAAAAAAABw/3/00000000000000000042-AAAAAAAAACsAAAAAAAAACQ.segment");

@@ -3,7 +3,6 @@ package dev.ritsem.tier.storage;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.IdSource;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -40,11 +39,6 @@ public final class ObservedStore implements ObjectStore {
 
   public static String nameOf(RemoteLogSegmentMetadata segment) {
     return SegmentStorage.name(segment);
-  }
-
-  /** The size of the records, with which a whole object begins. */
-  public static int recordBytes(byte[] object) {
-    return ByteBuffer.wrap(object).getInt(object.length - SegmentLayout.BYTES + 1);
   }
 
   @Override

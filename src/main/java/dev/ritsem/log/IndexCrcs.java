@@ -1,0 +1,4 @@
+package dev.ritsem.log;
+
+/** The CRC-32C of each index of a closed segment, with which an upload of its files is compared. */
+public record IndexCrcs(long offsets, long times, long transactions) {}

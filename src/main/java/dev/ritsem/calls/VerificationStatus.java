@@ -48,6 +48,7 @@ public record VerificationStatus(
    * @param remote whether this is about the objects in the remote storage
    * @param found the first damaged ranges that the verification has seen
    * @param remaining the first ranges that are damaged now
+   * @param rebuiltFiles the number of damaged indexes and producer snapshots, which are rebuilt
    * @param failure why the verification is incomplete; null if it is complete
    */
   public record Finding(
@@ -55,6 +56,7 @@ public record VerificationStatus(
       boolean remote,
       List<OffsetRange> found,
       List<OffsetRange> remaining,
+      int rebuiltFiles,
       @Nullable String failure) {
     private static final int RANGES_MAX = 100;
     private static final int FAILURE_CHARACTERS_MAX = 500;

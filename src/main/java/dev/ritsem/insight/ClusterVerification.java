@@ -67,6 +67,7 @@ public final class ClusterVerification {
   public record Result(
       long verifiedBytes,
       List<Damage> damage,
+      List<Rebuilt> rebuilt,
       List<Comparison> differences,
       List<String> suspect,
       List<String> unverified) {
@@ -78,6 +79,9 @@ public final class ClusterVerification {
           || damage.stream().anyMatch(one -> !one.remaining().isEmpty());
     }
   }
+
+  /** The number of damaged indexes and producer snapshots of a replica, which its node rebuilds. */
+  public record Rebuilt(String partition, int node, int files) {}
 
   /**
    * @param topic null for all
@@ -185,6 +189,7 @@ public final class ClusterVerification {
     return new Result(
         verifiedBytes(),
         damage,
+        rebuilt(),
         statuses.values().stream()
             .flatMap(status -> status.comparisons().stream())
             .filter(one -> !one.differing().isEmpty())
@@ -192,6 +197,18 @@ public final class ClusterVerification {
             .toList(),
         partitions(state).filter(one -> suspects.contains(one.id())).map(Located::name).toList(),
         unverified.stream().distinct().toList());
+  }
+
+  private List<Rebuilt> rebuilt() {
+    List<Rebuilt> rebuilt = new ArrayList<>();
+    statuses.forEach(
+        (node, status) ->
+            status.findings().stream()
+                .filter(one -> one.rebuiltFiles() > 0)
+                .forEach(
+                    one -> rebuilt.add(new Rebuilt(one.partition(), node, one.rebuiltFiles()))));
+    rebuilt.sort(Comparator.comparing(Rebuilt::partition));
+    return rebuilt;
   }
 
   private static void collect(

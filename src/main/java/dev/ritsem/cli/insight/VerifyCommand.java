@@ -115,6 +115,12 @@ public final class VerifyCommand extends InsightCommand {
                   ? "damaged %s, repaired".formatted(SuspectLogs.offsets(one.found()))
                   : "damaged %s, NOT repaired".formatted(SuspectLogs.offsets(one.remaining())));
     }
+    for (ClusterVerification.Rebuilt one : result.rebuilt()) {
+      out()
+          .printf(
+              "%s on node %d: damaged index or snapshot files (%d), rebuilt from the records%n",
+              one.partition(), one.node(), one.files());
+    }
     for (VerificationStatus.Comparison one : result.differences()) {
       for (int node : one.differing()) {
         out()
@@ -143,7 +149,7 @@ public final class VerifyCommand extends InsightCommand {
     if (!result.unverified().isEmpty()) {
       return "The result is partial: unverified data may be damaged.";
     }
-    return result.damage().isEmpty() && result.differences().isEmpty()
+    return result.damage().isEmpty() && result.rebuilt().isEmpty() && result.differences().isEmpty()
         ? "No damage was found."
         : "All damage was repaired. Check the affected disks.";
   }

@@ -49,9 +49,14 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   /**
    * What a verification has found.
    *
+   * @param rebuiltFiles the number of damaged indexes and producer snapshots
    * @param failure why it is incomplete; null if it is complete
    */
-  record Result(List<OffsetRange> damaged, @Nullable String failure) {
+  record Result(List<OffsetRange> damaged, int rebuiltFiles, @Nullable String failure) {
+    Result(List<OffsetRange> damaged, @Nullable String failure) {
+      this(damaged, 0, failure);
+    }
+
     static final Result INTACT = new Result(List.of(), null);
 
     static String reason(Throwable fault) {
@@ -79,6 +84,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   private final SortedSet<OffsetRange> damaged =
       new TreeSet<>(Comparator.comparingLong(OffsetRange::from));
   private long nextOffset;
+  private int rebuiltFiles;
   private int attempts;
 
   private ReplicaVerification(
@@ -135,6 +141,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   private Behavior<Command> onEnded(Ended ended) {
     // A log that was replaced by its repaired successor still knows its damage.
     damaged.addAll(ended.log().integrity().damage());
+    rebuiltFiles += ended.work().damagedDerivedFiles();
     if (ended.done()) {
       return finish(null);
     }
@@ -149,12 +156,14 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   }
 
   private Behavior<Command> finish(@Nullable String failure) {
-    parts.result().complete(new Result(List.copyOf(damaged), failure));
+    parts.result().complete(new Result(List.copyOf(damaged), rebuiltFiles, failure));
     return Behaviors.stopped();
   }
 
   private Behavior<Command> onPostStop() {
-    parts.result().complete(new Result(List.copyOf(damaged), "the verification was stopped"));
+    parts
+        .result()
+        .complete(new Result(List.copyOf(damaged), rebuiltFiles, "the verification was stopped"));
     return this;
   }
 }

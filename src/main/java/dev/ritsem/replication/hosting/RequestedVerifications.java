@@ -325,8 +325,13 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
     Log log = replica.log();
     List<OffsetRange> remaining = log == null ? List.of() : log.integrity().damage();
     List<OffsetRange> found = local.damaged().isEmpty() ? repairedSince(check) : local.damaged();
-    if (!found.isEmpty() || !remaining.isEmpty() || local.failure() != null) {
-      findings.add(new Finding(name, /* remote= */ false, found, remaining, local.failure()));
+    if (!found.isEmpty()
+        || !remaining.isEmpty()
+        || local.rebuiltFiles() > 0
+        || local.failure() != null) {
+      findings.add(
+          new Finding(
+              name, /* remote= */ false, found, remaining, local.rebuiltFiles(), local.failure()));
     }
     Result remote = check.remote;
     if (!remote.equals(Result.INTACT)) {
@@ -339,6 +344,7 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
               /* remote= */ true,
               remote.damaged(),
               now.equals(RemoteLogState.NONE) ? remote.damaged() : now.damaged(),
+              remote.rebuiltFiles(),
               remote.failure()));
     }
   }

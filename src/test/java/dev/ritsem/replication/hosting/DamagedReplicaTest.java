@@ -8,6 +8,7 @@ import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -98,6 +99,35 @@ class DamagedReplicaTest {
             cluster.clock.advanceMs(20);
             return Arrays.equals(Files.readAllBytes(segment(cluster, TWO)), intact);
           });
+    }
+  }
+
+  @Test
+  void aVerificationReportsADamagedIndexAndTheReplicaRebuildsIt() throws Exception {
+    ActorTestKit kit = ActorTestKit.create();
+    try (ReplicationTestCluster cluster = start(Settings.defaults())) {
+      Path index =
+          segment(cluster, TWO).resolveSibling(LogFileNames.of(0, LogFileNames.OFFSET_INDEX));
+      byte[] garbage = {1, 2, 3};
+      Files.write(index, garbage);
+      ReplicaRegistry registry = new ReplicaRegistry();
+      registry.add((PartitionHandle) cluster.partition(TWO));
+      var verifications =
+          kit.spawn(
+              RequestedVerifications.create(
+                  registry,
+                  () -> ClusterImage.EMPTY,
+                  cluster.clock,
+                  Runnable::run,
+                  request -> request.reply().complete(ReplicaComparison.Result.EQUAL)));
+
+      verify(verifications, /* start= */ true);
+
+      Patience.await("the log is verified", () -> verify(verifications, false).pending() == 0);
+      assertThat(verify(verifications, false).findings().get(0).rebuiltFiles()).isOne();
+      Patience.await("the index is rebuilt", () -> index.toFile().length() != garbage.length);
+    } finally {
+      kit.shutdownTestKit();
     }
   }
 

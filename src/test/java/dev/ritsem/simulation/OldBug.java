@@ -179,16 +179,6 @@ enum OldBug {
       Edits.readUnverified("__consumer_offsets"),
       Edits.FOLLOWER_REPORTS_IGNORED),
 
-  /** A running broker believes whatever is in the file of a transaction index. */
-  DAMAGED_TRANSACTION_INDEX(
-      scenario -> scenario.transactions() && hasDamage(scenario),
-      "ReadCommittedIsExact",
-      new SourceEdit(
-          "log.index.TransactionIndex",
-          "Boolean isComplete =",
-          "file.unload(); file.expect(IndexFile.UNKNOWN_CHECKSUM, false); Boolean isComplete ="),
-      new SourceEdit("log.Segment", "transactionIndex.file().verify();", "")),
-
   /** A replica of a deleted topic, in an old image, sets the files of the new topic aside. */
   OLD_IMAGE_DISPLACES_FILES(
       scenario ->

@@ -180,6 +180,15 @@ class LeaderReplicaIsrTest extends LeaderFixture {
     assertThat(candidates.brokerEpoch(THIRD)).isEqualTo(IsrCandidates.NO_EPOCH);
   }
 
+  @Test
+  void aFurtherConditionLimitsWhoMayJoin() {
+    IsrCandidates candidates = Leaders.ALL_ACTIVE.limitedTo((id, epoch) -> id.equals(SECOND));
+
+    assertThat(candidates.mayJoin(SECOND, Leaders.BROKER_EPOCH)).isTrue();
+    assertThat(candidates.mayJoin(THIRD, Leaders.BROKER_EPOCH)).isFalse();
+    assertThat(candidates.brokerEpoch(THIRD)).isEqualTo(Leaders.BROKER_EPOCH);
+  }
+
   private IsrProposal proposed(BrokerId... isr) {
     IsrProposal proposal = Objects.requireNonNull(owner.takeProposal(), "a proposal");
     assertThat(proposal.isr()).extracting(IsrMember::id).containsExactly(isr);

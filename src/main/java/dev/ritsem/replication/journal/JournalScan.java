@@ -37,8 +37,8 @@ record JournalScan(List<Found> entries, int intactBytes, int fileBytes) {
         Location at = new Location(segment, position, batch.sizeInBytes(), i, entries.size());
         found.add(new Found(entries.get(i), at));
       }
-      // A misdirected batch may share the bytes of its offset, which are not needed, with this one.
-      position += batch.sizeInBytes() - RecordBatch.LENGTH_AT;
+      // A misdirected batch may overlap this one with its first bytes, which have no checksum.
+      position += batch.sizeInBytes() - RecordBatch.LOG_OVERHEAD_BYTES;
     }
     return new JournalScan(found, intactBytes, bytes.limit());
   }

@@ -130,7 +130,7 @@ class IdleReplicasTest {
   }
 
   @Test
-  void aLogWhoseFilesHaveGoneMeanwhileIsNotBegunAnew() throws Exception {
+  void aLogWhoseFilesHaveGoneMeanwhileDoesNotLeadBeforeTheControllerKnowsIt() throws Exception {
     stopWithRecords();
     try (ReplicationTestNode node = start()) {
       Partition partition = node.leader("topic", 0);
@@ -138,9 +138,9 @@ class IdleReplicasTest {
       Path directory = home.resolve("data").resolve("topic-0");
       Files.move(directory, home.resolve("elsewhere"));
       partition.append(Batches.allReplicas("c"), answers);
-      assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
-      assertThat(Files.exists(directory)).isFalse();
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
+    assertShortAndWithoutRole();
   }
 
   @Test

@@ -40,10 +40,6 @@ enum Exclusion {
   LOG_DIRECTORY("A node does not repair the identity of a log directory"),
   /** A voter returns to an old copy of its state only if the other voters can tell. */
   UNWITNESSED_BACKUP("A restored voter needs a witness"),
-  /** The same as for derived files, and the journal's snapshots are spared. */
-  REPLICA_JOURNAL("Known bug: the replica journal is not repaired"),
-  /** A running broker loses neither a directory nor an active segment. */
-  OPEN_FILES("Known bug: a replica that loses open files needs a restart"),
   /**
    * Copies on the replicas that a reassignment adds do not count, nor do those that it removes once
    * the final comparison has begun.

@@ -36,8 +36,8 @@ enum Focus {
   /** See {@link LostMarker}. */
   LOST_MARKER(Set.of(), EnumSet.of(Operation.ACCEPT_LOST_MARKER)),
 
-  /** All records expire while the clients rest, and leader epochs change without any records. */
-  EXPIRED_LOG(EnumSet.of(Fault.KILL), EnumSet.of(Operation.ELECT_PREFERRED)),
+  /** See {@link QuietFailover}. */
+  QUIET_FAILOVER(Set.of(), EnumSet.of(Operation.DELETE_AFTER_FAILOVER)),
 
   /** See {@link AcceptedLoss}. The quorum needs five brokers to outlast two replicas. */
   UNCLEAN_ELECTION(Set.of(), EnumSet.of(Operation.ACCEPT_LOSS));
@@ -60,10 +60,7 @@ enum Focus {
         Replication.DURABLE,
         drawn.flushBeforeAck(),
         this == MISSED_DELETIONS ? ClusterScenario.SEGMENT_BYTES_MIN : drawn.segmentBytes(),
-        new Cleanup(
-            this == OUTAGE_DAMAGE || this == MISSED_DELETIONS,
-            -1,
-            this == EXPIRED_LOG ? 2_000 : -1),
+        new Cleanup(this == OUTAGE_DAMAGE || this == MISSED_DELETIONS, -1, -1),
         this == TIERED_DAMAGE || (this == UNCLEAN_ELECTION && random.nextInt(8) > 0),
         restMs(random),
         this == LOST_MARKER || (this == MISSED_DELETIONS && random.nextBoolean()),
@@ -78,7 +75,7 @@ enum Focus {
   private Map<Setting<?>, String> settings() {
     return switch (this) {
       case MISSED_DELETIONS -> Map.of(LogSettings.CLEANER_DELETE_RETENTION_MS, "100");
-      case EXPIRED_LOG ->
+      case QUIET_FAILOVER ->
           Map.of(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "60000");
       default -> Map.of();
     };
@@ -87,7 +84,6 @@ enum Focus {
   /** Rests also make a run cheaper. */
   private int restMs(Random random) {
     return switch (this) {
-      case EXPIRED_LOG -> 4_000;
       case IDLE_DAMAGE -> 2_000 + random.nextInt(2_000);
       case UNCLEAN_ELECTION, MISSED_DELETIONS -> 300;
       default -> 1_000;

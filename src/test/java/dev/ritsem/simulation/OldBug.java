@@ -240,9 +240,9 @@ enum OldBug {
           "abortsTransactions = !aborted.isEmpty();",
           "abortsTransactions = true;")),
 
-  /** A follower reports lost records when retention overtakes its waiting fetch request. */
+  /** A follower reports lost records when a deletion overtakes its waiting fetch request. */
   FALSE_DIVERGENCE(
-      scenario -> scenario.sparesDisks() && scenario.cleanup().retentionMs() >= 0,
+      scenario -> scenario.operations().contains(Operator.Operation.DELETE_AFTER_FAILOVER),
       "NoFalseAlarms.*lacks the committed",
       new SourceEdit(
           "replication.role.FollowerReplica",

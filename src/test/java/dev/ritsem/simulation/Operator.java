@@ -54,6 +54,9 @@ final class Operator {
 
     /** Once per run, and only with {@link Focus#LOST_MARKER}. */
     ACCEPT_LOST_MARKER(0),
+
+    /** Once per run, and only with {@link Focus#QUIET_FAILOVER}. */
+    DELETE_AFTER_FAILOVER(0),
     /** Changes a topic config that does not affect which records are kept. */
     RECONFIGURE(25),
     /** Drains a broker, which leaves; a new one joins. Needs more brokers than replicas. */
@@ -79,6 +82,7 @@ final class Operator {
   private final List<Operation> operations;
   private final List<NewTopic> topics;
   private boolean lossAccepted;
+  private boolean failedOver;
   private boolean over;
 
   Operator(Cluster cluster, ClusterFaults faults, Workload workload) {
@@ -138,6 +142,7 @@ final class Operator {
       case VERIFY -> verify();
       case ACCEPT_LOSS -> acceptLossOnce();
       case ACCEPT_LOST_MARKER -> loseMarkerOnce();
+      case DELETE_AFTER_FAILOVER -> failOverOnce(partition);
       case REPLACE_BROKER -> replace(any(cluster.brokers()));
       case DELETE_RECORDS -> deleteRecords(partition);
       case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
@@ -225,6 +230,18 @@ final class Operator {
     }
   }
 
+  private void failOverOnce(ObservedPartition partition) {
+    if (!failedOver) {
+      failedOver =
+          new QuietFailover(
+                  cluster,
+                  workload,
+                  partition,
+                  () -> deleteRecords(partition, partition.log().endOffset()))
+              .start();
+    }
+  }
+
   private void loseMarkerOnce() {
     if (!lossAccepted) {
       ObservedPartition partition = any(cluster.observer().clientPartitions());
@@ -263,6 +280,11 @@ final class Operator {
   private void deleteRecords(ObservedPartition partition) {
     CommittedLog log = partition.log();
     long offset = random.nextInt(5) == 0 ? log.endOffset() : random.nextLong(log.endOffset() + 1);
+    deleteRecords(partition, offset);
+  }
+
+  private void deleteRecords(ObservedPartition partition, long offset) {
+    CommittedLog log = partition.log();
     BrokerId leader = cluster.observer().registration(partition).leader();
     if (leader == null) {
       return;

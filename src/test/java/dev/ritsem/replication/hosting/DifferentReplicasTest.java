@@ -119,9 +119,10 @@ class DifferentReplicasTest {
 
   @Test
   void theMajorityJoinsAndReplacesALeaderThatIsAloneInTheIsr() throws IOException {
-    cluster.stop(TWO);
+    // After a clean stop they would be idle, and join without a comparison.
+    cluster.kill(TWO);
     cluster.fence(TWO);
-    cluster.stop(THREE);
+    cluster.kill(THREE);
     cluster.fence(THREE);
     alter(ONE, 7);
 

@@ -82,10 +82,12 @@ final class BatchSearch {
       throws IOException {
     int limit = (int) Math.min(statedEnd, end);
     int first = nextBatch(position + 1, limit);
-    if (first == limit || checksumOf(position, first) == header.storedCrc()) {
+    long kept = bounds.keptOffset();
+    // A producer can give a prefix the checksum of the whole batch, and then wait for a crash.
+    boolean mayBeTorn = statedEnd > end && baseOffset >= kept && InterruptedWrite.mayEndAt(end);
+    if (first == limit || (!mayBeTorn && checksumOf(position, first) == header.storedCrc())) {
       return first;
     }
-    long kept = bounds.keptOffset();
     // The file cannot be torn within this batch if it has later batches that were complete.
     boolean isComplete = baseOffset < kept && !InterruptedWrite.mayEndAt(end);
     for (int at = first; at < limit; at = nextBatch(batches.endPosition(), limit)) {

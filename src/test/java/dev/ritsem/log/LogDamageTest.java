@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -312,6 +313,28 @@ class LogDamageTest extends LogFixture {
     assertThat(log.view().logEndOffset()).isEqualTo(highWatermark);
     assertThat(damagedOffsets()).isEqualTo(highWatermark - RECORDS);
     assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  /** Four bytes at the end of a value give its batch the checksum of any of its prefixes. */
+  @Test
+  void aTornBatchDoesNotEndWhereItsProducerHasArrangedItsChecksum() throws IOException {
+    log.roll();
+    Path active = segments().get(segments().size() - 1);
+    ByteBuffer outer = TestBatches.placed(RECORDS, 2, NOW_MS, "x".repeat(5_000));
+    ByteBuffer torn = ByteBuffer.allocate(4_096).put(outer.limit(4_096));
+    int innerAt = 100;
+    torn.position(innerAt).put(TestBatches.placed(RECORDS + 1, 2, NOW_MS, "forged"));
+    torn.put(TestBatches.placed(RECORDS + 2, 2, NOW_MS, "forged too"));
+    CRC32C prefix = new CRC32C();
+    prefix.update(torn.array(), RecordBatch.ATTRIBUTES_AT, innerAt - RecordBatch.ATTRIBUTES_AT);
+    torn.putInt(RecordBatch.CRC_AT, (int) prefix.getValue());
+    disk.killProcess();
+    disk.put(active, torn.array());
+
+    log = open(new OpenState(false, RECORDS, 0, RECORDS));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(log.integrity().damage()).isEmpty();
   }
 
   /**

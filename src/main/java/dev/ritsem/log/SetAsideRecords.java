@@ -86,8 +86,24 @@ final class SetAsideRecords {
   /** Takes the bytes behind a segment's size out of its file. */
   void addTail(Segment segment, long firstOffset) throws IOException {
     if (segment.fileBytes() > segment.sizeInBytes()) {
-      Removal.setAsideFrom(
-          disk, segment.file().path(), segment.sizeInBytes(), newCutFile(firstOffset));
+      Path aside = newCutFile(firstOffset);
+      try {
+        Removal.setAsideFrom(disk, segment.file().path(), segment.sizeInBytes(), aside);
+      } catch (IOException e) {
+        // The recovery is retried, each time with a new directory.
+        removeUnlessUsed(Objects.requireNonNull(aside.getParent()));
+        throw e;
+      }
+    }
+  }
+
+  private void removeUnlessUsed(Path directory) throws IOException {
+    List<Disk.Entry> files = disk.list(directory);
+    if (files.stream().noneMatch(file -> file.name().endsWith(LogFileNames.LOG))) {
+      for (Disk.Entry file : files) {
+        Removal.delete(disk, file.path());
+      }
+      Removal.delete(disk, directory);
     }
   }
 

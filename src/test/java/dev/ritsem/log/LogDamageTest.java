@@ -487,6 +487,24 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void aRecoveryWithoutRoomToSetRecordsAsideLeavesNothingBehind() throws IOException {
+    Path first = segments().get(0);
+    byte[] zeroed = disk.content(first);
+    Arrays.fill(zeroed, 0, 512, (byte) 0);
+    disk.killProcess();
+    disk.put(first, zeroed);
+    disk.fullAfter(zeroed.length / 2);
+
+    assertThatThrownBy(() -> open(OpenState.UNKNOWN))
+        .hasRootCauseMessage("No space left on device");
+
+    assertThat(disk.list(Objects.requireNonNull(DIRECTORY.getParent())))
+        .extracting(Disk.Entry::path)
+        .containsExactly(DIRECTORY);
+    assertThat(disk.content(first)).isEqualTo(zeroed);
+  }
+
+  @Test
   void whatTheLeaderHasContradictedRepairsNothing() {
     log.setAsideFrom(5);
 

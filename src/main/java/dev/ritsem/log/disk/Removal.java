@@ -100,9 +100,22 @@ public final class Removal {
 
   /**
    * Copies the bytes between two positions to a new file, as far as the source has them and the
-   * disk can read them; durable on return.
+   * disk can read them; durable on return. An incomplete copy is deleted, because it may have
+   * filled the disk.
    */
   public static void copyAside(Disk disk, Path file, long from, long to, Path aside)
+      throws IOException {
+    requireNoRecords(disk, aside);
+    try {
+      copy(disk, file, from, to, aside);
+    } catch (IOException e) {
+      disk.delete(aside);
+      throw e;
+    }
+    forceName(disk, aside);
+  }
+
+  private static void copy(Disk disk, Path file, long from, long to, Path aside)
       throws IOException {
     try (DiskFile source = disk.openForReading(file);
         DiskFile target = openEmpty(disk, aside)) {
@@ -115,7 +128,6 @@ public final class Removal {
       }
       target.force();
     }
-    forceName(disk, aside);
   }
 
   private static void forceName(Disk disk, Path file) throws IOException {

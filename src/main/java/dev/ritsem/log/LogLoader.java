@@ -49,6 +49,10 @@ final class LogLoader {
   private final List<Segment> segments = new ArrayList<>();
   private LeaderEpochs epochs = LeaderEpochs.NONE;
   private LeaderEpochs written = LeaderEpochs.NONE;
+
+  /** Below this offset the leader epochs are those of the manifest. */
+  private long journaledEpochsEnd;
+
   private long logEndOffset;
 
   private final IndexChecksums indexChecksums;
@@ -153,7 +157,7 @@ final class LogLoader {
     long logStartOffset = Math.max(state.logStartOffset(), firstReadable());
     // An epoch that begins at the log end has no records yet and is kept.
     epochs = epochs.truncatedTo(logEndOffset + 1);
-    long journaled = Math.min(state.manifest().epochsEnd(), logEndOffset);
+    long journaled = Math.min(journaledEpochsEnd, logEndOffset);
     EpochsInBatches inBatches = new EpochsInBatches(segments, journaled, logEndOffset);
     if (logEndOffset > Math.max(logStartOffset, journaled)
         && !(epochs.cover(Math.max(logStartOffset, segments.get(0).baseOffset()))
@@ -339,10 +343,7 @@ final class LogLoader {
 
   private KnownEpochs knownEpochs() {
     return new KnownEpochs(
-        epochs,
-        state.manifest().epochsEnd(),
-        written,
-        Math.max(state.leaderEpochMax(), epochs.latest()));
+        epochs, journaledEpochsEnd, written, Math.max(state.leaderEpochMax(), epochs.latest()));
   }
 
   private boolean resume(Segment segment) throws IOException {
@@ -368,7 +369,26 @@ final class LogLoader {
     written = epochs;
     // The file has no checksum, and neither has the epoch in a batch.
     LogManifest manifest = state.manifest();
-    epochs = LeaderEpochs.ofStarts(manifest.epochs()).continuedAt(manifest.epochsEnd(), written);
+    LeaderEpochs journaled = LeaderEpochs.ofStarts(manifest.epochs());
+    journaledEpochsEnd = Math.min(manifest.epochsEnd(), rewrittenFrom(journaled));
+    epochs = journaled.continuedAt(journaledEpochsEnd, written);
+  }
+
+  /**
+   * After a power loss, new records can take the offsets of unflushed ones before the next manifest
+   * is journaled. Only the checkpoint file has their epoch then.
+   *
+   * @return the offset at which they begin; {@code Long.MAX_VALUE} if the file shows none
+   */
+  private long rewrittenFrom(LeaderEpochs journaled) {
+    return written.entries().stream()
+        .filter(entry -> entry.startOffset() >= state.manifest().flushedOffset())
+        .filter(entry -> entry.epoch() >= journaled.latest())
+        .filter(entry -> entry.epoch() <= state.leaderEpochMax())
+        .filter(entry -> entry.epoch() != journaled.epochAt(entry.startOffset()))
+        .mapToLong(LeaderEpochs.Entry::startOffset)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Takes the segments from an index on out of the log, the last one first. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log whose segment files are damaged, cut or lost, and its repair from an intact twin. */
@@ -526,6 +527,34 @@ class LogDamageTest extends LogFixture {
     assertThat(log.view().epochAt(RECORDS)).isEqualTo(5);
     assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 1);
     assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  /** A replica takes appends while the manifest of its recovery is still being journaled. */
+  @ParameterizedTest
+  @CsvSource({"0, 1", "0, 3", "1, 1", "1, 3"})
+  void theEpochsOfLostRecordsDoNotCondemnThoseThatTookTheirOffsets(int lostOfOldEpoch, int batches)
+      throws IOException {
+    log.roll();
+    Path active = segments().get(segments().size() - 1);
+    for (int i = 0; i < lostOfOldEpoch; i++) {
+      log.appendAsLeader(TestBatches.of(NOW_MS, "lost"), 2);
+    }
+    log.appendAsLeader(TestBatches.of(NOW_MS, "lost"), 5);
+    LogManifest outdated = log.integrity().manifest();
+    disk.killProcess();
+    disk.put(active, new byte[0]);
+    log = open(OpenState.UNKNOWN.with(outdated, 6));
+    for (int i = 0; i < batches; i++) {
+      log.appendAsLeader(TestBatches.of(NOW_MS, "acknowledged"), 6);
+    }
+    log.flush();
+    disk.killProcess();
+
+    log = open(OpenState.UNKNOWN.with(outdated, 6));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + batches);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(log.view().epochAt(RECORDS)).isEqualTo(6);
   }
 
   @Test

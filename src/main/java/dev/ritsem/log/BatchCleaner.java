@@ -38,6 +38,7 @@ final class BatchCleaner {
   private final long deleteHorizonMs;
   private long inflatedBytes;
   private long purgedBefore;
+  private boolean hasUnscannedTombstone;
 
   /**
    * @param deleteRetentionMs how long tombstones stay after they are cleaned first
@@ -84,15 +85,13 @@ final class BatchCleaner {
     if (batch.baseOffset() > newest.latestOffset()) {
       return batch;
     }
-    boolean horizonReached = batch.hasDeleteHorizon() && expiredUpToMs >= batch.deleteHorizonMs();
     BatchFilter filter =
-        BatchFilter.apply(
-            batch, (offset, key, tombstone) -> keeps(offset, key, tombstone && horizonReached));
+        BatchFilter.apply(batch, (offset, key, tombstone) -> keeps(batch, offset, key, tombstone));
     inflatedBytes += Math.max(0, filter.readBytes() - batch.sizeInBytes());
     if (filter.keepsNone()) {
       return mustStay ? emptied(batch) : null;
     }
-    if (filter.keepsTombstones() && !batch.hasDeleteHorizon()) {
+    if (filter.keepsTombstones() && !batch.hasDeleteHorizon() && !hasUnscannedTombstone) {
       return filter.writeWithHorizon(levels, deleteHorizonMs);
     }
     return filter.keepsAll() ? batch : filter.write(levels);
@@ -108,15 +107,35 @@ final class BatchCleaner {
     return purgedBefore;
   }
 
-  private boolean keeps(long offset, @Nullable ByteBuffer key, boolean outlived) {
+  /**
+   * Whether the clean part has a tombstone that no compaction has seen, so that the cleaner's
+   * checkpoint is too high. The values that it deletes may remain, so it gets no delete horizon.
+   */
+  boolean hasUnscannedTombstone() {
+    return hasUnscannedTombstone;
+  }
+
+  private boolean keeps(
+      RecordBatch batch, long offset, @Nullable ByteBuffer key, boolean tombstone) {
     if (offset > newest.latestOffset()) {
       return true;
     }
-    boolean isNewest = key != null && offset >= newest.get(key);
-    if (isNewest && outlived) {
-      purgedBefore = offset + 1;
+    if (key == null) {
+      return false;
     }
-    return isNewest && !outlived;
+    long newestOffset = newest.get(key);
+    if (offset < newestOffset || !tombstone) {
+      return offset >= newestOffset;
+    }
+    if (!batch.hasDeleteHorizon()) {
+      hasUnscannedTombstone |= offset > newestOffset;
+      return true;
+    }
+    if (expiredUpToMs < batch.deleteHorizonMs()) {
+      return true;
+    }
+    purgedBefore = offset + 1;
+    return false;
   }
 
   /** A marker that has to stay keeps its record: it carries the producer's epoch. */

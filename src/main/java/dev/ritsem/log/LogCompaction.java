@@ -257,7 +257,10 @@ public final class LogCompaction implements LogWork {
 
   /** For a compaction that is done. */
   public Result result() {
-    long upTo = Math.max(target.firstDirtyOffset(), offsets().latestOffset() + 1);
+    long upTo =
+        cleaner != null && cleaner.hasUnscannedTombstone()
+            ? view.logStartOffset()
+            : Math.max(target.firstDirtyOffset(), offsets().latestOffset() + 1);
     return new Result(upTo, bytesBefore, bytesAfter);
   }
 

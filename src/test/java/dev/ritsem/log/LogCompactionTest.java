@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -228,6 +229,27 @@ class LogCompactionTest {
 
     data.delete(log);
     assertThat(data.cleanedUpTo(ID.topicPartition())).isZero();
+  }
+
+  /** The directory of a partition can be restored without the checkpoint of its cleaner. */
+  @Test
+  void aCleanerOffsetThatIsTooHighDoesNotBringADeletedKeyBack() {
+    for (ByteBuffer value : Arrays.asList(bytes("deleted"), null)) {
+      try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+        builder.append(clock.nowMs(), bytes("customer"), value, List.of());
+        log.appendAsLeader(TestBatches.validated(builder.build(), clock.nowMs()), 0);
+      }
+    }
+    long cleanedUpTo = 2;
+
+    for (int round = 0; round < 4; round++) {
+      fill(20);
+      log.flush();
+      cleanedUpTo = clean(cleanedUpTo);
+      clock.advanceMs(config.deleteRetentionMs() + 1);
+    }
+
+    assertThat(committed(log)).extracting(LogRecord::key).doesNotContain(bytes("customer"));
   }
 
   @Test

@@ -227,7 +227,10 @@ enum OldBug {
   TOMBSTONES_DROPPED(
       scenario -> scenario.cleanup().compacts(),
       Symptoms.LOST_RECORDS + "|ConsumersMissNothing",
-      new SourceEdit("log.BatchCleaner", "tombstone && horizonReached", "tombstone")),
+      new SourceEdit(
+          "log.BatchCleaner",
+          "long newestOffset = newest.get(key);",
+          "long newestOffset = tombstone ? Long.MAX_VALUE : newest.get(key);")),
 
   /** After the accepted loss of an abort marker, the producer's next commit commits its records. */
   LOST_MARKER_COMMITS(

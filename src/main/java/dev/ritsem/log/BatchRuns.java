@@ -109,13 +109,13 @@ final class BatchRuns {
     if (last != null) {
       return last.evidence();
     }
-    // In a closed segment, compaction may have removed that batch since.
-    boolean isActive = bounds.endOffset() == SegmentBounds.OPEN_END;
-    if (isActive
+    // Compaction may have removed that batch, here from a closed segment, or on the leader.
+    boolean isUncompacted = bounds.endOffset() == SegmentBounds.OPEN_END && !bounds.compacted();
+    if (isUncompacted
         && !mayLackRecords
         && !mayLackGap
         && expectedOffset < kept
-        && kept <= batch.baseOffset()) {
+        && kept < batch.baseOffset()) {
       return Evidence.CONTRADICTED;
     }
     boolean endsAsKnown =

@@ -20,16 +20,17 @@ final class DamageMap {
   private final List<BatchRun> found;
   private final List<BatchRun> intact;
 
-  private DamageMap(long segmentBase, SegmentBounds bounds, List<BatchRun> found) {
+  private DamageMap(long segmentBase, SegmentBounds bounds, DiskFile file) throws IOException {
     this.segmentBase = segmentBase;
     this.bounds = bounds;
-    this.found = found;
-    this.intact = believed(largestConsistent(found.stream().filter(this::isPossible).toList()));
+    this.found = BatchSearch.runsIn(file, segmentBase, bounds);
+    List<BatchRun> consistent = largestConsistent(found.stream().filter(this::isPossible).toList());
+    this.intact = believed(consistent, showsFaultyDisk(between(consistent), file));
   }
 
   /** Reads the whole file. Blocks. */
   static DamageMap of(DiskFile file, long segmentBase, SegmentBounds bounds) throws IOException {
-    return new DamageMap(segmentBase, bounds, BatchSearch.runsIn(file, segmentBase, bounds));
+    return new DamageMap(segmentBase, bounds, file);
   }
 
   /** In order. */
@@ -89,16 +90,22 @@ final class DamageMap {
     return 4L * run.batches() + (run.isConfirmed() ? 2 : 0) + (run.epochDisputed() ? 0 : 1);
   }
 
+  /** Whether there is more damage than a last write that did not complete. */
+  private static boolean showsFaultyDisk(List<Damage> damage, DiskFile file) throws IOException {
+    return damage.size() > 1
+        || (damage.size() == 1 && !InterruptedWrite.isTornEnd(damage.get(0), file));
+  }
+
   /** Leaves out the runs for which it is not enough that nothing contradicts them. */
-  private List<BatchRun> believed(List<BatchRun> consistent) {
+  private List<BatchRun> believed(List<BatchRun> consistent, boolean diskIsFaulty) {
     List<BatchRun> runs = new ArrayList<>(consistent);
     if (bounds.endOffset() == SegmentBounds.OPEN_END
         && !runs.isEmpty()
         && !mayEndLog(runs.get(runs.size() - 1))) {
       runs.remove(runs.size() - 1);
     }
-    if (!bounds.compacted() && !between(runs).isEmpty()) {
-      // Damage leaves room for batches whose base offset or position is wrong.
+    if (diskIsFaulty && !bounds.compacted()) {
+      // Gaps may be wrong base offsets or positions now, and not the result of a former compaction.
       runs.removeIf(run -> !run.isConfirmed());
       return IntStream.range(0, runs.size())
           .filter(index -> !liesBetweenGapAndDamage(runs, index))

@@ -83,9 +83,10 @@ final class BatchSearch {
     int limit = (int) Math.min(statedEnd, end);
     int first = nextBatch(position + 1, limit);
     long kept = bounds.keptOffset();
-    // A producer can give a prefix the checksum of the whole batch, and then wait for a crash.
-    boolean mayBeTorn = statedEnd > end && baseOffset >= kept && InterruptedWrite.mayEndAt(end);
-    if (first == limit || (!mayBeTorn && checksumOf(position, first) == header.storedCrc())) {
+    // A producer can give a prefix the checksum of the whole batch, and then wait for a fault.
+    if (first == limit
+        || (!hasReasonToEndAt(header, statedEnd)
+            && checksumOf(position, first) == header.storedCrc())) {
       return first;
     }
     // The file cannot be torn within this batch if it has later batches that were complete.
@@ -113,6 +114,16 @@ final class BatchSearch {
       }
     }
     return limit;
+  }
+
+  /** Whether the log continues or ends where a header says, or a crash may have cut it before. */
+  private boolean hasReasonToEndAt(RecordBatch header, long statedEnd) throws IOException {
+    if (statedEnd > end) {
+      return bounds.keptOffset() < bounds.endOffset() && InterruptedWrite.mayEndAt(end);
+    }
+    ByteBuffer next = ByteBuffer.allocate(Long.BYTES);
+    BadSectors.read(file, next, statedEnd);
+    return header.nextOffset() == (statedEnd == end ? bounds.keptOffset() : next.getLong(0));
   }
 
   private boolean isBatchAt(int position) throws IOException {

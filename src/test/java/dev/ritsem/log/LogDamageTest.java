@@ -317,25 +317,47 @@ class LogDamageTest extends LogFixture {
   }
 
   /** Four bytes at the end of a value give its batch the checksum of any of its prefixes. */
-  @Test
-  void aTornBatchDoesNotEndWhereItsProducerHasArrangedItsChecksum() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {RECORDS, RECORDS + 1})
+  void aTornBatchDoesNotEndWhereItsProducerHasArrangedItsChecksum(int highWatermark) {
     log.roll();
-    Path active = segments().get(segments().size() - 1);
-    ByteBuffer outer = TestBatches.placed(RECORDS, 2, NOW_MS, "x".repeat(5_000));
-    ByteBuffer torn = ByteBuffer.allocate(4_096).put(outer.limit(4_096));
-    int innerAt = 100;
-    torn.position(innerAt).put(TestBatches.placed(RECORDS + 1, 2, NOW_MS, "forged"));
-    torn.put(TestBatches.placed(RECORDS + 2, 2, NOW_MS, "forged too"));
-    CRC32C prefix = new CRC32C();
-    prefix.update(torn.array(), RecordBatch.ATTRIBUTES_AT, innerAt - RecordBatch.ATTRIBUTES_AT);
-    torn.putInt(RecordBatch.CRC_AT, (int) prefix.getValue());
     disk.killProcess();
-    disk.put(active, torn.array());
+    disk.put(
+        segments().get(segments().size() - 1), Arrays.copyOf(batchWithArrangedChecksum(), 4_096));
 
-    log = open(new OpenState(false, RECORDS, 0, RECORDS));
+    log = open(new OpenState(false, RECORDS, 0, highWatermark));
 
     assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
     assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedBatchDoesNotEndWhereItsProducerHasArrangedItsChecksum(boolean isLast) {
+    log.roll();
+    ByteBuffer bytes = ByteBuffer.allocate(6_000).put(batchWithArrangedChecksum());
+    if (!isLast) {
+      bytes.put(TestBatches.placed(RECORDS + 1, 2, NOW_MS, "real"));
+    }
+    disk.killProcess();
+    disk.put(segments().get(segments().size() - 1), Arrays.copyOf(bytes.array(), bytes.position()));
+
+    log = open(new OpenState(false, RECORDS, 0, RECORDS + 1));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(isLast ? RECORDS : RECORDS + 2);
+    assertThat(damagedOffsets()).isEqualTo(isLast ? 0 : 1);
+  }
+
+  /** A damaged batch with two batches in its value, and the checksum of the bytes before them. */
+  private static byte[] batchWithArrangedChecksum() {
+    ByteBuffer outer = TestBatches.placed(RECORDS, 2, NOW_MS, "x".repeat(5_000));
+    ByteBuffer bytes = ByteBuffer.allocate(outer.remaining()).put(outer);
+    int innerAt = 100;
+    bytes.position(innerAt).put(TestBatches.placed(RECORDS + 1, 2, NOW_MS, "forged"));
+    bytes.put(TestBatches.placed(RECORDS + 2, 2, NOW_MS, "forged too"));
+    CRC32C prefix = new CRC32C();
+    prefix.update(bytes.array(), RecordBatch.ATTRIBUTES_AT, innerAt - RecordBatch.ATTRIBUTES_AT);
+    return bytes.putInt(RecordBatch.CRC_AT, (int) prefix.getValue()).array();
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import java.io.IOException;
@@ -179,7 +180,9 @@ class PlanToolsTest {
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.out()).contains("Skipped without --delete replicas", "2 -> 1");
     apply(topic("grown", "replicas: 1"), "--delete", "replicas");
-    assertThat(describe("grown").partitions()).allMatch(one -> one.replicas().size() == 1);
+    Patience.await(
+        "the remaining replicas are verified, and the others removed",
+        () -> describe("grown").partitions().stream().allMatch(one -> one.replicas().size() == 1));
   }
 
   @Test

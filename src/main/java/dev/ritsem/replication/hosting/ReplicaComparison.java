@@ -295,8 +295,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
             compared.stream().filter(partition.recovery()::differs).toList(),
             missing.isEmpty()
                 ? null
-                : "the replicas on nodes %s are offline, out of sync or damaged"
-                    .formatted(missing)));
+                : "the replicas on nodes %s are out of sync or unavailable".formatted(missing)));
   }
 
   private Behavior<Command> finish(Result found) {

@@ -27,6 +27,11 @@ public final class NoFalseAlarms implements Invariant {
   }
 
   @Override
+  public void segmentsAltered(CommittedLog log) {
+    lossIsPossible = true;
+  }
+
+  @Override
   public void warned(BrokerId broker, String message) {
     if (!lossIsPossible && ALARM.matcher(message).find()) {
       throw new Violation(NoFalseAlarms.class, "broker %s warns: %s".formatted(broker, message));

@@ -631,7 +631,10 @@ final class ReplicaDirectory implements LogHome {
    * @param allClosed whether these are all logs; otherwise the next start must check the others
    */
   void close(Collection<Checkpointed> logs, boolean allClosed, long brokerEpoch) {
-    if (allClosed && !failed) {
+    // The controller may not know of the loss yet, and trusts a broker after a clean shutdown.
+    boolean anyShort =
+        logs.stream().anyMatch(one -> one instanceof Log log && log.integrity().isShort());
+    if (allClosed && !failed && !anyShort) {
       directory.closeCleanly(logs, brokerEpoch);
     } else {
       directory.close();

@@ -351,6 +351,21 @@ class ReplicaDirectoryTest {
     assertThat(openUnnamed(NEW, ReplicaState.INITIAL).view().logEndOffset()).isZero();
   }
 
+  /** Otherwise the broker would remain an eligible leader if it lost its journal too. */
+  @Test
+  void aShutdownWithAShortLogIsNotClean() {
+    before(OLD);
+    disk.lose(Path.of("/data/topic-0/00000000000000000000.log"));
+    ReplicaDirectory home = home(disk, "/data");
+    Log log = open(home, OLD, FOLLOWER);
+    assertThat(log.integrity().isShort()).isTrue();
+
+    log.close();
+    home.close(List.of(log), /* allClosed= */ true, 2);
+
+    assertThat(disk.files()).noneMatch(file -> file.endsWith(".kafka_cleanshutdown"));
+  }
+
   private Log openUnnamed(TopicId topicId, ReplicaState decided) {
     SimulatedDisk another = new SimulatedDisk();
     before(another, OLD);

@@ -99,9 +99,7 @@ final class DamageMap {
   /** Leaves out the runs for which it is not enough that nothing contradicts them. */
   private List<BatchRun> believed(List<BatchRun> consistent, boolean diskIsFaulty) {
     List<BatchRun> runs = new ArrayList<>(consistent);
-    if (bounds.endOffset() == SegmentBounds.OPEN_END
-        && !runs.isEmpty()
-        && !mayEndLog(runs.get(runs.size() - 1))) {
+    if (!runs.isEmpty() && !mayBeLast(runs.get(runs.size() - 1))) {
       runs.remove(runs.size() - 1);
     }
     if (diskIsFaulty && !bounds.compacted()) {
@@ -128,9 +126,13 @@ final class DamageMap {
     return followsDamage != precedesDamage && (followsDamage ? precedesGap : followsGap);
   }
 
-  /** A wrong offset or epoch in the last batch would make this log win every election. */
-  private static boolean mayEndLog(BatchRun last) {
-    return last.isConfirmed() && (last.batches() > 1 || !last.epochDisputed());
+  /** No later batch limits the offsets and the epoch of the last run. */
+  private boolean mayBeLast(BatchRun run) {
+    if (bounds.endOffset() == SegmentBounds.OPEN_END) {
+      // With a wrong offset or epoch, this log would win every election.
+      return run.isConfirmed() && (run.batches() > 1 || !run.epochDisputed());
+    }
+    return run.isConfirmed() || bounds.compacted() || run.endPosition() == bounds.sizeInBytes();
   }
 
   private List<Damage> between(List<BatchRun> runs) {

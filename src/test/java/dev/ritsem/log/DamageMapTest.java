@@ -88,6 +88,13 @@ class DamageMapTest {
   }
 
   @Test
+  void zerosAfterABatchDoNotConfirmItsOffset() throws IOException {
+    byte[] segment = segment("100 102");
+
+    assertThat(intact(Arrays.copyOf(segment, segment.length + 69), 103, 103)).isEqualTo("100");
+  }
+
+  @Test
   void gapsAreBelievedBesideDamageOnlyInACompactedSegment() throws IOException {
     byte[] segment = segment("100 110 120? 130");
     assertThat(intact(segment, 200, 200)).isEqualTo("100");

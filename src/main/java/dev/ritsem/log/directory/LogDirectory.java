@@ -142,16 +142,16 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.mark = new CleanShutdownMark(disk, path);
     this.cleanShutdown = mark.exists();
     this.closedLogs = ClosedLogs.take(disk, path, cleanShutdown);
+    this.strays = new StrayPartitions(disk, path, clock);
+    findPendingDeletions();
+    forgetDeleted();
     this.previousBrokerEpoch =
-        cleanShutdown && !closedLogs.haveChanged()
+        cleanShutdown && !closedLogs.haveChanged() && vanished.isEmpty()
             ? mark.brokerEpoch()
             : CleanShutdownMark.NO_BROKER_EPOCH;
     if (cleanShutdown) {
       mark.remove();
     }
-    this.strays = new StrayPartitions(disk, path, clock);
-    findPendingDeletions();
-    forgetDeleted();
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LockProbe;
@@ -271,6 +272,21 @@ class LogDirectoryTest {
     LogDirectory third = open();
     assertThat(third.cleanShutdown()).isFalse();
     assertThat(third.previousBrokerEpoch()).isEqualTo(-1);
+  }
+
+  /** A compacted log is not among the closed logs, whose sizes are checked. */
+  @Test
+  void aCleanShutdownProvesNothingOnceAPartitionHasVanished() {
+    LogDirectory directory = open();
+    Log log = log(directory);
+    log.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of("compact")));
+    log.appendAsLeader(TestBatches.of(1, "a"), 0);
+    log.close();
+    directory.closeCleanly(List.of(log), 1);
+
+    disk.loseDirectory(log.directory());
+
+    assertThat(open().previousBrokerEpoch()).isEqualTo(-1);
   }
 
   @Test

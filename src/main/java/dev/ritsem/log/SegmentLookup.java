@@ -149,13 +149,26 @@ final class SegmentLookup {
   private static int scan(Segment segment, BatchScanner batches, long offset) throws IOException {
     while (batches.next()) {
       if (batches.batch().lastOffset() >= offset) {
-        return batches.position();
+        return batches.batch().baseOffset() <= offset
+            ? batches.position()
+            : positionAfterGap(segment, batches);
       }
     }
     if (!batches.isAtEnd()) {
       segment.health().suspect();
     }
     return NOT_FOUND;
+  }
+
+  /** A damaged base offset looks like a gap, until the next batch turns out to be older. */
+  private static int positionAfterGap(Segment segment, BatchScanner batches) throws IOException {
+    int position = batches.position();
+    long nextOffset = batches.batch().nextOffset();
+    if (batches.next() && batches.batch().baseOffset() < nextOffset) {
+      segment.health().suspect();
+      return NOT_FOUND;
+    }
+    return position;
   }
 
   private SegmentLookup() {}

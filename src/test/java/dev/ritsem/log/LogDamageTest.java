@@ -455,6 +455,21 @@ class LogDamageTest extends LogFixture {
         .containsExactly(new OffsetRange(0, 1), new OffsetRange(end - 1, end));
   }
 
+  /** The lookup passes over older batches, which nobody has verified. */
+  @Test
+  void aDamagedBaseOffsetIsNotServedInPlaceOfAFreshBatch() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
+    clock.advanceMs(2_000);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "newest"), 2);
+    Path active = segments().get(segments().size() - 1);
+    disk.put(active, ByteBuffer.wrap(disk.content(active)).putLong(0, RECORDS + 8).array());
+
+    assertThatThrownBy(() -> log.view().read(RECORDS + 1, 300, true, Long.MAX_VALUE))
+        .hasMessageContaining("damaged");
+  }
+
   @Test
   void misplacedBatchesAtTheStartOfASegmentLeaveNoGap() throws IOException {
     Path segment = segments().get(0);

@@ -115,7 +115,7 @@ final class BatchRuns {
         && !mayLackRecords
         && !mayLackGap
         && expectedOffset < kept
-        && kept < batch.baseOffset()) {
+        && kept <= batch.baseOffset()) {
       return Evidence.CONTRADICTED;
     }
     boolean endsAsKnown =

@@ -20,17 +20,16 @@ final class DamageMap {
   private final List<BatchRun> found;
   private final List<BatchRun> intact;
 
-  private DamageMap(long segmentBase, SegmentBounds bounds, DiskFile file) throws IOException {
+  private DamageMap(long segmentBase, SegmentBounds bounds, List<BatchRun> found) {
     this.segmentBase = segmentBase;
     this.bounds = bounds;
-    this.found = BatchSearch.runsIn(file, segmentBase, bounds);
-    List<BatchRun> consistent = largestConsistent(found.stream().filter(this::isPossible).toList());
-    this.intact = believed(consistent, showsFaultyDisk(between(consistent), file));
+    this.found = found;
+    this.intact = believed(largestConsistent(found.stream().filter(this::isPossible).toList()));
   }
 
   /** Reads the whole file. Blocks. */
   static DamageMap of(DiskFile file, long segmentBase, SegmentBounds bounds) throws IOException {
-    return new DamageMap(segmentBase, bounds, file);
+    return new DamageMap(segmentBase, bounds, BatchSearch.runsIn(file, segmentBase, bounds));
   }
 
   /** In order. */
@@ -90,20 +89,16 @@ final class DamageMap {
     return 4L * run.batches() + (run.isConfirmed() ? 2 : 0) + (run.epochDisputed() ? 0 : 1);
   }
 
-  /** Whether there is more damage than a last write that did not complete. */
-  private static boolean showsFaultyDisk(List<Damage> damage, DiskFile file) throws IOException {
-    return damage.size() > 1
-        || (damage.size() == 1 && !InterruptedWrite.isTornEnd(damage.get(0), file));
-  }
-
   /** Leaves out the runs for which it is not enough that nothing contradicts them. */
-  private List<BatchRun> believed(List<BatchRun> consistent, boolean diskIsFaulty) {
+  private List<BatchRun> believed(List<BatchRun> consistent) {
     List<BatchRun> runs = new ArrayList<>(consistent);
-    if (!runs.isEmpty() && !mayBeLast(runs.get(runs.size() - 1))) {
+    if (bounds.endOffset() == SegmentBounds.OPEN_END
+        && !runs.isEmpty()
+        && !mayEndLog(runs.get(runs.size() - 1))) {
       runs.remove(runs.size() - 1);
     }
-    if (diskIsFaulty && !bounds.compacted()) {
-      // Gaps may be wrong base offsets or positions now, and not the result of a former compaction.
+    if (!bounds.compacted() && !between(runs).isEmpty()) {
+      // Damage leaves room for batches whose base offset or position is wrong.
       runs.removeIf(run -> !run.isConfirmed());
       return IntStream.range(0, runs.size())
           .filter(index -> !liesBetweenGapAndDamage(runs, index))
@@ -126,13 +121,9 @@ final class DamageMap {
     return followsDamage != precedesDamage && (followsDamage ? precedesGap : followsGap);
   }
 
-  /** No later batch limits the offsets and the epoch of the last run. */
-  private boolean mayBeLast(BatchRun run) {
-    if (bounds.endOffset() == SegmentBounds.OPEN_END) {
-      // With a wrong offset or epoch, this log would win every election.
-      return run.isConfirmed() && (run.batches() > 1 || !run.epochDisputed());
-    }
-    return run.isConfirmed() || bounds.compacted() || run.endPosition() == bounds.sizeInBytes();
+  /** A wrong offset or epoch in the last batch would make this log win every election. */
+  private static boolean mayEndLog(BatchRun last) {
+    return last.isConfirmed() && (last.batches() > 1 || !last.epochDisputed());
   }
 
   private List<Damage> between(List<BatchRun> runs) {

@@ -14,13 +14,16 @@ import java.nio.ByteBuffer;
  * @param firstOffset of the first record
  * @param lastOffset of the last record
  * @param maxTimestamp of all, or -1
+ * @param hasGaps whether offsets are missing before or between the batches
  */
-record FollowerBatches(ByteBuffer buffer, long firstOffset, long lastOffset, long maxTimestamp) {
+record FollowerBatches(
+    ByteBuffer buffer, long firstOffset, long lastOffset, long maxTimestamp, boolean hasGaps) {
 
   static FollowerBatches check(ByteBuffer source, long logEndOffset, TopicPartition partition) {
     long nextOffset = logEndOffset;
     long firstOffset = -1;
     long maxTimestamp = RecordBatch.NO_TIMESTAMP;
+    boolean hasGaps = false;
     int at = source.position();
     while (RecordBatch.fits(source, at)) {
       RecordBatch batch = RecordBatch.at(source, at);
@@ -38,12 +41,13 @@ record FollowerBatches(ByteBuffer buffer, long firstOffset, long lastOffset, lon
                 .formatted(batch.baseOffset(), partition, nextOffset));
       }
       firstOffset = firstOffset < 0 ? batch.baseOffset() : firstOffset;
+      hasGaps |= batch.baseOffset() > nextOffset;
       nextOffset = batch.nextOffset();
       maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
       at += batch.sizeInBytes();
     }
     return new FollowerBatches(
-        source.duplicate().limit(at), firstOffset, nextOffset - 1, maxTimestamp);
+        source.duplicate().limit(at), firstOffset, nextOffset - 1, maxTimestamp, hasGaps);
   }
 
   boolean isEmpty() {

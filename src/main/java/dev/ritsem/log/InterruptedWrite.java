@@ -27,27 +27,6 @@ final class InterruptedWrite {
             || (damage.endPosition() >= file.size() && !hasWholeBatches(damage, file)));
   }
 
-  /** Whether the damage is the end of the file, and has zeros or the start of the next batch. */
-  static boolean isTornEnd(Damage damage, DiskFile file) throws IOException {
-    ByteBuffer header = ByteBuffer.allocate(RecordBatch.LOG_OVERHEAD_BYTES);
-    BadSectors.read(file, header, damage.position());
-    long baseOffset = header.getLong(RecordBatch.BASE_OFFSET_AT);
-    long length = header.getInt(RecordBatch.LENGTH_AT);
-    long bodyBytes = file.size() - damage.position() - RecordBatch.LOG_OVERHEAD_BYTES;
-    return damage.endPosition() >= file.size()
-        && (bodyBytes < 0
-            || (baseOffset == 0 && length == 0)
-            || (baseOffset >= damage.offsets().from()
-                && length > bodyBytes
-                && hasMagic(damage, file)));
-  }
-
-  private static boolean hasMagic(Damage damage, DiskFile file) throws IOException {
-    ByteBuffer magic = ByteBuffer.allocate(1);
-    return BadSectors.read(file, magic, (long) damage.position() + RecordBatch.MAGIC_AT) == 0
-        || magic.get(0) == RecordBatch.MAGIC_V2;
-  }
-
   private static boolean hasWholeBatches(Damage damage, DiskFile file) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(RecordBatch.LOG_OVERHEAD_BYTES);
     long position = damage.position();

@@ -130,7 +130,7 @@ public final class Log implements Checkpointed {
     this.tiering = new LogTiering(this, disk, flusher);
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
-    this.appender = new LogAppender(this, chain, producers, epochs);
+    this.appender = new LogAppender(this, chain, producers, epochs, new GapMark(disk, directory));
     this.truncation = new LogTruncation(this, disk, chain, producers, snapshots, epochs, flusher);
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();

@@ -22,9 +22,12 @@ final class LogAppender {
   private final SegmentChain chain;
   private final ProducerStates producers;
   private final LeaderEpochFile epochs;
+  private final GapMark gaps;
   private final long openedMs;
 
-  LogAppender(Log log, SegmentChain chain, ProducerStates producers, LeaderEpochFile epochs) {
+  LogAppender(
+      Log log, SegmentChain chain, ProducerStates producers, LeaderEpochFile epochs, GapMark gaps) {
+    this.gaps = gaps;
     this.log = log;
     this.chain = chain;
     this.producers = producers;
@@ -84,6 +87,9 @@ final class LogAppender {
     if (checked.isEmpty()) {
       return new LogAppend(
           logEndOffset, logEndOffset - 1, LogAppend.NO_LOG_APPEND_TIME, logStartOffset, false);
+    }
+    if (checked.hasGaps()) {
+      gaps.write();
     }
     append(checked.buffer(), checked.lastOffset(), checked.maxTimestamp());
     return new LogAppend(

@@ -233,7 +233,7 @@ final class LogLoader {
         startByEpochs(),
         found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0,
         knownEpochs(),
-        config.compacts());
+        mayHaveGaps());
   }
 
   /**
@@ -331,7 +331,7 @@ final class LogLoader {
         segment.health().suspect();
       }
       logEndOffset =
-          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset)
+          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset, mayHaveGaps())
               .run(wasDamaged ? 0 : checksumsFrom);
       setAside.addTail(segment, logEndOffset);
     }
@@ -339,6 +339,10 @@ final class LogLoader {
       // Appends would land among the bytes that the repair replaces.
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
     }
+  }
+
+  private boolean mayHaveGaps() throws IOException {
+    return config.compacts() || new GapMark(disk, directory).exists();
   }
 
   private KnownEpochs knownEpochs() {

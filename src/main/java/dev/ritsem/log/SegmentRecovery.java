@@ -22,12 +22,20 @@ final class SegmentRecovery {
   private final OpenState state;
   private final KnownEpochs epochs;
   private final long endOffset;
+  private final boolean compacted;
 
   /**
    * @param endOffset the base offset of the next segment, or {@link SegmentBounds#OPEN_END}
+   * @param compacted whether gaps between the offsets of batches are usual
    */
   SegmentRecovery(
-      Segment segment, LogConfig config, OpenState state, KnownEpochs epochs, long endOffset) {
+      Segment segment,
+      LogConfig config,
+      OpenState state,
+      KnownEpochs epochs,
+      long endOffset,
+      boolean compacted) {
+    this.compacted = compacted;
     this.segment = segment;
     this.config = config;
     this.state = state;
@@ -76,7 +84,7 @@ final class SegmentRecovery {
 
   private SegmentBounds bounds(int bytes) {
     return new SegmentBounds(
-        bytes, endOffset, Math.min(endOffset, state.keptOffset()), epochs, config.compacts());
+        bytes, endOffset, Math.min(endOffset, state.keptOffset()), epochs, compacted);
   }
 
   /** Notes the damage that must be repaired; returns the size of the segment with it. */

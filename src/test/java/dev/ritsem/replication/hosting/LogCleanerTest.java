@@ -147,20 +147,26 @@ class LogCleanerTest {
   void aStrictThrottleDelaysNeitherAStopNorADeletionNorTheNextCompaction() {
     Map<String, String> slow = Map.of("log.cleaner.io.max.bytes.per.second", "40000");
     try (ReplicationTestNode node = start(cluster().apply(created("compact")), slow)) {
-      fill(node.leader("topic", 0));
-      Patience.await("compaction has begun", () -> files("topic-0").contains(".cleaned"));
+      fillUntilCompactionBegins(node, "topic", RECORDS);
       node.publish(new TopicDeleted(TOPIC));
       Patience.await("the topic is gone", () -> files("topic-0").isEmpty());
       node.publish(new TopicCreated(topic(new TopicId(2, 2), "other", "compact")));
-      Partition other = node.leader("other", 0);
-      long written = fill(other, RECORDS / 4);
-      Patience.await(
-          "the next compaction has begun",
-          () -> {
-            clock.advanceMs(1_000);
-            return files("other-0").contains(".cleaned") || size(other) < written;
-          });
+      fillUntilCompactionBegins(node, "other", RECORDS / 4);
     }
+  }
+
+  /**
+   * A .cleaned file exists only for a moment. The clock stops afterwards, and the throttle with it.
+   */
+  private void fillUntilCompactionBegins(ReplicationTestNode node, String topic, int records) {
+    Partition partition = node.leader(topic, 0);
+    long written = fill(partition, records);
+    Patience.await(
+        "the compaction of " + topic + " has begun",
+        () -> {
+          clock.advanceMs(1_000);
+          return files(topic + "-0").contains(".cleaned") || size(partition) < written;
+        });
   }
 
   @ParameterizedTest

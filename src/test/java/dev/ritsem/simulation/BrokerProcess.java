@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerProcess {
   static final Path METADATA = SimulatedBroker.FIRST_DIRECTORY.resolve("ritsem-metadata");
   static final Path JOURNAL = SimulatedBroker.FIRST_DIRECTORY.resolve("ritsem-decisions");
+  static final Path JOURNAL_CHECKPOINT = JOURNAL.resolve("journal-checkpoint");
 
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(2);
   private static final int RESTART_MS = 500;
@@ -56,8 +57,7 @@ final class BrokerProcess {
     this.threads = new SimulatedThreads(machine, cluster.random());
     this.system =
         SimulatedActorSystem.start(
-            machine,
-            threads,
+            this,
             JOURNAL,
             new QuorumSetup(
                 machine.id(),

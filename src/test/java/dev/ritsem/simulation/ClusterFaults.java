@@ -28,6 +28,7 @@ final class ClusterFaults {
   private static final int DOWN_MS = 4_000;
   private static final int STILL_MS = 5_000;
   private static final int CUT_MS = 5_000;
+  private static final int LATE_MS = 8_000;
   private static final int ONE_IN_CORRELATED = 4;
 
   private final Cluster cluster;
@@ -102,11 +103,30 @@ final class ClusterFaults {
     }
   }
 
-  /** To one broker or to all, running or down. */
   private void damage(BrokerId victim, Fault fault) {
+    switch (cluster.scenario().aim().moment()) {
+      case ANY -> damage(victim, fault, /* mayStop= */ true);
+      case WHILE_RUNNING -> damage(victim, fault, /* mayStop= */ false);
+      case AFTER_CRASH_OF_ALL -> {
+        if (isHealthy()) {
+          cluster.brokers().forEach(broker -> end(broker, Fault.KILL, () -> {}));
+          damage.injectEverywhere(fault);
+          damageAll();
+        }
+      }
+      case LATE -> {
+        if (cluster.scheduler().nowMs() >= LATE_MS) {
+          damage(victim, fault, /* mayStop= */ true);
+        }
+      }
+    }
+  }
+
+  /** To one broker or to all, running or down. */
+  private void damage(BrokerId victim, Fault fault, boolean mayStop) {
     if (random.nextInt(ONE_IN_CORRELATED) == 0) {
       damage.injectEverywhere(fault);
-    } else if (!cluster.machine(victim).isAlive() || random.nextBoolean()) {
+    } else if (!mayStop || !cluster.machine(victim).isAlive() || random.nextBoolean()) {
       damage.inject(fault, victim);
     } else {
       end(
@@ -114,6 +134,13 @@ final class ClusterFaults {
           random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP,
           () -> damage.inject(fault, victim));
     }
+  }
+
+  private boolean isHealthy() {
+    return cluster.brokers().stream().allMatch(cluster::isRunning)
+        && cluster.observer().partitions().stream()
+            .map(cluster.observer()::registration)
+            .allMatch(one -> one.isr().containsAll(one.replicas()));
   }
 
   private void damageSometimes(BrokerId victim) {
@@ -304,6 +331,13 @@ final class ClusterFaults {
   void isolateSometimes(BrokerId leader) {
     if (faults.contains(Fault.NETWORK_CUT) && random.nextBoolean()) {
       cutOff(leader, false);
+    }
+  }
+
+  /** Damages a replica that is to remain, just before a reassignment removes others. */
+  void damageRemainingSometimes(ObservedPartition partition, List<BrokerId> remaining) {
+    if (!damages.isEmpty() && random.nextBoolean()) {
+      damage.inject(any(damages), any(remaining), partition);
     }
   }
 

@@ -55,6 +55,7 @@ record ClusterScenario(
     boolean keyIndex,
     List<Path> logDirectories,
     Set<Fault> faults,
+    DamageAim aim,
     Set<Operator.Operation> operations,
     Settings settings) {
   static final String TOPIC = "topic";
@@ -88,10 +89,12 @@ record ClusterScenario(
 
   private static final int ONE_IN_FOCUSED = 3;
 
-  static ClusterScenario of(Random random) {
+  /** The focuses take turns, so that no series of seeds misses one. */
+  static ClusterScenario of(long seed, Random random) {
     ClusterScenario drawn = draw(random);
-    return ONLY.isEmpty() && random.nextInt(ONE_IN_FOCUSED) == 0
-        ? List.of(Focus.values()).get(random.nextInt(Focus.values().length)).narrow(drawn, random)
+    List<Focus> focuses = List.of(Focus.values());
+    return ONLY.isEmpty() && seed % ONE_IN_FOCUSED == 0
+        ? focuses.get(Math.floorMod(seed / ONE_IN_FOCUSED, focuses.size())).narrow(drawn, random)
         : drawn;
   }
 
@@ -122,6 +125,7 @@ record ClusterScenario(
             ? List.of(SimulatedBroker.FIRST_DIRECTORY, Path.of("/more"))
             : List.of(SimulatedBroker.FIRST_DIRECTORY),
         faults,
+        DamageAim.draw(random),
         some(Operator.Operation.class, random, Operator.Operation::percentOfSeeds),
         settings(random, flushBeforeAck));
   }
@@ -200,6 +204,7 @@ record ClusterScenario(
         keyIndex,
         logDirectories,
         otherFaults,
+        aim,
         otherOperations,
         settings);
   }
@@ -219,6 +224,7 @@ record ClusterScenario(
         keyIndex,
         logDirectories,
         faults,
+        aim,
         operations,
         settings);
   }
@@ -243,6 +249,7 @@ record ClusterScenario(
         /* keyIndex= */ true,
         logDirectories,
         possibleFaults,
+        aim,
         possibleOperations,
         settings);
   }
@@ -347,7 +354,7 @@ record ClusterScenario(
 
   @Override
   public String toString() {
-    return "%d brokers with %s, %d partitions with %s, %s, %s, flush before ack %s, clients rest for %d ms, transactions %s, groups %s, %s, %s"
+    return "%d brokers with %s, %d partitions with %s, %s, %s, flush before ack %s, clients rest for %d ms, transactions %s, groups %s, %s, %s, %s"
         .formatted(
             brokers,
             logDirectories,
@@ -360,6 +367,7 @@ record ClusterScenario(
             transactions,
             groups,
             faults,
+            aim,
             operations);
   }
 }

@@ -46,8 +46,11 @@ final class ContentDamage {
   static Result of(Fault fault, Target target, Random random) {
     ContentDamage damage = new ContentDamage(target, random);
     return switch (fault) {
-      case FLIPPED_BIT -> damage.flip(1);
-      case FLIPPED_BITS -> damage.flip(random.nextBoolean() ? 2 : random.nextInt(3, BITS_MAX + 1));
+      case FLIPPED_BIT -> damage.flip(damage.position(), 1);
+      case FLIPPED_HEADER_BIT -> damage.flip(damage.headerPosition(), 1);
+      case FLIPPED_BITS ->
+          damage.flip(
+              damage.position(), random.nextBoolean() ? 2 : random.nextInt(3, BITS_MAX + 1));
       case ZEROED_BLOCK -> damage.overwrite(damage.sector(), new byte[0], 0, "zeros");
       case GARBAGE -> damage.overwrite(damage.range(), damage.garbage(), 0, "garbage");
       case MISDIRECTED_WRITE -> damage.misdirect();
@@ -58,9 +61,9 @@ final class ContentDamage {
     };
   }
 
-  private Result flip(int bits) {
+  private Result flip(int first, int bits) {
     boolean together = random.nextBoolean();
-    int first = position();
+
     List<String> flipped = new ArrayList<>();
     for (int position = first; flipped.size() < bits; ) {
       int bit = random.nextInt(Byte.SIZE);
@@ -126,9 +129,11 @@ final class ContentDamage {
 
   /** Often among the first bytes of a batch, which its checksum leaves out. */
   private int position() {
-    return random.nextInt(3) == 0
-        ? Math.min(bytes.length - 1, start() + random.nextInt(RecordBatch.CRC_AT))
-        : random.nextInt(bytes.length);
+    return random.nextInt(3) == 0 ? headerPosition() : random.nextInt(bytes.length);
+  }
+
+  private int headerPosition() {
+    return Math.min(bytes.length - 1, start() + random.nextInt(RecordBatch.CRC_AT));
   }
 
   private int start() {

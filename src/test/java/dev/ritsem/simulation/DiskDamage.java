@@ -19,27 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class DiskDamage {
   private static final Path ROOT = Path.of("/");
   private static final int ATTEMPTS_MAX = 3;
-  private static final int ONE_IN_NEWEST = 3;
-  private static final List<Favorite> FAVORITES =
-      List.of(
-          new Favorite(SegmentScanner::isSegment, 90),
-          new Favorite(SegmentScanner::isSegment, 90),
-          new Favorite(SegmentScanner::isSegment, 50),
-          new Favorite(SegmentScanner::isSegment, 50),
-          new Favorite(SegmentScanner::isSegment, 10),
-          new Favorite(file -> file.startsWith(BrokerProcess.JOURNAL), 40),
-          new Favorite(file -> file.startsWith(BrokerProcess.METADATA), 60));
 
   private final Cluster cluster;
   private final Random random;
   private final FaultBudget budget;
-  private final Map<BrokerId, SimulatedDisk> backups = new TreeMap<>();
+  private final Map<BrokerId, List<SimulatedDisk>> backups = new TreeMap<>();
 
-  private final Favorite favorite;
+  private final DamageAim aim;
   private int injected;
-
-  /** The files at which a share of one seed's faults aim. The rest hit a file of any kind. */
-  private record Favorite(Predicate<Path> files, int percent) {}
 
   /** A change of a disk, which is the same for the disk and for a copy of it. */
   private record Change(Path target, String description, Consumer<SimulatedDisk> action) {}
@@ -48,7 +35,7 @@ final class DiskDamage {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
-    this.favorite = any(FAVORITES);
+    this.aim = cluster.scenario().aim();
   }
 
   int injected() {
@@ -57,7 +44,7 @@ final class DiskDamage {
 
   /** Takes a snapshot of a disk, whether its process runs, has crashed or has stopped. */
   void backUp(BrokerId broker) {
-    backups.put(broker, disk(broker).copy());
+    backups.computeIfAbsent(broker, id -> new ArrayList<>()).add(disk(broker).copy());
   }
 
   /** Does nothing if the fault finds no target that the budget allows. */
@@ -66,6 +53,11 @@ final class DiskDamage {
     for (int attempt = 0; attempt < ATTEMPTS_MAX && !done; attempt++) {
       done = attempt(fault, victim, anyKind(victim));
     }
+  }
+
+  /** Damages a segment of one replica, if the budget allows it. */
+  void inject(Fault fault, BrokerId victim, ObservedPartition partition) {
+    attempt(fault, victim, partition.scanner(victim).segments(disk(victim))::contains);
   }
 
   /** Damages the same kind of file on all brokers, each in a place of its own. */
@@ -79,7 +71,8 @@ final class DiskDamage {
     if (files.isEmpty()) {
       return false;
     }
-    Path file = random.nextInt(ONE_IN_NEWEST) == 0 ? files.get(files.size() - 1) : any(files);
+    Path file =
+        random.nextInt(100) < aim.percentNewest() ? files.get(files.size() - 1) : any(files);
     Change change = draw(fault, victim, file);
     if (change == null) {
       return false;
@@ -108,10 +101,10 @@ final class DiskDamage {
    * Files whose paths differ only in numbers are of one kind, so that rare kinds get their turn.
    */
   private Predicate<Path> anyKind(BrokerId broker) {
-    boolean favored = random.nextInt(100) < favorite.percent();
+    boolean favored = random.nextInt(100) < aim.percent();
     List<String> kinds =
         disk(broker).files().stream()
-            .filter(file -> !favored || favorite.files().test(file))
+            .filter(file -> !favored || aim.target().includes(file))
             .map(DiskDamage::kindOf)
             .distinct()
             .toList();
@@ -157,10 +150,11 @@ final class DiskDamage {
 
   /** Sometimes the voter's files are on a disk of their own. */
   private @Nullable Change restore(BrokerId victim, Path directory) {
-    if (!backups.containsKey(victim)) {
+    SimulatedDisk original = anyBackup(victim);
+    if (original == null) {
       return null;
     }
-    SimulatedDisk backup = backups.get(victim).copy();
+    SimulatedDisk backup = original.copy();
     boolean withVoter = random.nextBoolean();
     if (!withVoter) {
       backup.restore(disk(victim), BrokerProcess.METADATA);
@@ -177,7 +171,7 @@ final class DiskDamage {
     if (bytes.length == 0) {
       return null;
     }
-    SimulatedDisk backup = backups.get(victim);
+    SimulatedDisk backup = anyBackup(victim);
     ContentDamage.Result result =
         ContentDamage.of(
             fault,
@@ -191,6 +185,15 @@ final class DiskDamage {
             random);
     return new Change(
         file, file + ", " + result.description(), one -> one.put(file, result.bytes()));
+  }
+
+  /** Often the newest one. */
+  private @Nullable SimulatedDisk anyBackup(BrokerId broker) {
+    List<SimulatedDisk> all = backups.get(broker);
+    if (all == null) {
+      return null;
+    }
+    return random.nextInt(3) == 0 ? all.get(all.size() - 1) : any(all);
   }
 
   /** Often one with the same format, whose bytes look valid. */

@@ -25,6 +25,8 @@ enum Fault {
   /** An object in the tier is damaged or lost after its upload. */
   DAMAGED_OBJECT,
   FLIPPED_BIT,
+  /** A bit in those fields of a batch that its checksum leaves out. */
+  FLIPPED_HEADER_BIT,
   /** Several bits, close together or anywhere in the file. */
   FLIPPED_BITS,
   ZEROED_BLOCK,

@@ -78,6 +78,9 @@ final class FaultBudget {
     }
     anyDamage = true;
     voters.take(damage);
+    if (damage.changes(BrokerProcess.JOURNAL_CHECKPOINT)) {
+      observer.report(invariant -> invariant.journalCheckpointAltered(damage.victim().id()));
+    }
     observer.partitions().forEach(partition -> take(partition, damage));
     return true;
   }

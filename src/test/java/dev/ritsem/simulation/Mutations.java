@@ -211,6 +211,7 @@ final class Mutations {
           drawn.keyIndex(),
           drawn.logDirectories(),
           EnumSet.of(Fault.OUTAGE, Fault.POWER_LOSS),
+          drawn.aim(),
           Set.of(),
           drawn
               .settings()

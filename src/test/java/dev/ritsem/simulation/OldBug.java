@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.metadata.quorum.QuorumSimulationTest;
+import dev.ritsem.node.takeover.TakeoverSimulationTest;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -35,12 +36,82 @@ enum OldBug {
   /** Recovery cuts the log at an unflushed batch whose base offset or leader epoch is damaged. */
   RECOVERY_CUTS_AT_DAMAGED_HEADER(
       scenario ->
-          has(scenario, Fault.OUTAGE) && has(scenario, Fault.FLIPPED_BIT, Fault.FLIPPED_BITS),
+          has(scenario, Fault.FLIPPED_HEADER_BIT)
+              || (has(scenario, Fault.OUTAGE)
+                  && has(scenario, Fault.FLIPPED_BIT, Fault.FLIPPED_BITS)),
       Symptoms.LOST_RECORDS,
       new SourceEdit(
           "log.SegmentRecovery",
           "if (!stays(damage, map, file)) {",
           "BatchScanner first = SegmentLookup.scanner(file, damage.position(), (int) file.size()); if (!stays(damage, map, file) || (damage.offsets().from() >= state.flushedOffset() && first.next() && first.hasValidChecksum())) {")),
+
+  /** A running broker answers consumers from a transaction index that it does not verify. */
+  TRANSACTION_INDEX_TRUSTED(
+      scenario -> scenario.transactions() && changesContent(scenario),
+      "ReadCommittedIsExact",
+      Edits.UNVERIFIED_INDEX_FILE,
+      Edits.UNVERIFIED_TRANSACTION_INDEX,
+      Edits.INDEXES_NOT_SCRUBBED,
+      new SourceEdit(
+          "log.PublishedView",
+          "segments.get(index).transactionIndex();",
+          "segments.get(index).transactionIndex().unverified();")),
+
+  /** Compaction takes a transaction for committed if such an index does not list it. */
+  COMPACTION_TRUSTS_TRANSACTION_INDEX(
+      scenario ->
+          scenario.transactions() && scenario.cleanup().compacts() && changesContent(scenario),
+      Symptoms.LOST_RECORDS + "|ReadCommittedIsExact|a key has",
+      Edits.UNVERIFIED_INDEX_FILE,
+      Edits.UNVERIFIED_TRANSACTION_INDEX,
+      Edits.INDEXES_NOT_SCRUBBED,
+      new SourceEdit(
+          "log.MarkerScan",
+          "if (firstOffset != null && outcome == ControlRecordType.ABORT) {",
+          "List<AbortedTransaction> listed = new ArrayList<>(); try { view.segments().get(index).transactionIndex().unverified().collect(markerOffset, markerOffset + 1, listed); } catch (IOException e) { throw new java.io.UncheckedIOException(e); } if (firstOffset != null && listed.stream().anyMatch(one -> one.producerId() == producerId && one.lastOffset() == markerOffset)) {")),
+
+  /** A reassignment removes the intact replicas without a look at the one that remains. */
+  DAMAGED_REPLICA_KEPT(
+      scenario ->
+          scenario.operations().contains(Operator.Operation.CHANGE_REPLICATION_FACTOR)
+              && hasDamage(scenario),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "metadata.topic.NextPartitionRegistration",
+          "private boolean areProvenEqual() { return",
+          "private boolean areProvenEqual() { return true ||")),
+
+  /** Damage in the journal's open segment passes for a torn write, and what follows is dropped. */
+  JOURNAL_ENTRIES_DROPPED(
+      OldBug::changesContent,
+      "JournalLosesNothingSilently",
+      new SourceEdit(
+          "replication.journal.JournalRecovery",
+          "private long nextOffset;",
+          "private long nextOffset; private boolean isOpen;"),
+      new SourceEdit(
+          "replication.journal.JournalRecovery",
+          "read(segment);",
+          "isOpen = segment == segments.get(segments.size() - 1); read(segment);"),
+      new SourceEdit(
+          "replication.journal.JournalRecovery",
+          "boolean isDamaged =",
+          "boolean isDamaged = !isOpen &&"),
+      new SourceEdit(
+          "replication.journal.JournalRecovery",
+          "index.reserve(key, value);",
+          "if (hasLostBytes()) { index.reserve(key, value); }")),
+
+  /** A takeover approves old message formats, and the recovery takes them for damage. */
+  OLD_MESSAGE_FORMATS(
+      scenario -> true,
+      "records of an accepted log",
+      new SourceEdit("log.OldFormatScan", "(magic == 0 || magic == 1)", "false")) {
+    @Override
+    SimulationContract<?> simulation() {
+      return new TakeoverSimulationTest();
+    }
+  },
 
   /** A damaged segment is uploaded, and the replicas delete their intact copies. */
   DAMAGED_SEGMENT_UPLOADED(
@@ -151,10 +222,6 @@ enum OldBug {
           "metadata.quorum.StoredIndexes",
           "return lastIndex < indexes.getOrDefault(voter, 0L);",
           "return false;")) {
-    @Override
-    boolean canAffect(long seed) {
-      return true;
-    }
 
     @Override
     SimulationContract<?> simulation() {
@@ -212,6 +279,7 @@ enum OldBug {
 
   /**
    * A replica from an old backup continues, although tombstones and markers after its end are gone.
+   * No digest shows the difference.
    */
   MISSED_DELETIONS(
       scenario -> scenario.cleanup().compacts() && has(scenario, Fault.RESTORED_BACKUP),
@@ -323,6 +391,19 @@ enum OldBug {
             "segments.gaps().get(0).to()");
     static final SourceEdit FOLLOWER_REPORTS_IGNORED =
         new SourceEdit("replication.role.FollowerReplica", "refetches = true;", "");
+
+    static final SourceEdit UNVERIFIED_INDEX_FILE =
+        new SourceEdit(
+            "log.index.IndexFile",
+            "int entryBytes() {",
+            "IndexFile unverified() { return new IndexFile(disk, path(), entryBytes); } int entryBytes() {");
+    static final SourceEdit UNVERIFIED_TRANSACTION_INDEX =
+        new SourceEdit(
+            "log.index.TransactionIndex",
+            "public boolean isPresent() {",
+            "public TransactionIndex unverified() { return present && file.damage() == null ? new TransactionIndex(file.unverified(), true) : this; } public boolean isPresent() {");
+    static final SourceEdit INDEXES_NOT_SCRUBBED =
+        new SourceEdit("log.DerivedFiles", "segment.verifyIndexes();", "");
 
     static SourceEdit notScrubbed(String topic) {
       return new SourceEdit(

@@ -159,6 +159,9 @@ final class Operator {
     List<BrokerId> brokers = new ArrayList<>(candidates);
     Collections.shuffle(brokers, random);
     List<BrokerId> target = brokers.subList(0, factor);
+    if (!target.containsAll(cluster.observer().registration(partition).replicas())) {
+      faults.damageRemainingSometimes(partition, target);
+    }
     cluster.trace().fault("%s is to be on %s".formatted(partition.log(), target));
     NewReassignment reassignment =
         new NewReassignment(

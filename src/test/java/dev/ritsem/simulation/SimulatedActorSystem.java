@@ -50,8 +50,9 @@ final class SimulatedActorSystem {
 
   private SimulatedActorSystem() {}
 
-  static ActorSystem<Void> start(
-      Machine machine, SimulatedThreads threads, Path decisions, QuorumSetup quorum) {
+  static ActorSystem<Void> start(BrokerProcess process, Path decisions, QuorumSetup quorum) {
+    Machine machine = process.machine();
+    SimulatedThreads threads = process.threads();
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -61,6 +62,7 @@ final class SimulatedActorSystem {
                     Optional.of(WITHOUT_RESOURCES), Optional.of(CONFIG), Optional.empty()),
                 threads,
                 quorum,
+                new ObservedJournal.Owner(process),
                 new EventLoopsSetup(threads.eventLoops(), threads.pool()),
                 new LocalJournalSetup(machine.disk(), decisions, machine.clock())));
     ((Timers) system.classicSystem().scheduler()).machine = machine;
@@ -80,6 +82,8 @@ final class SimulatedActorSystem {
                 "OFF",
                 "akka.library-extensions",
                 List.of(),
+                "ritsem.journal.class",
+                ObservedJournal.class.getName(),
                 "ritsem.journal.segment-bytes",
                 JOURNAL_SEGMENT_BYTES,
                 "ritsem.snapshots.events-per-snapshot",

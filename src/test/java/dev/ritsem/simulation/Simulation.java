@@ -8,6 +8,7 @@ import dev.ritsem.simulation.invariant.ConsumersMissNothing;
 import dev.ritsem.simulation.invariant.DeletedRecordsStayDeleted;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
 import dev.ritsem.simulation.invariant.Invariant;
+import dev.ritsem.simulation.invariant.JournalLosesNothingSilently;
 import dev.ritsem.simulation.invariant.LogStartMovesForAReason;
 import dev.ritsem.simulation.invariant.NoFalseAlarms;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
@@ -67,7 +68,8 @@ final class Simulation {
   Simulation(long seed, ClusterMutation mutation, List<Invariant> invariants) {
     Random random = Seeds.random(Seeds.scramble(seed));
     this.cluster =
-        new Cluster(random, mutation.scenario(ClusterScenario.of(random)), mutation, invariants);
+        new Cluster(
+            random, mutation.scenario(ClusterScenario.of(seed, random)), mutation, invariants);
     this.observer = cluster.observer();
     this.workload = new Workload(cluster);
   }
@@ -92,6 +94,7 @@ final class Simulation {
         new InSyncReplicasAgree(),
         new OnlyAlteredReplicasDiffer(),
         new CleanMarksAreTrue(),
+        new JournalLosesNothingSilently(),
         new NoFalseAlarms(),
         new SequencesAreWhole(),
         new RefusedBatchesMayComeAgain());

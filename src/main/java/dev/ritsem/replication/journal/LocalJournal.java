@@ -44,7 +44,7 @@ import scala.runtime.BoxedUnit;
  * <p>When the store finds its files damaged or missing, the plugin opens it again, which repairs
  * it. A replay contains {@link LostEvents} wherever events are missing.
  */
-public final class LocalJournal extends AsyncWriteJournal {
+public class LocalJournal extends AsyncWriteJournal {
   /** How much of a replay is done before other messages get their turn. */
   private static final int REPLAY_EVENTS_MAX = 200;
 

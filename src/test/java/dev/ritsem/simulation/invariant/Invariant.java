@@ -34,6 +34,22 @@ public interface Invariant {
   /** A broker has logged a warning or an error. */
   default void warned(BrokerId broker, String message) {}
 
+  /** A replica journal has acknowledged the events up to this sequence number. */
+  default void journalWritten(BrokerId broker, String persistenceId, long sequenceNr) {}
+
+  /** A replica journal has told a recovering replica its highest sequence number. */
+  default void journalEndsAt(BrokerId broker, String persistenceId, long sequenceNr) {}
+
+  /**
+   * A replica journal has replayed an event.
+   *
+   * @param next the first sequence number that it had neither replayed nor reported as lost
+   */
+  default void journalReplayed(BrokerId broker, String persistenceId, long next, long sequenceNr) {}
+
+  /** A fault has changed the file in which a replica journal notes what it has acknowledged. */
+  default void journalCheckpointAltered(BrokerId broker) {}
+
   /** A replica begins to lead, and has the lease for it. */
   default void leads(CommittedLog log, ReplicaSight replica, int leaderEpoch, long endOffset) {}
 

@@ -67,6 +67,14 @@ record BatchRun(
         epochDisputed || next.epochDisputed);
   }
 
+  int bytes() {
+    return endPosition - position;
+  }
+
+  boolean sharesOffsetsWith(BatchRun other) {
+    return baseOffset < other.nextOffset && other.baseOffset < nextOffset;
+  }
+
   boolean touches(BatchRun next) {
     return endPosition == next.position;
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -97,13 +98,41 @@ final class DamageMap {
         && !mayEndLog(runs.get(runs.size() - 1))) {
       runs.remove(runs.size() - 1);
     }
-    if (!bounds.compacted() && !between(runs).isEmpty()) {
-      // Damage leaves room for batches whose base offset or position is wrong.
-      runs.removeIf(run -> !run.isConfirmed());
-      return IntStream.range(0, runs.size())
-          .filter(index -> !liesBetweenGapAndDamage(runs, index))
-          .mapToObj(runs::get)
-          .toList();
+    if (between(runs).isEmpty()) {
+      return List.copyOf(runs);
+    }
+    if (bounds.compacted()) {
+      return withoutCopies(runs);
+    }
+    // Damage leaves room for batches whose base offset or position is wrong.
+    runs.removeIf(run -> !run.isConfirmed());
+    return IntStream.range(0, runs.size())
+        .filter(index -> !liesBetweenGapAndDamage(runs, index))
+        .mapToObj(runs::get)
+        .toList();
+  }
+
+  /**
+   * A misdirected copy of other batches can pass for the result of a compaction. So a gap is not
+   * believed beside a run whose original may lie in the damage.
+   */
+  private List<BatchRun> withoutCopies(List<BatchRun> consistent) {
+    Set<BatchRun> chosen = Set.copyOf(consistent);
+    List<BatchRun> rejected =
+        found.stream().filter(run -> isPossible(run) && !chosen.contains(run)).toList();
+    int damagedBytes = bounds.sizeInBytes() - consistent.stream().mapToInt(BatchRun::bytes).sum();
+    List<BatchRun> runs = new ArrayList<>(consistent);
+    for (int index = 0; index < runs.size(); ) {
+      BatchRun run = runs.get(index);
+      if (run.bytes() <= damagedBytes
+          && liesBetweenGapAndDamage(runs, index)
+          && rejected.stream().anyMatch(run::sharesOffsetsWith)) {
+        runs.remove(index);
+        // The run before it now borders on damage.
+        index = Math.max(0, index - 1);
+      } else {
+        index++;
+      }
     }
     return List.copyOf(runs);
   }

@@ -105,6 +105,23 @@ class DamageMapTest {
     assertThat(intact(segment, 200, 200)).isEqualTo("100 110 130");
   }
 
+  /** A misdirected copy of later batches can pass for the result of a compaction. */
+  @ParameterizedTest
+  @CsvSource({
+    "104 105 106 104? 105 106, ",
+    "104 106 103? 104 106 108, 108",
+    "100 102 104 106? 102 104 120, 100 120",
+    "104 105 106 104, 104 105 106",
+    "100 101 100? 100 101, 100 101",
+    "104 105 106? 107? 108, 104 105 108"
+  })
+  void aGapIsNotBelievedBesideBatchesThatTheSegmentHasTwice(String batches, @Nullable String intact)
+      throws IOException {
+    compacted = true;
+    assertThat(intact(segment(batches), 200, 200))
+        .isEqualTo(Objects.requireNonNullElse(intact, ""));
+  }
+
   @Test
   void aCompactedSegmentCanHaveMoreGapsThanASearchHasRuns() throws IOException {
     compacted = true;

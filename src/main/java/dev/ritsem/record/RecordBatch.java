@@ -284,6 +284,11 @@ public final class RecordBatch {
     return (int) ((sequence + (long) increment) & Integer.MAX_VALUE);
   }
 
+  /** Whether a sequence comes before another. Sequences wrap from the largest int to 0. */
+  public static boolean isSequenceBefore(int sequence, int other) {
+    return (other - sequence) << 1 > 0;
+  }
+
   @Override
   public String toString() {
     return "RecordBatch(baseOffset=%d, lastOffset=%d, leaderEpoch=%d, bytes=%d, records=%d, producerId=%d, producerEpoch=%d, baseSequence=%d)"

@@ -168,6 +168,13 @@ public final class ProducerState {
         : RecordBatch.incrementSequence(lastSequence(), 1) == firstSequence;
   }
 
+  /** Whether a sequence lies before all known batches, although there is room for more. */
+  boolean isBeforeFirstBatch(int sequence) {
+    return count > 0
+        && count < BATCHES_MAX
+        && RecordBatch.isSequenceBefore(sequence, batch(0).firstSequence());
+  }
+
   /** Adds an appended batch of records. */
   void add(RecordBatch batch) {
     moveToEpoch(batch.producerEpoch());

@@ -61,6 +61,8 @@ public final class ProducerStates {
   /** The first offset of a transaction whose marker may be among the damaged batches. */
   private long undecidedFrom = Long.MAX_VALUE;
 
+  private boolean hasDeletedRecords;
+
   public ProducerStates(TopicPartition partition) {
     this.partition = partition;
   }
@@ -103,6 +105,7 @@ public final class ProducerStates {
 
   /** Damaged batches that are deleted are never repaired, so their producers become unknown. */
   public void logStartsAt(long logStartOffset) {
+    hasDeletedRecords = logStartOffset > 0;
     if (damagedFrom >= 0 && damagedFrom < logStartOffset) {
       producers
           .values()
@@ -500,6 +503,14 @@ public final class ProducerStates {
                     known.epoch()));
       }
       return;
+    }
+    if (hasDeletedRecords && known.isBeforeFirstBatch(firstSequence)) {
+      // A replica that copied the log after the deletion never saw the batch. The producer learns
+      // that it is stored when it repeats a later one.
+      throw new WireException(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "Sequence %d of producer %d may repeat a batch that was deleted from partition %s: retry"
+              .formatted(firstSequence, batch.producerId(), partition));
     }
     if (!known.isNext(firstSequence)) {
       throw new WireException(

@@ -1,5 +1,7 @@
 package dev.ritsem.replication.role;
 
+import static dev.ritsem.record.RecordBatch.isSequenceBefore;
+
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.RecordBatch;
 import java.util.Iterator;
@@ -71,12 +73,14 @@ public final class RefusedBatches {
   public synchronized ErrorCode errorForGapBefore(
       RecordBatch batch, int missing, boolean hadOtherLeaders) {
     int sequence = batch.baseSequence();
-    if (!isBefore(missing, sequence)) {
+    if (!isSequenceBefore(missing, sequence)) {
       return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     }
     Refused last = newest.get(batch.producerId());
-    if (last != null && last.epoch == batch.producerEpoch() && !isBefore(last.sequence, missing)) {
-      return isBefore(last.sequence, sequence)
+    if (last != null
+        && last.epoch == batch.producerEpoch()
+        && !isSequenceBefore(last.sequence, missing)) {
+      return isSequenceBefore(last.sequence, sequence)
           ? last.error
           : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     }
@@ -95,10 +99,5 @@ public final class RefusedBatches {
       }
       next.old = true;
     }
-  }
-
-  /** Sequences wrap from the largest int to 0. */
-  private static boolean isBefore(int sequence, int other) {
-    return (other - sequence) << 1 > 0;
   }
 }

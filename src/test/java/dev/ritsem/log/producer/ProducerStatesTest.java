@@ -159,6 +159,27 @@ class ProducerStatesTest {
   }
 
   @Test
+  void aBatchThatMayHaveBeenDeletedBeforeTheLogWasCopiedIsRetried() {
+    nextOffset = 28;
+    producers.logStartsAt(28);
+    appendAtSecondTry(batch(0, 12, 1));
+    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> check(batch(0, 9, 3)));
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 12, 2)));
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 14, 1)));
+    for (int sequence = 13; sequence < 17; sequence++) {
+      append(batch(0, sequence, 1));
+    }
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 9, 3)));
+  }
+
+  @Test
+  void aBatchBeforeTheFirstOneIsOutOfOrderIfNothingWasDeleted() {
+    producers.logStartsAt(0);
+    appendAtSecondTry(batch(0, 12, 1));
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 9, 3)));
+  }
+
+  @Test
   void aGapInTheSequencesIsRefused() {
     append(batch(0, 0, 2));
 

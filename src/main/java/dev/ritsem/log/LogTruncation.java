@@ -57,7 +57,10 @@ final class LogTruncation {
       // is unknown. So a tiered log starts over as a new replica.
       restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);
     } else {
-      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside));
+      // Nothing tells which records lie in damaged bytes, and whether those behind were committed.
+      boolean isDamaged =
+          chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
+      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isDamaged));
     }
   }
 

@@ -36,12 +36,31 @@ final class LogSelection {
       List<LogReport> reports, List<BrokerId> candidates, int uncleanEpoch) {
     // Whatever ends before a log start offset lacks records that were committed and then deleted.
     List<LogReport> usable =
-        reports.stream().filter(report -> report.endOffset() >= startOffset(reports)).toList();
+        reports.stream()
+            .filter(report -> report.endOffset() >= startOffset(reports))
+            .filter(report -> !isLongerOnlyBehindHole(report, reports, candidates))
+            .toList();
     Optional<LogReport> base =
         longest(usable.stream().filter(report -> candidates.contains(report.broker())));
     return longest(
         usable.stream()
             .filter(report -> base.isEmpty() || mayReplace(report, base.get(), uncleanEpoch)));
+  }
+
+  /**
+   * Whether a log is damaged just where all others end, and nothing says that later records were
+   * committed. No follower could copy such a log, and what lies behind the damage may be another
+   * partition's records. The replica sets it aside when it follows the winner.
+   */
+  private static boolean isLongerOnlyBehindHole(
+      LogReport log, List<LogReport> reports, List<BrokerId> candidates) {
+    List<LogReport> others = reports.stream().filter(other -> !other.equals(log)).toList();
+    long end = others.stream().mapToLong(LogReport::endOffset).max().orElse(0);
+    return log.damaged().stream().anyMatch(range -> range.from() <= end && end < range.to())
+        && log.highWatermark() <= end
+        && !log.isShort()
+        && others.stream().allMatch(other -> log.continues(other) && other.requiredEnd() <= end)
+        && others.stream().anyMatch(other -> candidates.contains(other.broker()));
   }
 
   private static boolean mayReplace(LogReport report, LogReport candidate, int uncleanEpoch) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Elections after crashes and disk faults, when logs are short or damaged. */
@@ -110,6 +111,33 @@ class SuspectLogElectionTest {
     assertThat(LogSelection.best(reports, candidates, 5))
         .as("given up by an unclean election")
         .contains(restored);
+  }
+
+  /** The damage may be a misdirected write, and the records behind it those of another log. */
+  @ParameterizedTest
+  @CsvSource({
+    // damaged from, to, high watermark, required end of the other log, whether it is a candidate
+    "11, 222, 23, 0, true, false",
+    "23, 24, 0, 0, true, false",
+    "24, 222, 0, 0, true, true",
+    "11, 23, 0, 0, true, true",
+    "11, 222, 24, 0, true, true",
+    "11, 222, 0, 24, true, true",
+    "11, 222, 0, 0, false, true"
+  })
+  void recordsBehindDamageThatNoLogCanRepairWereNotCommitted(
+      long from, long to, long highWatermark, long requiredEnd, boolean isCandidate, boolean wins) {
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
+    List<OffsetRange> hole = List.of(new OffsetRange(from, to));
+    LogReport longer =
+        new LogReport(new BrokerId(0), 1, 1, 0, highWatermark, 231, epochs, 0, hole, null, false);
+    LogReport other =
+        new LogReport(new BrokerId(1), 1, 1, 0, 0, 23, epochs, requiredEnd, List.of(), null, false);
+    List<BrokerId> candidates =
+        isCandidate ? List.of(longer.broker(), other.broker()) : List.of(longer.broker());
+
+    assertThat(LogSelection.best(List.of(longer, other), candidates, 0))
+        .contains(wins ? longer : other);
   }
 
   @Test

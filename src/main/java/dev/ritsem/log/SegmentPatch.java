@@ -147,7 +147,41 @@ public final class SegmentPatch {
       }
     }
     write(batches.duplicate().limit(at));
+    if (!isComplete() && nextOffset > offsetBefore && restoresChecksum()) {
+      // The remaining offsets are a gap, which no other copy needs to confirm.
+      nextOffset = damage.offsets().to();
+    }
     return nextOffset > offsetBefore;
+  }
+
+  /** Whether the segment has the checksum that it was sealed with if this patch is applied. */
+  private boolean restoresChecksum() {
+    if (bytes != damage.endPosition() - damage.position()
+        || segment.checksum() == Segment.UNKNOWN_CHECKSUM
+        || !segment.isSealedAt(segment.sizeInBytes())) {
+      return false;
+    }
+    try (DiskFile own = disk.openForReading(segment.file().path());
+        DiskFile patch = disk.openForReading(file)) {
+      long checksum = checksumAfter(Segment.EMPTY_CHECKSUM, own, 0, damage.position());
+      checksum = checksumAfter(checksum, patch, 0, bytes);
+      checksum = checksumAfter(checksum, own, damage.endPosition(), segment.sizeInBytes());
+      return checksum == segment.checksum();
+    } catch (NoSuchFileException lost) {
+      return false;
+    } catch (IOException e) {
+      throw new LogIoException("read", segment.file().path(), e);
+    }
+  }
+
+  private static long checksumAfter(long before, DiskFile file, int from, int to)
+      throws IOException {
+    long checksum = before;
+    BatchScanner batches = SegmentLookup.scanner(file, from, (int) Math.min(to, file.size()));
+    while (batches.next()) {
+      checksum = Segment.checksumAfter(checksum, batches.batch());
+    }
+    return checksum;
   }
 
   /**

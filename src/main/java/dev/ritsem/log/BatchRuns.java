@@ -31,8 +31,8 @@ final class BatchRuns {
   /** The offset at which the next batch begins if the log has no gap there. */
   private long expectedOffset;
 
-  /** Whether damage may hide records that {@link #expectedOffset} does not count. */
-  private boolean mayLackRecords;
+  /** The size of the damage that may hide records which {@link #expectedOffset} does not count. */
+  private long uncountedBytes;
 
   /** Whether a batch may have followed a real gap, which that offset does not count either. */
   private boolean mayLackGap;
@@ -63,7 +63,7 @@ final class BatchRuns {
     if (last != null && !last.isContradicted()) {
       runs.set(runs.size() - 1, last.with(Evidence.CONFIRMED));
       expectedOffset = last.nextOffset();
-      mayLackRecords = false;
+      uncountedBytes = 0;
       mayLackGap = false;
     }
     return expectedOffset;
@@ -94,13 +94,14 @@ final class BatchRuns {
   /**
    * Counts a visited batch whose checksum is wrong.
    *
+   * @param bytes the size of the damage that begins with it
    * @param isWhole whether it is known to end where the next batch may begin
    */
-  void addDamaged(RecordBatch header, boolean isWhole) {
+  void addDamaged(RecordBatch header, int bytes, boolean isWhole) {
     // The two fields agree unless one is damaged, or the batch is compacted.
     boolean hasCount = header.recordsCount() == header.lastOffsetDelta() + 1L;
     expectedOffset += hasCount ? header.recordsCount() : 0;
-    mayLackRecords |= !hasCount || !isWhole;
+    uncountedBytes += hasCount && isWhole ? 0 : bytes;
   }
 
   private Evidence evidenceFor(RecordBatch batch, int position) {
@@ -112,17 +113,32 @@ final class BatchRuns {
     // Compaction may have removed that batch, here from a closed segment, or on the leader.
     boolean isUncompacted = bounds.endOffset() == SegmentBounds.OPEN_END && !bounds.compacted();
     if (isUncompacted
-        && !mayLackRecords
+        && uncountedBytes == 0
         && !mayLackGap
         && expectedOffset < kept
         && kept <= batch.baseOffset()) {
       return Evidence.CONTRADICTED;
     }
+    if (isTooFarAhead(batch)) {
+      return Evidence.CONTRADICTED;
+    }
     boolean endsAsKnown =
         position + batch.sizeInBytes() == bounds.sizeInBytes()
             && (batch.nextOffset() == kept || batch.nextOffset() == bounds.endOffset());
-    boolean isCounted = !mayLackRecords && batch.baseOffset() == expectedOffset;
+    boolean isCounted = uncountedBytes == 0 && batch.baseOffset() == expectedOffset;
     return isCounted || endsAsKnown ? Evidence.CONFIRMED : Evidence.NONE;
+  }
+
+  /**
+   * Whether a batch that nothing vouches for skips more offsets than the damage before it has
+   * bytes. A misdirected write can bring such batches from another log.
+   */
+  private boolean isTooFarAhead(RecordBatch batch) {
+    return bounds.endOffset() == SegmentBounds.OPEN_END
+        && batch.baseOffset() > bounds.keptOffset()
+        && !bounds.allowGapBefore(batch.baseOffset())
+        && !mayLackGap
+        && batch.baseOffset() - expectedOffset > uncountedBytes;
   }
 
   private @Nullable BatchRun runContinuedBy(RecordBatch header, int position) {

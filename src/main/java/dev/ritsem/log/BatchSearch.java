@@ -18,6 +18,8 @@ final class BatchSearch {
   /** The limit of the checksums that are computed in vain, in sizes of the segment. */
   private static final long SEARCHED_SIZES_MAX = 4;
 
+  private static final int NONE = -1;
+
   private final DiskFile file;
   private final SegmentBounds bounds;
   private final int end;
@@ -64,6 +66,7 @@ final class BatchSearch {
         (long) position + RecordBatch.LOG_OVERHEAD_BYTES + bytes.getInt(RecordBatch.LENGTH_AT);
     boolean hasLength =
         statedEnd >= (long) position + RecordBatch.HEADER_BYTES
+            && (statedEnd <= end || statedEnd - position <= bounds.batchBytesMax())
             && ((header.magic() == RecordBatch.MAGIC_V2 && header.baseOffset() == expectedOffset)
                 || statedEnd == end
                 || (statedEnd < end && isBatchAt((int) statedEnd)));
@@ -73,7 +76,8 @@ final class BatchSearch {
             : nextBatch(position + 1, end);
     runs.addDamaged(
         header,
-        (hasLength && next == statedEnd) || checksumOf(position, next) == header.storedCrc());
+        next - position,
+        (hasLength && next == statedEnd) || endByChecksum(header, position, next) == next);
     return next;
   }
 
@@ -83,11 +87,14 @@ final class BatchSearch {
     int limit = (int) Math.min(statedEnd, end);
     int first = nextBatch(position + 1, limit);
     long kept = bounds.keptOffset();
-    // A producer can give a prefix the checksum of the whole batch, and then wait for a fault.
-    if (first == limit
-        || (!hasReasonToEndAt(header, statedEnd)
-            && checksumOf(position, first) == header.storedCrc())) {
+    if (first == limit) {
       return first;
+    }
+    // A producer can give a prefix the checksum of the whole batch, and then wait for a fault.
+    int checked =
+        hasReasonToEndAt(header, statedEnd) ? NONE : endByChecksum(header, position, first);
+    if (checked != NONE) {
+      return checked;
     }
     // The file cannot be torn within this batch if it has later batches that were complete.
     boolean isComplete = baseOffset < kept && !InterruptedWrite.mayEndAt(end);
@@ -135,14 +142,23 @@ final class BatchSearch {
     return isValid;
   }
 
-  /** The checksum that the batch at a position has if it ends at another. */
-  private long checksumOf(int position, int endPosition) throws IOException {
+  /**
+   * The first position up to a limit at which a batch has its stored checksum, or {@link #NONE}.
+   */
+  private int endByChecksum(RecordBatch header, int position, int limit) throws IOException {
     CRC32C checksum = new CRC32C();
-    ByteBuffer bytes = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
-    for (int at = position + RecordBatch.ATTRIBUTES_AT; at < endPosition; at += bytes.limit()) {
-      BadSectors.read(file, bytes.clear().limit(Math.min(bytes.capacity(), endPosition - at)), at);
-      checksum.update(bytes.rewind());
+    ByteBuffer bytes = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES).limit(0);
+    for (int at = position + RecordBatch.ATTRIBUTES_AT; at < limit; ) {
+      if (!bytes.hasRemaining()) {
+        BadSectors.read(file, bytes.clear().limit(Math.min(bytes.capacity(), limit - at)), at);
+        bytes.rewind();
+      }
+      checksum.update(bytes.get());
+      at++;
+      if (checksum.getValue() == header.storedCrc() && at - position >= RecordBatch.HEADER_BYTES) {
+        return at;
+      }
     }
-    return checksum.getValue();
+    return NONE;
   }
 }

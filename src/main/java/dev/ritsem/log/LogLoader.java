@@ -331,7 +331,8 @@ final class LogLoader {
         segment.health().suspect();
       }
       logEndOffset =
-          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset, mayHaveGaps())
+          new SegmentRecovery(
+                  segment, config, state, knownEpochs(), endOffset, gapsBelow(endOffset))
               .run(wasDamaged ? 0 : checksumsFrom);
       setAside.addTail(segment, logEndOffset);
     }
@@ -343,6 +344,18 @@ final class LogLoader {
 
   private boolean mayHaveGaps() throws IOException {
     return config.compacts() || new GapMark(disk, directory).exists();
+  }
+
+  /**
+   * Compaction works on flushed segments. Gaps among later records were copied by a follower, which
+   * leaves a mark unless it was Apache Kafka.
+   */
+  private long gapsBelow(long endOffset) throws IOException {
+    boolean isOwnTail =
+        endOffset == SegmentBounds.OPEN_END
+            && !state.manifest().epochs().isEmpty()
+            && !new GapMark(disk, directory).exists();
+    return !mayHaveGaps() ? 0 : isOwnTail ? state.keptOffset() : Long.MAX_VALUE;
   }
 
   private KnownEpochs knownEpochs() {

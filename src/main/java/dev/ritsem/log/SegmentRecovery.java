@@ -22,11 +22,11 @@ final class SegmentRecovery {
   private final OpenState state;
   private final KnownEpochs epochs;
   private final long endOffset;
-  private final boolean compacted;
+  private final long gapsBelow;
 
   /**
    * @param endOffset the base offset of the next segment, or {@link SegmentBounds#OPEN_END}
-   * @param compacted whether gaps between the offsets of batches are usual
+   * @param gapsBelow see {@link SegmentBounds}
    */
   SegmentRecovery(
       Segment segment,
@@ -34,13 +34,13 @@ final class SegmentRecovery {
       OpenState state,
       KnownEpochs epochs,
       long endOffset,
-      boolean compacted) {
-    this.compacted = compacted;
+      long gapsBelow) {
     this.segment = segment;
     this.config = config;
     this.state = state;
     this.epochs = epochs;
     this.endOffset = endOffset;
+    this.gapsBelow = gapsBelow;
   }
 
   /**
@@ -84,7 +84,12 @@ final class SegmentRecovery {
 
   private SegmentBounds bounds(int bytes) {
     return new SegmentBounds(
-        bytes, endOffset, Math.min(endOffset, state.keptOffset()), epochs, compacted);
+        bytes,
+        endOffset,
+        Math.min(endOffset, state.keptOffset()),
+        epochs,
+        gapsBelow,
+        config.batchBytesMax());
   }
 
   /** Notes the damage that must be repaired; returns the size of the segment with it. */

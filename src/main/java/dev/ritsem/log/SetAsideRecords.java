@@ -196,7 +196,8 @@ final class SetAsideRecords {
             SegmentBounds.OPEN_END,
             firstOffset,
             KnownEpochs.NONE,
-            /* compacted= */ false);
+            /* gapsBelow= */ 0,
+            Integer.MAX_VALUE);
     try (DiskFile file = disk.openForReading(entry.path())) {
       return DamageMap.of(file, firstOffset, bounds).intact();
     }

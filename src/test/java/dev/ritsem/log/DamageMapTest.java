@@ -59,15 +59,17 @@ class DamageMapTest {
           100 101 900                |     | 100  | 100 101
           100 900 102                |     | 100  | 100 102
           100 50 102                 |     | 100  | 100 102
-          100 900 901                |     | 100  | 100 900 901
-          100 900 901                |     | 101  | 100 900 901
+          100 900 901                |     | 100  | 100
+          100 900 901 103 104        |     | 101  | 100 103 104
           100 900 901                |     | 102  | 100
           100 900 901                |     | 899  | 100
           100 900 901                |     | 900  | 100
           101 900                    |     | 103  |
           100 103 166                |     | 103  | 100
           100 900 901                |     | 901  | 100 900 901
-          100 101? 900 901           |     | 102  | 100 900 901
+          100 101? 170 171           |     | 102  | 100 170 171
+          100 101? 171 172           |     | 102  | 100
+          100 101? 900 901           |     | 902  | 100 900 901
           100 101! 900 901           |     | 103  | 100
           100 110 120 121            |     | 115  | 100 110 120 121
           100 101 102                | 102 | 102  | 100 101
@@ -210,6 +212,7 @@ class DamageMapTest {
     "100 101 102, 69, 100, 101 102",
     "100 101 102, 9000, 100, 101 102",
     "100 101, 9000, 100, 101",
+    "100 101! 102 103, 9000, 100, 102 103",
     "100! 101, 1, 100, ",
     "100! 101 102, 1, 100, 101 102",
     "100! 101 102, 138, 103, ",
@@ -221,6 +224,12 @@ class DamageMapTest {
       String batches, int excess, long kept, @Nullable String intact) throws IOException {
     assertThat(intact(lengthened(segment(batches), 0, excess), OPEN, kept))
         .isEqualTo(Objects.requireNonNullElse(intact, ""));
+  }
+
+  @Test
+  void aLengthThatNoProducerCanHaveSentHidesNoBatch() throws IOException {
+    assertThat(intact(lengthened(segment("100! 101 102"), 0, 1 << 20), OPEN, BASE))
+        .isEqualTo("101 102");
   }
 
   @ParameterizedTest
@@ -252,8 +261,7 @@ class DamageMapTest {
   private List<BatchRun> runs(byte[] segment, long kept) throws IOException {
     disk.put(FILE, segment);
     try (DiskFile file = disk.openForReading(FILE)) {
-      return BatchSearch.runsIn(
-          file, BASE, new SegmentBounds(segment.length, OPEN, kept, epochs, compacted));
+      return BatchSearch.runsIn(file, BASE, bounds(segment, OPEN, kept));
     }
   }
 
@@ -273,9 +281,13 @@ class DamageMapTest {
   private DamageMap map(byte[] segment, long end, long kept) throws IOException {
     disk.put(FILE, segment);
     try (DiskFile file = disk.openForReading(FILE)) {
-      return DamageMap.of(
-          file, BASE, new SegmentBounds(segment.length, end, kept, epochs, compacted));
+      return DamageMap.of(file, BASE, bounds(segment, end, kept));
     }
+  }
+
+  private SegmentBounds bounds(byte[] segment, long end, long kept) {
+    return new SegmentBounds(
+        segment.length, end, kept, epochs, compacted ? Long.MAX_VALUE : 0, 1 << 20);
   }
 
   private static byte[] segment(String batches) {

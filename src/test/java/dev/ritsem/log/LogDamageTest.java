@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
@@ -320,6 +321,7 @@ class LogDamageTest extends LogFixture {
   @ParameterizedTest
   @ValueSource(ints = {RECORDS, RECORDS + 1})
   void aTornBatchDoesNotEndWhereItsProducerHasArrangedItsChecksum(int highWatermark) {
+    config = config.with(TopicSettings.SEGMENT_BYTES, 10_000);
     log.roll();
     disk.killProcess();
     disk.put(
@@ -346,6 +348,36 @@ class LogDamageTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(isLast ? RECORDS : RECORDS + 2);
     assertThat(damagedOffsets()).isEqualTo(isLast ? 0 : 1);
+  }
+
+  @Test
+  void aLengthThatNoBatchCanHaveIsNotTakenForATornWrite() {
+    log.roll();
+    ByteBuffer bytes = ByteBuffer.allocate(512);
+    for (int offset = RECORDS; bytes.hasRemaining(); offset++) {
+      bytes.put(TestBatches.placed(offset, 2, NOW_MS, "x".repeat(59)));
+    }
+    bytes.put(RecordBatch.LENGTH_AT, (byte) 1);
+    disk.killProcess();
+    disk.put(segments().get(segments().size() - 1), bytes.array());
+
+    log = open(new OpenState(false, RECORDS, 0, RECORDS));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 4);
+    assertThat(damagedOffsets()).isEqualTo(1);
+  }
+
+  @Test
+  void aTruncationSetsDamagedRecordsAside() throws IOException {
+    Path last = segments().get(segments().size() - 1);
+    int size = disk.content(last).length;
+    long baseOffset = log.published().segments().get(segments().size() - 1).baseOffset();
+    disk.corrupt(last, RecordBatch.HEADER_BYTES);
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    log.truncateTo(baseOffset);
+
+    assertThat(bytesSetAside()).isEqualTo(size);
   }
 
   /** A damaged batch with two batches in its value, and the checksum of the bytes before them. */

@@ -2,10 +2,14 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,6 +51,61 @@ class RecoveryOfGapsTest extends LogFixture {
 
     assertThat(log.integrity().damage()).isEmpty();
     assertThat(log.view().logEndOffset()).isEqualTo(8);
+  }
+
+  /** Compaction does not touch the active segment, and this replica has copied no gaps into it. */
+  @Test
+  void batchesOfAnotherLogDoNotPassForAGapAmongTheNewestRecords() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    copy(0, 0, 1, 2, 3, 4, 5);
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(SEGMENT));
+    bytes.position(bytes.limit() / 3);
+    for (long offset = 900; offset < 903; offset++) {
+      bytes.put(TestBatches.placed(offset, 0, NOW_MS, "b"));
+    }
+    disk.put(SEGMENT, bytes.array());
+
+    killAndOpen(1);
+
+    assertThat(log.view().logEndOffset()).isLessThanOrEqualTo(6);
+  }
+
+  @Test
+  void aPatchThatRestoresTheSegmentsChecksumNeedsNoCopyOfAGap() throws IOException {
+    SegmentPatch patch = patchOfBatchBeforeGap();
+
+    patch.add(TestBatches.placed(8, 0, NOW_MS, "a"));
+
+    assertThat(patch.isComplete()).isTrue();
+    assertThat(patch.fits()).isTrue();
+  }
+
+  @Test
+  void aPatchOfEqualSizeDoesNotStandInForAnotherBatch() throws IOException {
+    SegmentPatch patch = patchOfBatchBeforeGap();
+
+    patch.add(TestBatches.placed(7, 0, NOW_MS, "a"));
+
+    assertThat(patch.isComplete()).isFalse();
+  }
+
+  private SegmentPatch patchOfBatchBeforeGap() throws IOException {
+    copy(0, 2, 8, 11);
+    log.advanceHighWatermark(12);
+    log.roll();
+    log.flush();
+    disk.corrupt(SEGMENT, disk.content(SEGMENT).length / 2 + 10);
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    LogManifest manifest = log.integrity().manifest();
+    log.close();
+    log = open(new OpenState(true, 12, 0, 12).with(manifest, 1));
+    LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogWork.Step step = verification.step();
+    while (step instanceof LogWork.More) {
+      step = verification.step();
+    }
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 11));
+    return log.integrity().patches().get(0);
   }
 
   private void copy(int epoch, long... offsets) {

@@ -60,6 +60,7 @@ record ClusterScenario(
     Settings settings) {
   static final String TOPIC = "topic";
   static final int SEGMENT_BYTES_MIN = 1_500;
+  static final int SEGMENT_BYTES_MAX = 9_500;
 
   /** The replication factor and min.insync.replicas of a topic. */
   record Replication(int factor, int minInSync) {
@@ -114,7 +115,7 @@ record ClusterScenario(
         1 + random.nextInt(2),
         Replication.draw(random),
         flushBeforeAck,
-        SEGMENT_BYTES_MIN + random.nextInt(8_000),
+        SEGMENT_BYTES_MIN + random.nextInt(SEGMENT_BYTES_MAX - SEGMENT_BYTES_MIN),
         cleanup,
         tiered,
         random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,

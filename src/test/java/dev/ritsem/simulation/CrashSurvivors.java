@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
@@ -13,6 +14,7 @@ import java.util.BitSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The committed records that one replica is certain to keep if it crashes now. */
@@ -56,7 +58,7 @@ final class CrashSurvivors {
 
   /**
    * The committed batch that follows garbage in its file; null if there is none, or if the garbage
-   * has a sector of zeros, because an interrupted write can leave both.
+   * has a sector of zeros or looks like a torn batch, because an interrupted write can leave these.
    */
   private @Nullable StoredBatch batchAfterRot(Garbage garbage) {
     ByteBuffer bytes = ByteBuffer.wrap(SegmentScanner.content(disk, garbage.file()));
@@ -65,6 +67,9 @@ final class CrashSurvivors {
       if (batch != null && !scanner.forgeries().contains(garbage.file(), position, batch)) {
         return log.contains(batch) && batch.baseOffset() >= garbage.afterOffset() ? batch : null;
       }
+      if (looksTorn(bytes, position, garbage.afterOffset())) {
+        return null;
+      }
       int sectorEnd = Math.min(bytes.limit(), (position / SECTOR_BYTES + 1) * SECTOR_BYTES);
       if ((position == garbage.position() || position % SECTOR_BYTES == 0)
           && hasOnlyZeros(bytes, position, sectorEnd)) {
@@ -72,6 +77,31 @@ final class CrashSurvivors {
       }
     }
     return null;
+  }
+
+  /**
+   * Whether a header has a possible length that reaches beyond the file, and no checksum disproves
+   * that length. The batches behind it may then be part of a record's value.
+   */
+  private static boolean looksTorn(ByteBuffer bytes, int position, long afterOffset) {
+    if (position + RecordBatch.HEADER_BYTES > bytes.limit()) {
+      return false;
+    }
+    RecordBatch header = RecordBatch.at(bytes, position);
+    if (header.magic() != RecordBatch.MAGIC_V2
+        || header.baseOffset() < afterOffset
+        || header.sizeInBytes() <= bytes.limit() - position
+        || header.sizeInBytes() > ClusterScenario.SEGMENT_BYTES_MAX) {
+      return false;
+    }
+    CRC32C checksum = new CRC32C();
+    for (int at = position + RecordBatch.ATTRIBUTES_AT; at < bytes.limit(); at++) {
+      checksum.update(bytes.get(at));
+      if (checksum.getValue() == header.storedCrc()) {
+        return bytes.limit() % SECTOR_BYTES == 0;
+      }
+    }
+    return true;
   }
 
   private static boolean hasOnlyZeros(ByteBuffer bytes, int from, int to) {

@@ -141,6 +141,11 @@ public final class LogConfig {
     return segmentBytes;
   }
 
+  /** The size of the largest batch that a leader accepts. */
+  public int batchBytesMax() {
+    return Math.min(maxMessageBytes, segmentBytes);
+  }
+
   /** Maximum age of the active segment, whose records cannot be compacted. */
   public long maxSegmentMs() {
     return compacts() ? Math.min(segmentMs, maxCompactionLagMs()) : segmentMs;

@@ -233,7 +233,8 @@ final class LogLoader {
         startByEpochs(),
         found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0,
         knownEpochs(),
-        mayHaveGaps());
+        mayHaveGaps(),
+        config.batchBytesMax());
   }
 
   /**

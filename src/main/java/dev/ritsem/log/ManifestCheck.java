@@ -44,7 +44,12 @@ final class ManifestCheck {
    *     that is unknown
    * @param contiguousUpTo below this offset each segment ends where the next one begins
    */
-  record Expected(long startOffset, long contiguousUpTo, KnownEpochs epochs, boolean compacted) {}
+  record Expected(
+      long startOffset,
+      long contiguousUpTo,
+      KnownEpochs epochs,
+      boolean compacted,
+      int batchBytesMax) {}
 
   private ManifestCheck(
       Disk disk,
@@ -215,7 +220,8 @@ final class ManifestCheck {
             SegmentVerifier.damageOf(
                 segment,
                 SegmentBounds.complete(
-                    segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())));
+                        segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())
+                    .withBatchBytesMax(expected.batchBytesMax())));
     Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
     if (last != null && last.offsets().from() == endOffset) {
       // All batches are there; only the size of the file is unexpected.

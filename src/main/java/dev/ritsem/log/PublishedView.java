@@ -345,10 +345,12 @@ record PublishedView(
   }
 
   SegmentVerifier verifier(int index, int endPosition, long endOffset) {
-    boolean compacted = source.config().get().compacts();
+    LogConfig config = source.config().get();
     return new SegmentVerifier(
         segments.get(index),
-        SegmentBounds.complete(endPosition, endOffset, KnownEpochs.certain(epochs), compacted));
+        SegmentBounds.complete(
+                endPosition, endOffset, KnownEpochs.certain(epochs), config.compacts())
+            .withBatchBytesMax(config.batchBytesMax()));
   }
 
   /** Notes the result of a verifier that has read a whole segment. */

@@ -27,6 +27,10 @@ record SegmentBounds(
         sizeInBytes, endOffset, endOffset, epochs, compacted ? endOffset : 0, Integer.MAX_VALUE);
   }
 
+  SegmentBounds withBatchBytesMax(int bytes) {
+    return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, gapsBelow, bytes);
+  }
+
   /** Whether the segment may have gaps at all. */
   boolean compacted() {
     return gapsBelow > 0;

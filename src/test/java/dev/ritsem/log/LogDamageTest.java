@@ -368,6 +368,18 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void aLengthThatNoBatchCanHaveHidesNoBatchOfAClosedSegment() throws IOException {
+    Path first = segments().get(0);
+    disk.corrupt(first, RecordBatch.LENGTH_AT + 1);
+    disk.corrupt(first, RecordBatch.HEADER_BYTES);
+    disk.corrupt(first, disk.content(first).length - 1);
+
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    assertThat(damagedOffsets()).isEqualTo(2);
+  }
+
+  @Test
   void aTruncationSetsDamagedRecordsAside() throws IOException {
     Path last = segments().get(segments().size() - 1);
     int size = disk.content(last).length;

@@ -286,6 +286,14 @@ public record PartitionRegistration(
     return replicas.get(0);
   }
 
+  /** Whether a reassignment is adding the replica, and no committed record relies on it yet. */
+  public boolean isArriving(BrokerId broker) {
+    return addingReplicas.contains(broker)
+        && !isr.contains(broker)
+        && !eligibleLeaders.contains(broker)
+        && !recovery().candidates().contains(broker);
+  }
+
   public boolean hasReplica(BrokerId broker) {
     return replicas.contains(broker);
   }

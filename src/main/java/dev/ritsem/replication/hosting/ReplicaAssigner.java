@@ -242,7 +242,11 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   private HostedReplica start(
       TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
-    noteOnlyCopy(id, registration, parts.placement().place(id));
+    ReplicaDirectory home = parts.placement().place(id);
+    noteOnlyCopy(id, registration, home);
+    if (registration.isArriving(parts.self())) {
+      home.arrives(id);
+    }
     PartitionHandle rested = idle.take(id);
     return replicas.start(rested == null ? newHandle(id, config) : rested);
   }

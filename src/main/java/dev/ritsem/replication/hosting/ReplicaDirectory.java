@@ -87,6 +87,9 @@ final class ReplicaDirectory implements LogHome {
    */
   private final Map<TopicIdPartition, Boolean> onlyHere = new ConcurrentHashMap<>();
 
+  /** The replicas that a reassignment is adding, and on whose records nothing relies yet. */
+  private final Set<TopicIdPartition> arriving = ConcurrentHashMap.newKeySet();
+
   /** Replicas with files in another directory as well, and the path of those. */
   private final Map<TopicIdPartition, Path> duplicates = new ConcurrentHashMap<>();
 
@@ -293,6 +296,14 @@ final class ReplicaDirectory implements LogHome {
     onlyHere.put(id, rolesLost);
   }
 
+  /**
+   * Must be called before a replica is opened that a reassignment is adding. The journal may
+   * describe an earlier replica, which was moved away while the node was down.
+   */
+  void arrives(TopicIdPartition id) {
+    arriving.add(id);
+  }
+
   private Log openNow(TopicIdPartition id, LogConfig config, ReplicaState decided) {
     if (failed) {
       throw new LogIoException("open a log in", path(), new IOException("the disk has failed"));
@@ -304,7 +315,7 @@ final class ReplicaDirectory implements LogHome {
     PartitionDirectory before = found.get(id.topicPartition());
     // Without a role a replica never had records, so files that name no topic are not its own.
     if (before != null
-        && (!holds(id) || (before.topicId().isEmpty() && !hadRole && hasRecords(before)))) {
+        && (!holds(id) || (before.topicId().isEmpty() && !hadRole && hasRecords(before.path())))) {
       if (before.isUnconfirmed() && hadRole) {
         LogIoException failure = unclear(before, id);
         // The next attempt must see what the operator has changed.
@@ -322,7 +333,9 @@ final class ReplicaDirectory implements LogHome {
     OpenState used = reopening.get(id);
     OpenState last = used == null ? directory.stateOf(id.topicPartition()) : used;
     OpenState state = recovering.contains(id) ? last.afterCrash() : last;
-    OpenState known = state.with(decided.log(), decided.leaderEpoch().value());
+    boolean beginsEmpty = arriving.remove(id) && !hasRecords(directory.pathOf(id.topicPartition()));
+    OpenState known =
+        beginsEmpty ? OpenState.UNKNOWN : state.with(decided.log(), decided.leaderEpoch().value());
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
@@ -494,12 +507,13 @@ final class ReplicaDirectory implements LogHome {
   }
 
   /** A log that could not be created has files without records. */
-  private boolean hasRecords(PartitionDirectory partition) {
+  private boolean hasRecords(Path path) {
     try {
-      return disk.list(partition.path()).stream()
-          .anyMatch(file -> file.name().endsWith(".log") && file.sizeInBytes() > 0);
+      return disk.exists(path)
+          && disk.list(path).stream()
+              .anyMatch(file -> file.name().endsWith(".log") && file.sizeInBytes() > 0);
     } catch (IOException e) {
-      throw new LogIoException("inspect", partition.path(), e);
+      throw new LogIoException("inspect", path, e);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogMove;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.StoredTopicId;
@@ -40,6 +41,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node makes of partitions that lie in its log directory when it starts. */
 class ReplicaDirectoryTest {
@@ -181,6 +184,21 @@ class ReplicaDirectoryTest {
     home.removeDeleted(List.of(), -1);
     assertThat(disk.list(Path.of("/data"))).noneMatch(Disk.Entry::directory);
     assertThat(open(from, NEW).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaThatArrivesDoesNotMissTheRecordsOfAnEarlierOne(boolean arrives) {
+    LogManifest earlier =
+        new LogManifest(0, 0, 543, 0, List.of(), List.of(), List.of(), LogManifest.NO_REPLAY);
+    ReplicaDirectory home = home();
+    if (arrives) {
+      home.arrives(new TopicIdPartition(OLD, NAME));
+    }
+
+    Log log = open(home, OLD, new ReplicaState(FOLLOWER.role(), 3, earlier));
+
+    assertThat(log.integrity().isShort()).isEqualTo(!arrives);
   }
 
   @Test

@@ -12,15 +12,17 @@ import org.jspecify.annotations.Nullable;
  * @param repairs damaged offsets that this broker has recently replaced with an intact copy
  * @param unreadableRemote offsets of the partitions that it leads that are damaged in the remote
  *     storage, and not on its disk
+ * @param uncompared partitions whose replicas it has been unable to compare for long
  * @param journalRepaired whether it has recently repaired its replica journal
  */
 public record IntegrityReport(
     List<SuspectPartition> suspects,
     List<Offsets> repairs,
     List<Offsets> unreadableRemote,
+    List<Uncompared> uncompared,
     boolean journalRepaired) {
   public static final IntegrityReport NONE =
-      new IntegrityReport(List.of(), List.of(), List.of(), false);
+      new IntegrityReport(List.of(), List.of(), List.of(), List.of(), false);
 
   /** For how long a repair counts as recent. */
   public static final Duration RECENT = Duration.ofHours(24);
@@ -29,6 +31,7 @@ public record IntegrityReport(
     suspects = List.copyOf(suspects);
     repairs = List.copyOf(repairs);
     unreadableRemote = List.copyOf(unreadableRemote);
+    uncompared = List.copyOf(uncompared);
   }
 
   /**
@@ -72,6 +75,9 @@ public record IntegrityReport(
       return endOffset < requiredEnd ? new OffsetRange(endOffset, requiredEnd) : null;
     }
   }
+
+  /** A partition whose replicas are in sync, but could not be compared. */
+  public record Uncompared(String topic, int partition, String reason) {}
 
   /** Some offsets of a partition. */
   public record Offsets(String topic, int partition, OffsetRange offsets) {}

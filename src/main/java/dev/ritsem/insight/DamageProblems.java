@@ -11,6 +11,7 @@ import dev.ritsem.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The health problems of {@link SuspectLogs}, and a note on recent repairs. */
 final class DamageProblems {
   static final String UNREADABLE_REMOTE = "unreadable-remote-partitions";
+  static final String UNCOMPARED = "uncompared-partitions";
 
   private static final String ANY_PARTITION = "TOPIC:PARTITION";
   private static final String ACCEPT = "'ritsem elect " + ANY_PARTITION + " --accept-data-loss'";
@@ -120,6 +122,7 @@ final class DamageProblems {
       }
     }
     addUnreadableRemote(problems, state, directories);
+    addUncompared(problems, state, directories);
     directories.known().forEach(directory -> addRepairs(problems, state, directory));
     return problems;
   }
@@ -194,6 +197,26 @@ final class DamageProblems {
               ranges,
               "Restore the objects listed in the leader's log from a backup. Then run"
                   + " 'ritsem verify TOPIC'"));
+    }
+  }
+
+  private static void addUncompared(
+      List<Problem> problems, ClusterState state, LogDirectories directories) {
+    Map<String, String> reasons = new TreeMap<>();
+    directories.known().stream()
+        .flatMap(one -> one.details().integrity().uncompared().stream())
+        .filter(one -> state.topics().containsKey(one.topic()))
+        .forEach(one -> reasons.put(one.topic() + "-" + one.partition(), one.reason()));
+    if (!reasons.isEmpty()) {
+      problems.add(
+          Health.problem(
+              Status.UNKNOWN,
+              UNCOMPARED,
+              Health.count(reasons.size(), "partition")
+                  + " whose replicas could not be compared: they may differ unnoticed",
+              reasons.entrySet().stream().map(one -> one.getKey() + ": " + one.getValue()).toList(),
+              "Run 'ritsem verify TOPIC', and check the server logs of the replicas. If the scrubber"
+                  + " is too slow, raise ritsem.scrub.bytes.per.second. The nodes keep retrying"));
     }
   }
 

@@ -54,6 +54,7 @@ public record Health(
           Redundancy.UNREPLICATED,
           LateCopies.KIND,
           DamagedRemoteSegments.KIND,
+          DamageProblems.UNCOMPARED,
           DamageProblems.UNREADABLE_REMOTE);
 
   /** The worst problem decides. */

@@ -27,7 +27,7 @@ public final class DigestReading implements LogWork {
   private final PublishedView view;
   private final int interruptions;
   private final DigestScope scope;
-  private final int passesMax;
+  private final boolean hasCompactionMarks;
   private final DigestCalculation calculation;
 
   // The next batch.
@@ -37,13 +37,13 @@ public final class DigestReading implements LogWork {
 
   private boolean ended;
 
-  DigestReading(Log log, DigestScope scope, int passesMax) {
-    this.passesMax = passesMax;
+  DigestReading(Log log, DigestScope scope, boolean readsAllKeys) {
+    this.hasCompactionMarks = log.cleaning().hasLeftMarks();
     this.log = log;
     this.view = log.published();
     this.interruptions = log.cleaning().interruptions();
     this.scope = scope;
-    this.calculation = new DigestCalculation(scope, KEYS_MAX);
+    this.calculation = new DigestCalculation(scope, KEYS_MAX, readsAllKeys);
     beginPass();
   }
 
@@ -55,12 +55,12 @@ public final class DigestReading implements LogWork {
 
   /** For a reading that is done. */
   public LogDigest result() {
-    return calculation.result();
+    return calculation.result(hasCompactionMarks);
   }
 
   @Override
   public Step step() {
-    if (!log.cleaning().isAt(interruptions) || calculation.passesLeft() > passesMax) {
+    if (!log.cleaning().isAt(interruptions)) {
       return overtaken();
     }
     if (index < view.segmentCount() && nextOffset < scope.offsets().to()) {

@@ -11,19 +11,24 @@ import java.nio.file.Path;
  * could not tell such gaps from damaged base offsets. If it is lost, that costs a repair.
  */
 final class GapMark {
-  private static final String FILE_NAME = "has-gaps";
+  static final String FILE_NAME = "has-gaps";
 
   private final Disk disk;
   private final Path file;
-  private boolean written;
+  private volatile boolean written;
 
-  GapMark(Disk disk, Path directory) {
+  GapMark(Disk disk, Path directory, boolean written) {
+    this.written = written;
     this.disk = disk;
     this.file = directory.resolve(FILE_NAME);
   }
 
-  boolean exists() throws IOException {
-    return disk.exists(file);
+  static boolean existsIn(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(FILE_NAME));
+  }
+
+  boolean exists() {
+    return written;
   }
 
   /** For the log's writer, before it appends a batch after a gap. */

@@ -25,4 +25,6 @@ record LoadedLog(
     IndexChecksums indexChecksums,
     long replayFrom,
     SetAsideRecords setAside,
-    PurgeMarkFile purgeMarkFile) {}
+    PurgeMarkFile purgeMarkFile,
+    GapMark gapMark,
+    List<String> copyMarkNames) {}

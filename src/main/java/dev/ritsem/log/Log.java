@@ -68,7 +68,8 @@ public final class Log implements Checkpointed {
   private final LeaderEpochFile epochs;
   private final LogIntegrity integrity;
   private final DerivedFiles derivedFiles;
-  private final LogDigests digests = new LogDigests(this);
+  private final LogDigests digests;
+  private final CopyMark copyMark;
   private final @Nullable KeyIndex keyIndex;
 
   private volatile Path directory;
@@ -126,11 +127,16 @@ public final class Log implements Checkpointed {
     this.derivedFiles = new DerivedFiles(this, disk);
     chain.reportHealthTo(integrity::changed);
     this.purges = purges;
-    this.cleaning = new LogCleaning(this, disk, chain, producers, snapshots, flusher, purges);
+    this.cleaning =
+        new LogCleaning(this, disk, chain, producers, snapshots, flusher, purges, loaded.gapMark());
     this.tiering = new LogTiering(this, disk, flusher);
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
-    this.appender = new LogAppender(this, chain, producers, epochs, new GapMark(disk, directory));
+    this.appender = new LogAppender(this, chain, producers, epochs, loaded.gapMark());
+    this.copyMark = new CopyMark(disk, directory, flusher, loaded);
+    this.digests =
+        new LogDigests(
+            this, !state.cleanShutdown() && loaded.logEndOffset() > loaded.logStartOffset());
     this.truncation = new LogTruncation(this, disk, chain, producers, snapshots, epochs, flusher);
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
@@ -226,6 +232,11 @@ public final class Log implements Checkpointed {
   /** The digests by which this log is compared with other replicas. */
   public LogDigests digests() {
     return digests;
+  }
+
+  /** The records that the log has copied and not compared yet. */
+  public CopyMark copyMark() {
+    return copyMark;
   }
 
   /** Null unless the topic has a key index. */

@@ -21,6 +21,7 @@ public final class LogCleaning {
   private final ProducerSnapshots snapshots;
   private final LogFlusher flusher;
   private final LogPurges purges;
+  private final GapMark gaps;
 
   /** The number of interruptions. */
   private final AtomicInteger interruptions = new AtomicInteger();
@@ -32,7 +33,8 @@ public final class LogCleaning {
       ProducerStates producers,
       ProducerSnapshots snapshots,
       LogFlusher flusher,
-      LogPurges purges) {
+      LogPurges purges,
+      GapMark gaps) {
     this.log = log;
     this.disk = disk;
     this.chain = chain;
@@ -40,6 +42,7 @@ public final class LogCleaning {
     this.snapshots = snapshots;
     this.flusher = flusher;
     this.purges = purges;
+    this.gaps = gaps;
   }
 
   /**
@@ -101,6 +104,8 @@ public final class LogCleaning {
       if (cleaned.purgedBefore() > 0) {
         long offset = Math.max(purges.mark().offset(), cleaned.purgedBefore());
         purges.set(purges.mark().next(offset, cleaned.segment().sizeInBytes(), log.nowMs()));
+      } else if (!purges.isStored()) {
+        purges.set(purges.mark());
       }
       chain.replace(sources, cleaned.segment(), log.config(), log.nowMs());
       for (Segment source : sources.subList(1, sources.size())) {
@@ -150,6 +155,11 @@ public final class LogCleaning {
       throw log.breakDown("the purge mark could not be written", e);
     }
     log.publish();
+  }
+
+  /** Whether a file shows that this log, or one that it has copied, was ever compacted. */
+  boolean hasLeftMarks() {
+    return purges.isStored() || gaps.exists();
   }
 
   /** Makes the checksums of a new segment's indexes durable. Any thread; blocks. */

@@ -4,6 +4,7 @@ import dev.ritsem.log.digest.DigestScope;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.OffsetRange;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -26,17 +27,26 @@ public final class LogDigests {
 
   private volatile @Nullable LogDigest latest;
 
-  LogDigests(Log log) {
+  /** Whether the log was recovered after a crash, and no comparison is scheduled for that yet. */
+  private final AtomicBoolean recovered;
+
+  LogDigests(Log log, boolean recovered) {
     this.log = log;
+    this.recovered = new AtomicBoolean(recovered);
+  }
+
+  /** True once, if the log has records and was not closed cleanly. Any thread. */
+  public boolean takeRecovered() {
+    return recovered.getAndSet(false);
   }
 
   /**
    * Begins to compute a digest. For the writer's thread; does not block.
    *
-   * @param passesMax the reading ends without a result if the keys need more passes over the log
+   * @param readsAllKeys false to cover only the keys that fit into memory at once
    * @return empty if the log is suspect, lacks some of the offsets, or was compacted beyond them
    */
-  public Optional<DigestReading> begin(DigestScope scope, int passesMax) {
+  public Optional<DigestReading> begin(DigestScope scope, boolean readsAllKeys) {
     PublishedView view = log.published();
     OffsetRange offsets = scope.offsets();
     if (log.integrity().isSuspect()
@@ -46,7 +56,7 @@ public final class LogDigests {
       return Optional.empty();
     }
     readings.incrementAndGet();
-    return Optional.of(new DigestReading(log, scope, passesMax));
+    return Optional.of(new DigestReading(log, scope, readsAllKeys));
   }
 
   /** About where the newest bytes of the log begin. Any thread; reads nothing. */

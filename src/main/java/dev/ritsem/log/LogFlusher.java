@@ -31,6 +31,9 @@ final class LogFlusher {
   /** Segments from this base on have names that may not survive a crash. */
   private long namesForcedUpTo = -1;
 
+  /** Whether a file other than a segment has such a name. */
+  private boolean hasNewName;
+
   private volatile boolean epochsChanged = true;
   private volatile long lastFlushMs;
 
@@ -88,6 +91,10 @@ final class LogFlusher {
     recoveryPoint = offset;
     closedUpTo = offset;
     namesForcedUpTo = -1;
+  }
+
+  synchronized void nameAdded() {
+    hasNewName = true;
   }
 
   void epochsChanged() {
@@ -221,9 +228,10 @@ final class LogFlusher {
     long newest = segments.get(segments.size() - 1).baseOffset();
     boolean first;
     synchronized (this) {
-      if (newest <= namesForcedUpTo) {
+      if (newest <= namesForcedUpTo && !hasNewName) {
         return;
       }
+      hasNewName = false;
       first = namesForcedUpTo < 0;
     }
     if (first) {

@@ -184,7 +184,9 @@ final class LogLoader {
         indexChecksums,
         replayFrom,
         setAside,
-        new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)));
+        new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)),
+        new GapMark(disk, directory, !files.namesEndingIn(GapMark.FILE_NAME).isEmpty()),
+        files.namesEndingIn(CopyMark.SUFFIX));
   }
 
   /**
@@ -344,7 +346,7 @@ final class LogLoader {
   }
 
   private boolean mayHaveGaps() throws IOException {
-    return config.compacts() || new GapMark(disk, directory).exists();
+    return config.compacts() || GapMark.existsIn(disk, directory);
   }
 
   /**
@@ -355,7 +357,7 @@ final class LogLoader {
     boolean isOwnTail =
         endOffset == SegmentBounds.OPEN_END
             && !state.manifest().epochs().isEmpty()
-            && !new GapMark(disk, directory).exists();
+            && !GapMark.existsIn(disk, directory);
     return !mayHaveGaps() ? 0 : isOwnTail ? state.keptOffset() : Long.MAX_VALUE;
   }
 

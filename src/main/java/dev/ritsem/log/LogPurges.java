@@ -82,6 +82,11 @@ final class LogPurges {
     return mark;
   }
 
+  /** Whether the mark has a file, as in each log that was ever compacted. */
+  boolean isStored() {
+    return file.exists();
+  }
+
   /** Takes another mark, before the swap that it describes. */
   void set(PurgeMark next) throws IOException {
     file.write(next);

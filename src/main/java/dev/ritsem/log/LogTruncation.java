@@ -105,6 +105,7 @@ final class LogTruncation {
       long endOffset = change.run();
       flusher.truncated(endOffset, chain.firstBase());
       epochs.truncateTo(endOffset);
+      log.copyMark().truncatedTo(endOffset);
       replayProducers(endOffset);
       log.truncated(nextLogStartOffset, endOffset);
     } catch (IOException e) {

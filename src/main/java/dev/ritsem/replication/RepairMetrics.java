@@ -28,6 +28,7 @@ public final class RepairMetrics {
   private final Deque<Repair> latest = new ArrayDeque<>();
 
   private OptionalLong journalRepairedMs = OptionalLong.empty();
+  private volatile List<IntegrityReport.Uncompared> uncompared = List.of();
 
   /** Damaged offsets that were replaced with an intact copy. */
   public record Repair(TopicPartition partition, OffsetRange offsets, long timeMs) {}
@@ -66,6 +67,15 @@ public final class RepairMetrics {
     return latest.stream()
         .filter(one -> nowMs - one.timeMs() < IntegrityReport.RECENT.toMillis())
         .toList();
+  }
+
+  /** The partitions whose replicas this broker has been unable to compare for long. */
+  public List<IntegrityReport.Uncompared> uncompared() {
+    return uncompared;
+  }
+
+  public void setUncompared(List<IntegrityReport.Uncompared> overdue) {
+    uncompared = List.copyOf(overdue);
   }
 
   void sample(long nanoTime) {

@@ -49,6 +49,7 @@ final class IntegrityReports {
                         one.partition().topic(), one.partition().partition(), one.offsets()))
             .toList(),
         unreadableRemote,
+        replicas.repairMetrics().uncompared().stream().limit(RANGES_MAX).toList(),
         replicas.repairMetrics().hasRepairedJournal(nowMs));
   }
 

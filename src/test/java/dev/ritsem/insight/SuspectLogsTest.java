@@ -152,6 +152,7 @@ class SuspectLogsTest {
             List.of(),
             List.of(new Offsets("orders", 0, offsets), new Offsets("hidden", 0, offsets)),
             List.of(),
+            List.of(),
             true);
 
     assertThat(health().status()).isEqualTo(Status.HEALTHY);
@@ -184,6 +185,19 @@ class SuspectLogsTest {
     assertThat(why().next()).contains("'ritsem elect orders:0 --accept-data-loss'");
   }
 
+  @Test
+  void replicasThatCouldNotBeComparedAreNotHealthy() {
+    List<IntegrityReport.Uncompared> uncompared =
+        List.of(
+            new IntegrityReport.Uncompared("orders", 0, "a reason"),
+            new IntegrityReport.Uncompared("hidden", 0, "a reason"));
+    report = new IntegrityReport(List.of(), List.of(), List.of(), uncompared, false);
+
+    assertThat(health().status()).isEqualTo(Status.UNKNOWN);
+    assertThat(examples("uncompared-partitions")).containsExactly("orders-0: a reason");
+    assertThat(health().isServing()).isTrue();
+  }
+
   private void differ(boolean outvoted) {
     IntegrityReport.Difference difference =
         new IntegrityReport.Difference(new OffsetRange(0, END), List.of(2), outvoted);
@@ -199,7 +213,7 @@ class SuspectLogsTest {
   }
 
   private void suspect(SuspectPartition partition) {
-    report = new IntegrityReport(List.of(partition), List.of(), List.of(), false);
+    report = new IntegrityReport(List.of(partition), List.of(), List.of(), List.of(), false);
   }
 
   private Health health() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.KeyHashRange;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
@@ -33,18 +34,17 @@ class LogDigestsTest {
   @Test
   void segmentBoundariesAndLogStartOffsetsDoNotMatter() {
     other.deleteRecordsBefore(11);
-    DigestScope common = new DigestScope(new OffsetRange(11, 33), 0);
+    DigestScope common = batches(11, 33);
 
     assertThat(digest(log, common)).isEqualTo(digest(other, common));
-    assertThat(digest(log, common).value())
-        .isNotEqualTo(digest(log, new DigestScope(new OffsetRange(11, 32), 0)).value());
-    assertThat(begin(other, new DigestScope(new OffsetRange(10, 33), 0))).isEmpty();
+    assertThat(digest(log, common).value()).isNotEqualTo(digest(log, batches(11, 32)).value());
+    assertThat(begin(other, batches(10, 33))).isEmpty();
     assertThat(begin(other, state(RECORDS + 1))).isEmpty();
   }
 
   @Test
   void compactionKeepsTheStateAtTheHighWatermarkButNoEarlierOne() {
-    assertThat(compact()).isEqualTo(LogWork.End.DONE);
+    assertThat(compact(log)).isEqualTo(LogWork.End.DONE);
 
     assertThat(log.view().sizeInBytes()).isLessThan(other.view().sizeInBytes());
     assertThat(digest(log, state(RECORDS)).value())
@@ -55,18 +55,40 @@ class LogDigestsTest {
   @Test
   void noSegmentIsReplacedWhileItIsRead() {
     DigestReading reading = begin(log, state(RECORDS)).orElseThrow();
-    assertThat(compact()).isEqualTo(LogWork.End.OVERTAKEN);
+    assertThat(compact(log)).isEqualTo(LogWork.End.OVERTAKEN);
 
     reading.abandon();
-    assertThat(compact()).isEqualTo(LogWork.End.DONE);
+    assertThat(compact(log)).isEqualTo(LogWork.End.DONE);
   }
 
   @Test
-  void aReadingThatNeedsTooManyPassesEnds() {
-    DigestReading reading = log.digests().begin(state(RECORDS), /* passesMax= */ 0).orElseThrow();
+  void aLogRemembersThatItWasCompacted() {
+    Log plain = open("/one/plain-0", LogConfig.defaults());
+    assertThat(digest(plain, batches(0, 0)).wasCompacted()).isFalse();
+    plain.reconfigure(log.config());
+    fill(plain);
 
-    assertThat(run(reading)).isEqualTo(LogWork.End.OVERTAKEN);
-    assertThat(log.digests().isReading()).isFalse();
+    assertThat(compact(plain)).isEqualTo(LogWork.End.DONE);
+    plain.close();
+
+    Log reopened = open("/one/plain-0", LogConfig.defaults());
+    assertThat(digest(reopened, batches(RECORDS - 1, RECORDS)).wasCompacted()).isTrue();
+  }
+
+  @Test
+  void copiesStayMarkedAcrossRestartsUntilAllOfThemAreConfirmed() {
+    log.copyMark().add(new OffsetRange(20, 30));
+    log.copyMark().add(new OffsetRange(10, 12));
+    assertThat(log.copyMark().confirm(new OffsetRange(11, 30))).isFalse();
+    assertThat(log.copyMark().confirm(new OffsetRange(10, 29))).isFalse();
+    log.close();
+
+    Log reopened = open("/one/t-0", log.config());
+    assertThat(reopened.copyMark().from()).isEqualTo(10);
+    assertThat(reopened.copyMark().confirm(new OffsetRange(10, RECORDS))).isTrue();
+    reopened.close();
+
+    assertThat(open("/one/t-0", log.config()).copyMark().exists()).isFalse();
   }
 
   @Test
@@ -104,8 +126,15 @@ class LogDigestsTest {
         LogConfig.defaults()
             .with(TopicSettings.CLEANUP_POLICY, List.of("compact"))
             .with(TopicSettings.SEGMENT_BYTES, segmentBytes);
-    Log opened =
-        Log.open(disk, Path.of(directory), ID, config, new ManualClock(NOW_MS), OpenState.UNKNOWN);
+    return fill(open(directory, config));
+  }
+
+  private Log open(String directory, LogConfig config) {
+    return Log.open(
+        disk, Path.of(directory), ID, config, new ManualClock(NOW_MS), OpenState.UNKNOWN);
+  }
+
+  private static Log fill(Log opened) {
     for (int i = 0; i < RECORDS; i++) {
       try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
         builder.append(
@@ -122,11 +151,16 @@ class LogDigestsTest {
   }
 
   private static Optional<DigestReading> begin(Log of, DigestScope scope) {
-    return of.digests().begin(scope, /* passesMax= */ 1);
+    return of.digests().begin(scope, /* readsAllKeys= */ true);
   }
 
   private static DigestScope state(long end) {
-    return new DigestScope(new OffsetRange(0, end), DigestScope.COMPACTED);
+    return new DigestScope(
+        new OffsetRange(0, end), KeyHashRange.all(1), DigestScope.COMPACTED, true);
+  }
+
+  private static DigestScope batches(long from, long to) {
+    return new DigestScope(new OffsetRange(from, to), KeyHashRange.all(1), 0, false);
   }
 
   private LogDigest digest(Log of, DigestScope scope) {
@@ -135,16 +169,20 @@ class LogDigestsTest {
     return reading.result();
   }
 
-  private LogWork.End compact() {
+  private static LogWork.End compact(Log of) {
     return run(
-        log.cleaning().begin(log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
+        of, of.cleaning().begin(of.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
   }
 
   private LogWork.End run(LogWork work) {
+    return run(log, work);
+  }
+
+  private static LogWork.End run(Log of, LogWork work) {
     while (true) {
       LogWork.Step step = work.step();
       if (step instanceof LogWork.Commit commit) {
-        boolean unused = commit.change().test(log);
+        boolean unused = commit.change().test(of);
       } else if (step instanceof LogWork.End end) {
         return end;
       }

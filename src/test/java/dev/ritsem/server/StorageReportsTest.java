@@ -55,6 +55,7 @@ class StorageReportsTest {
                     new IntegrityReport.Difference(offsets, List.of(3), true))),
             List.of(new IntegrityReport.Offsets("a-b", 0, offsets)),
             List.of(),
+            List.of(new IntegrityReport.Uncompared("a-b", 2, "a reason")),
             true);
     TopicPartition tiered = new TopicPartition("t", 0);
     RemoteCopy copy = new RemoteCopy(1, 2, 300, "slow", "wait", List.of(offsets));

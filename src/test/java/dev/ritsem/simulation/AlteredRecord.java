@@ -1,46 +1,155 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.controller.ControllerRequest;
+import dev.ritsem.metadata.topic.ContentDifference;
+import dev.ritsem.metadata.topic.ElectionType;
+import dev.ritsem.metadata.topic.NewReassignment;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
+import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
+import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The fault that only digests can find: one replica gets another value for a committed record,
  * together with a valid checksum. Consumers would receive that value until the next comparison, so
  * the fault follows the others, in a cluster whose clients have finished.
+ *
+ * <p>An altered leader is often copied at once, by a follower that loses its directory or by added
+ * replicas. If that leaves no majority, the operator decides for an intact replica.
  */
 final class AlteredRecord {
   private static final int REPLICAS_MIN = 3;
+  private static final int OPERATOR_MS = 500;
 
-  private AlteredRecord() {}
+  private final Cluster cluster;
+  private final ObservedPartition partition;
+  private final StoredBatch last;
+
+  private AlteredRecord(Cluster cluster, ObservedPartition partition, StoredBatch last) {
+    this.cluster = cluster;
+    this.partition = partition;
+    this.last = last;
+  }
 
   /** Alters the last record of a partition; false if no partition has a suitable one. */
   static boolean inject(Cluster cluster) {
     for (ObservedPartition partition : cluster.observer().clientPartitions()) {
-      List<BrokerId> replicas = cluster.observer().registration(partition).replicas();
       StoredBatch last = partition.log().at(partition.log().endOffset() - 1);
       // Only one replica's copy goes to the tier, where nothing is compared.
-      if (replicas.size() >= REPLICAS_MIN
+      if (cluster.observer().registration(partition).replicas().size() >= REPLICAS_MIN
           && partition.tierBytes() == 0
           && last != null
           && last.kind() == StoredBatch.Kind.PLAIN
-          && alter(
-              cluster, partition, replicas.get(cluster.random().nextInt(replicas.size())), last)) {
+          && new AlteredRecord(cluster, partition, last).inject()) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean alter(
-      Cluster cluster, ObservedPartition partition, BrokerId victim, StoredBatch last) {
+  /** Until the earlier copies are confirmed, they have no vote. */
+  static boolean areCopiesConfirmed(Cluster cluster) {
+    for (ObservedPartition partition : cluster.observer().clientPartitions()) {
+      List<BrokerId> replicas = cluster.observer().registration(partition).replicas();
+      for (BrokerId broker : replicas) {
+        if (replicas.size() >= REPLICAS_MIN
+            && cluster.process(broker).replicas().find(partition.id().topicPartition())
+                instanceof PartitionHandle replica
+            && replica.log() != null
+            && replica.log().copyMark().exists()) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean inject() {
+    List<BrokerId> replicas = new ArrayList<>(registration().replicas());
+    Collections.shuffle(replicas, cluster.random());
+    BrokerId leader = registration().leader();
+    if (leader == null || cluster.random().nextBoolean()) {
+      return alter(replicas.get(0));
+    }
+    if (!alter(leader)) {
+      return false;
+    }
+    replicas.remove(leader);
+    if (cluster.brokers().size() > registration().replicas().size()
+        && cluster.random().nextBoolean()) {
+      addReplicas();
+    } else {
+      loseDirectory(replicas.get(0));
+      decideWithoutMajority(replicas.get(1));
+    }
+    return true;
+  }
+
+  private void addReplicas() {
+    cluster.trace().fault("%s is to be on all brokers".formatted(partition.log()));
+    List<BrokerId> before = registration().replicas();
+    cluster.brokers().stream().filter(id -> !before.contains(id)).forEach(partition::harm);
+    reassign(cluster.brokers());
+  }
+
+  private void loseDirectory(BrokerId follower) {
+    SimulatedDisk disk = cluster.machine(follower).disk();
+    Path directory =
+        Objects.requireNonNull(partition.scanner(follower).segments(disk).get(0).getParent());
+    cluster.kill(follower);
+    cluster.trace().fault("broker %s loses %s".formatted(follower, directory));
+    partition.harm(follower);
+    disk.loseDirectory(directory);
+    cluster.start(follower);
+  }
+
+  private void decideWithoutMajority(BrokerId intact) {
+    PartitionRegistration now = registration();
+    ContentDifference difference = now.recovery().difference();
+    List<TopicPartition> named = List.of(partition.id().topicPartition());
+    if (difference != null && !difference.outvoted()) {
+      if (!now.preferredLeader().equals(intact)) {
+        reassign(Stream.concat(Stream.of(intact), now.replicas().stream()).distinct().toList());
+      } else {
+        ask(
+            new ElectLeaders(
+                now.isLedBy(intact) ? ElectionType.UNCLEAN : ElectionType.PREFERRED, named));
+      }
+    }
+    cluster.scheduler().afterMs(OPERATOR_MS, () -> decideWithoutMajority(intact));
+  }
+
+  private void reassign(List<BrokerId> target) {
+    NewReassignment reassignment =
+        new NewReassignment(
+            partition.id().topicPartition(), target.stream().map(BrokerId::value).toList());
+    ask(new AlterReassignments(List.of(reassignment), /* factorMayChange= */ true));
+  }
+
+  private void ask(ControllerRequest<?> request) {
+    Operator.ask(cluster, request);
+  }
+
+  private PartitionRegistration registration() {
+    return cluster.observer().registration(partition);
+  }
+
+  private boolean alter(BrokerId victim) {
     SimulatedDisk disk = cluster.machine(victim).disk();
     for (Path file : partition.scanner(victim).segments(disk)) {
       byte[] bytes = SegmentScanner.content(disk, file);

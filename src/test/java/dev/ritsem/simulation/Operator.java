@@ -351,6 +351,11 @@ final class Operator {
    * another one would stash them until it has recovered.
    */
   private <R> void ask(ControllerRequest<R> request) {
+    ask(cluster, request);
+  }
+
+  /** Sends a request to the controller, if there is exactly one, and ignores the answer. */
+  static <R> void ask(Cluster cluster, ControllerRequest<R> request) {
     List<BrokerId> controllers = cluster.controllers();
     if (controllers.size() == 1) {
       cluster.inProcess(

@@ -74,6 +74,7 @@ final class SimulatedBroker {
                 peers,
                 controller,
                 control.session()::brokerEpoch,
+                cluster.random()::nextLong,
                 ReplicaHost.spawned()));
     FrontEnd.Parts parts = new FrontEnd.Parts(threads, system, images, controller, replicas);
     this.frontEnd = new FrontEnd(process, parts);

@@ -166,8 +166,16 @@ final class Simulation {
     workload.end();
     Convergence convergence = new Convergence(cluster, workload);
     await(convergence, log);
-    if (cluster.random().nextInt(ONE_IN_ALTERED) == 0 && AlteredRecord.inject(cluster)) {
-      await(convergence, log);
+    if (cluster.random().nextInt(ONE_IN_ALTERED) == 0) {
+      if (!runUntil(
+          FINISHED_MS,
+          log,
+          () -> convergence.obstacle() == null && AlteredRecord.areCopiesConfirmed(cluster))) {
+        throw new AssertionError("copied records were not confirmed: " + convergence.obstacle());
+      }
+      if (AlteredRecord.inject(cluster)) {
+        await(convergence, log);
+      }
     }
     if (!runUntil(VOTERS_REPAIRED_MS, log, () -> convergence.brokenVoter() == null)) {
       throw new AssertionError("the quorum did not recover: " + convergence.brokenVoter());

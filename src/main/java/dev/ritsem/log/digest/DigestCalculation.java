@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class DigestCalculation {
   private final DigestScope scope;
   private final int keysMax;
+  private final boolean readsAllKeys;
 
   /**
    * The open transactions by producer ID. They are numbered in the order of their first batches.
@@ -41,14 +42,19 @@ public final class DigestCalculation {
 
   private long nextOffset;
   private long compactedBefore;
+  private boolean hasRewrittenBatches;
+  private long keysEnd;
   private long sum;
 
   /**
    * @param keysMax how many keys are held in memory at once
+   * @param readsAllKeys false to end after one pass over the keys, with a digest of those that fit
    */
-  public DigestCalculation(DigestScope scope, int keysMax) {
+  public DigestCalculation(DigestScope scope, int keysMax, boolean readsAllKeys) {
     this.scope = scope;
     this.keysMax = keysMax;
+    this.readsAllKeys = readsAllKeys;
+    this.keysEnd = scope.keys().to();
     this.nextOffset = scope.offsets().from();
   }
 
@@ -78,6 +84,7 @@ public final class DigestCalculation {
 
   private void addHeader(RecordBatch batch) {
     if (batch.recordsCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon()) {
+      hasRewrittenBatches = true;
       compactedBefore = batch.nextOffset();
     } else if (batch.baseOffset() > nextOffset) {
       compactedBefore = batch.baseOffset();
@@ -85,7 +92,7 @@ public final class DigestCalculation {
     nextOffset = batch.nextOffset();
     if (batch.lastOffset() >= scope.compactedBefore()) {
       long sizeAndEpoch = (long) batch.partitionLeaderEpoch() << Integer.SIZE | batch.sizeInBytes();
-      sum += mix(mix(mix(batch.nextOffset()) + sizeAndEpoch) + batch.storedCrc());
+      sum += mix(mix(salted(batch.nextOffset()) + sizeAndEpoch) + batch.storedCrc());
     }
   }
 
@@ -112,11 +119,10 @@ public final class DigestCalculation {
     if (!scope.offsets().contains(offset)) {
       return;
     }
-    long hash = mix(mix(offset + 1) + checksum);
+    long hash = mix(salted(offset) + checksum);
     if (key != null) {
       records.put(key, tombstone ? LatestRecords.DELETED : hash);
-    } else if (scope.compactedBefore() != DigestScope.COMPACTED && records.isFirstPass()) {
-      // Otherwise a lost batch of such records would pass for the work of an earlier compaction.
+    } else if (!scope.ignoresKeyless() && records.range().from() == scope.keys().from()) {
       sum += hash;
     }
   }
@@ -129,21 +135,32 @@ public final class DigestCalculation {
       if (nextOffset < scope.offsets().to()) {
         compactedBefore = scope.offsets().to();
       }
-      latest = new LatestRecords(keysMax);
+      latest = new LatestRecords(scope.keys(), keysMax);
       return scope.includesState();
     }
     sum += latest.sum();
-    return latest.moveToNextKeys();
+    keysEnd = latest.range().to();
+    KeyHashRange next = latest.range().next();
+    if (next == null || keysEnd == scope.keys().to() || !readsAllKeys) {
+      return false;
+    }
+    latest = new LatestRecords(next.endingAt(Math.min(next.to(), scope.keys().to())), keysMax);
+    return true;
   }
 
-  /** About how many passes remain, with the current one, as far as the keys so far show. */
-  public long passesLeft() {
-    return latest == null ? 1 : latest.rangesLeft();
+  /**
+   * The digest, after the last pass.
+   *
+   * @param hasCompactionMarks whether the log's other files show that it was compacted
+   */
+  public LogDigest result(boolean hasCompactionMarks) {
+    boolean wasCompacted = hasCompactionMarks || hasRewrittenBatches;
+    return new LogDigest(
+        scope.offsets(), LogDigest.NOT_COPIED, keysEnd, wasCompacted, compactedBefore, sum);
   }
 
-  /** The digest, after the last pass. */
-  public LogDigest result() {
-    return new LogDigest(scope.offsets(), compactedBefore, sum);
+  private long salted(long offset) {
+    return mix(mix(offset + 1) + scope.keys().salt());
   }
 
   /** The finalizer of SplitMix64: each bit of the input changes about half of the output. */

@@ -12,8 +12,12 @@ import java.util.List;
  * @param digests the leader's is among them; a replica that could not compute one is left out
  */
 public record ComparedDigests(int leaderEpoch, OffsetRange offsets, List<ReplicaDigest> digests) {
-  /** The digest of one replica. */
-  public record ReplicaDigest(BrokerId broker, long value) {}
+  /**
+   * The digest of one replica.
+   *
+   * @param isCopy whether the replica may have copied the records that differ from another one
+   */
+  public record ReplicaDigest(BrokerId broker, long value, boolean isCopy) {}
 
   public ComparedDigests {
     digests = List.copyOf(digests);
@@ -31,6 +35,20 @@ public record ComparedDigests(int leaderEpoch, OffsetRange offsets, List<Replica
   /** The replicas with this digest. */
   List<BrokerId> replicasWith(long value) {
     return digests.stream().filter(one -> one.value() == value).map(ReplicaDigest::broker).toList();
+  }
+
+  /** Whether a replica has taken part, and is no independent witness. */
+  boolean isCopy(BrokerId replica) {
+    return digests.stream().anyMatch(one -> one.broker().equals(replica) && one.isCopy());
+  }
+
+  /** The digests that differ from this one. */
+  List<Long> valuesOtherThan(long value) {
+    return digests.stream()
+        .map(ReplicaDigest::value)
+        .filter(one -> one != value)
+        .distinct()
+        .toList();
   }
 
   /** The digest of a replica that has one. */

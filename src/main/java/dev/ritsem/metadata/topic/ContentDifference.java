@@ -13,26 +13,28 @@ import org.jspecify.annotations.Nullable;
  * valid. They cannot join the ISR until another comparison finds them equal.
  *
  * @param offsets the compared offsets; the difference is somewhere among them
- * @param digest that of the majority, or without a majority that of the leader
- * @param differing the replicas with another digest; not empty
+ * @param deviating the digests that differ from that of the majority, or without a majority from
+ *     the leader's. They are salted, so they also identify the comparison
+ * @param differing the replicas with such a digest; not empty
  * @param outvoted whether a majority or an operator has decided against these replicas. They then
  *     leave the ISR, set their records aside and copy them again. Otherwise nothing is changed
  */
 public record ContentDifference(
     @Stored("o") OffsetRange offsets,
-    @Stored("d") long digest,
+    @Stored("x") List<Long> deviating,
     @Stored("r") List<BrokerId> differing,
     @Stored(value = "v", omittedIfEmpty = true) boolean outvoted) {
   private static final int STORED_BYTES_MAX = 60;
 
   public ContentDifference {
+    deviating = List.copyOf(deviating);
     differing = List.copyOf(differing);
   }
 
   /**
    * The difference after a comparison; null if none remains. A majority is more than half of the
-   * replicas, and at least two. Those that a reassignment adds have no vote, because they have just
-   * copied the leader.
+   * replicas, and at least two. Those that a reassignment adds, or that may have copied the records
+   * in question, do not count: they would repeat the vote of their leader.
    */
   static @Nullable ContentDifference after(
       ComparedDigests compared, PartitionRegistration partition, BrokerId leader) {
@@ -55,7 +57,7 @@ public record ContentDifference(
         ? null
         : new ContentDifference(
             compared.offsets(),
-            digest,
+            compared.valuesOtherThan(digest),
             differing,
             majority.isPresent() || (wereOutvoted && !listed.contains(leader)));
   }
@@ -63,7 +65,7 @@ public record ContentDifference(
   private static OptionalLong majority(ComparedDigests compared, PartitionRegistration partition) {
     List<BrokerId> voters =
         partition.replicas().stream()
-            .filter(id -> !partition.addingReplicas().contains(id))
+            .filter(id -> !partition.addingReplicas().contains(id) && !compared.isCopy(id))
             .toList();
     int votesMin = Math.max(2, voters.size() / 2 + 1);
     return compared.digests().stream()
@@ -80,7 +82,7 @@ public record ContentDifference(
         differing.contains(leader)
             ? replicas.stream().filter(id -> !id.equals(leader)).toList()
             : differing;
-    return new ContentDifference(offsets, digest, others, /* outvoted= */ true);
+    return new ContentDifference(offsets, deviating, others, /* outvoted= */ true);
   }
 
   /** The difference among the replicas that remain after a reassignment; null if there is none. */
@@ -88,10 +90,11 @@ public record ContentDifference(
     List<BrokerId> remaining = differing.stream().filter(replicas::contains).toList();
     return remaining.isEmpty() || remaining.size() == replicas.size()
         ? null
-        : new ContentDifference(offsets, digest, remaining, outvoted);
+        : new ContentDifference(offsets, deviating, remaining, outvoted);
   }
 
   long storedBytesMax() {
-    return STORED_BYTES_MAX + (long) CborFields.NUMBER_BYTES_MAX * differing.size();
+    return STORED_BYTES_MAX
+        + (long) CborFields.NUMBER_BYTES_MAX * (differing.size() + 2L * deviating.size());
   }
 }

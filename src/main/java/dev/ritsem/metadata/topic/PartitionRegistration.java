@@ -233,7 +233,7 @@ public record PartitionRegistration(
     return difference != null
         && difference.outvoted()
         && difference.offsets().equals(offsets)
-        && difference.digest() != digest
+        && difference.deviating().contains(digest)
         && recovery().differs(replica)
         && !isr.contains(replica)
         && leader != null

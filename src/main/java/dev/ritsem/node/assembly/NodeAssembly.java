@@ -284,6 +284,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control.links(clusterId),
                 control.controller(),
                 control::brokerEpoch,
+                sources.random()::nextLong,
                 control.replicaHost()),
             fileWork(system, shutdown));
     shutdown.onServiceStop(

@@ -18,6 +18,7 @@ final class BrokerComparer implements ReplicaComparer {
   private final SelfHealing.Parts parts;
   private final ActorRef<DigestWorkers.Command> digests;
   private final ActorRef<ReplicaComparisons.Command> comparisons;
+  private final ActorRef<BackgroundComparisons.Command> background;
 
   /**
    * @param onComputed is told of each digest of a replica
@@ -27,6 +28,9 @@ final class BrokerComparer implements ReplicaComparer {
     this.parts = parts;
     this.digests = supervisor.spawn(DigestWorkers.create(parts, onComputed), "digests");
     this.comparisons = supervisor.spawn(ReplicaComparisons.create(parts, this), "comparisons");
+    this.background =
+        supervisor.spawn(
+            BackgroundComparisons.create(parts, comparisons), "background-comparisons");
   }
 
   @Override
@@ -53,12 +57,18 @@ final class BrokerComparer implements ReplicaComparer {
     comparisons.tell(new ReplicaComparisons.Check(id));
   }
 
-  /** Compares all replicas of a partition, unless another broker is responsible for that. */
+  /** See {@link ReplicaComparisons.Request}. */
   void compare(ReplicaComparisons.Request request) {
     comparisons.tell(request);
   }
 
+  /** The scrubber has verified a replica. */
+  void scrubbed(TopicIdPartition id) {
+    background.tell(new BackgroundComparisons.Scrubbed(id));
+  }
+
   void stop(ActorContext<?> supervisor) {
+    supervisor.stop(background);
     supervisor.stop(comparisons);
     supervisor.stop(digests);
   }

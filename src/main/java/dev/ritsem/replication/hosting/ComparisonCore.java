@@ -1,6 +1,7 @@
 package dev.ritsem.replication.hosting;
 
 import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.KeyHashRange;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.metadata.topic.ComparedDigests.ReplicaDigest;
 import dev.ritsem.model.BrokerId;
@@ -8,21 +9,42 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.peer.DigestRequest.Occasion;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
  * The decisions of one comparison of replicas. In each round the replicas offer the offsets that
  * they can compare, and then compute their digests of the common ones. Logs change meanwhile, so a
  * round may fail and is repeated. A difference counts only if two rounds have seen it, the second
- * one over all offsets. Pure and single-threaded.
+ * one over all offsets and keys.
+ *
+ * <p>A replica that has copied records is no witness for them. If it has copied only the end of a
+ * log without compaction, an extra round compares that end. If all replicas agree there, the
+ * difference lies in the records that the replica had before, and its vote counts. Pure and
+ * single-threaded.
  */
 final class ComparisonCore {
   /** Rounds that are repeated because a replica has not taken part. */
   static final int RETRIES_MAX = 10;
 
   /** Rounds in which the logs are read. */
-  static final int READINGS_MAX = 6;
+  static final int READINGS_MAX = 8;
+
+  /**
+   * The part of a log that is to be compared.
+   *
+   * @param fromOffset is ignored where compaction is possible, because a tombstone or a marker
+   *     shows only in its effect on earlier records
+   */
+  record Portion(long fromOffset, KeyHashRange keys) {
+    static Portion all(long salt) {
+      return new Portion(0, KeyHashRange.all(salt));
+    }
+  }
 
   /** What to do next. */
   sealed interface Next {}
@@ -34,19 +56,41 @@ final class ComparisonCore {
   record Read(DigestScope scope, List<BrokerId> replicas) implements Next {}
 
   /** The comparison has a result, although some replicas may be missing from it. */
-  record Conclude(OffsetRange offsets, List<ReplicaDigest> digests) implements Next {}
+  record Conclude(OffsetRange offsets, KeyHashRange keys, List<ReplicaDigest> digests)
+      implements Next {}
 
   /** The comparison has no result. */
   record GiveUp(String reason) implements Next {}
 
+  /** What a round is for. */
+  private enum Stage {
+    SEARCH,
+    /** A difference was seen. Is it among the copied records? */
+    CHECK_COPIES,
+    CONFIRM
+  }
+
   private Occasion occasion;
+  private Portion portion;
+  private Stage stage = Stage.SEARCH;
   private int retries;
   private int readings;
   private long compactedBefore;
-  private boolean hasSeenDifference;
+  private boolean wasCompacted;
 
-  ComparisonCore(Occasion occasion) {
+  /** Those of the current round. */
+  private Map<BrokerId, LogDigest> offers = Map.of();
+
+  /**
+   * The replicas that were equal at the end of the log, and the offset at which that end begins.
+   */
+  private Set<BrokerId> equalAtEnd = Set.of();
+
+  private long equalFrom = LogDigest.NOT_COPIED;
+
+  ComparisonCore(Occasion occasion, Portion portion) {
     this.occasion = occasion;
+    this.portion = portion;
   }
 
   /** That of the next round. A difference turns it into a verification. */
@@ -55,7 +99,7 @@ final class ComparisonCore {
   }
 
   boolean hasSeenDifference() {
-    return hasSeenDifference;
+    return stage != Stage.SEARCH;
   }
 
   /**
@@ -63,27 +107,52 @@ final class ComparisonCore {
    *
    * @param expected the replicas for which it is worth waiting
    */
-  Next offered(BrokerId leader, List<BrokerId> expected, SortedMap<BrokerId, LogDigest> offers) {
-    if (!offers.containsKey(leader)) {
+  Next offered(BrokerId leader, List<BrokerId> expected, SortedMap<BrokerId, LogDigest> answers) {
+    if (!answers.containsKey(leader)) {
       // A leader may stay damaged, and its followers must not wait for that.
       return occasion != Occasion.REJOIN && mayRetry()
           ? new Repeat(/* pauses= */ true)
           : new GiveUp("the log of the leader is suspect or unavailable");
     }
-    if (!offers.keySet().containsAll(expected) && mayRetry()) {
+    if (!answers.keySet().containsAll(expected) && mayRetry()) {
       return new Repeat(/* pauses= */ true);
     }
-    long from = highest(offers, offer -> offer.offsets().from());
-    long to = highest(offers, offer -> offer.offsets().to());
-    OffsetRange offsets = new OffsetRange(from, to);
-    if (from == to) {
+    offers = new TreeMap<>(answers);
+    // An idle follower offers nothing. That must not spare the others their comparison.
+    boolean hasIdle =
+        offers
+            .entrySet()
+            .removeIf(one -> !one.getKey().equals(leader) && one.getValue().equals(LogDigest.IDLE));
+    compactedBefore = Math.max(compactedBefore, highest(offers, LogDigest::compactedBefore));
+    wasCompacted |= offers.values().stream().anyMatch(LogDigest::wasCompacted);
+    OffsetRange offsets = nextOffsets();
+    if (offsets.size() == 0 || (hasIdle && offers.size() == 1)) {
       return conclude(offsets, offers);
     }
     if (++readings > READINGS_MAX) {
       return new GiveUp("the logs changed repeatedly while they were read");
     }
-    compactedBefore = Math.max(compactedBefore, highest(offers, LogDigest::compactedBefore));
-    return new Read(new DigestScope(offsets, compactedBefore), List.copyOf(offers.keySet()));
+    return new Read(
+        new DigestScope(offsets, portion.keys(), compactedBefore, wasCompacted),
+        List.copyOf(offers.keySet()));
+  }
+
+  private OffsetRange nextOffsets() {
+    long from = highest(offers, offer -> offer.offsets().from());
+    long to = highest(offers, offer -> offer.offsets().to());
+    if (stage == Stage.CHECK_COPIES) {
+      OptionalLong firstCopy =
+          offers.values().stream()
+              .mapToLong(LogDigest::copiedFrom)
+              .filter(offset -> from < offset && offset < to && offset >= compactedBefore)
+              .min();
+      if (firstCopy.isPresent()) {
+        return new OffsetRange(firstCopy.getAsLong(), to);
+      }
+      stage = Stage.CONFIRM;
+    }
+    long wanted = portion.fromOffset() < compactedBefore ? 0 : Math.min(portion.fromOffset(), to);
+    return new OffsetRange(Math.max(from, wanted), to);
   }
 
   /** The replicas have computed their digests; those that could not are left out. */
@@ -94,32 +163,58 @@ final class ComparisonCore {
     if (!digests.containsKey(leader)) {
       return new GiveUp("the leader could not read its log");
     }
-    if (digests.values().stream().mapToLong(LogDigest::value).distinct().count() == 1) {
-      return conclude(read.scope().offsets(), digests);
-    }
-    long traces = highest(digests, LogDigest::compactedBefore);
-    if (traces > compactedBefore) {
-      // The topic was compacted once, whatever its cleanup policy is now.
-      compactedBefore = traces;
+    long keysEnd = digests.values().stream().mapToLong(LogDigest::keysEnd).min().orElseThrow();
+    portion = new Portion(portion.fromOffset(), portion.keys().endingAt(keysEnd));
+    boolean areEqual =
+        digests.values().stream().mapToLong(LogDigest::value).distinct().count() == 1;
+    if (keysEnd < highest(digests, LogDigest::keysEnd)
+        || (!areEqual && learnOfCompaction(digests))) {
       return new Repeat(/* pauses= */ false);
     }
-    if (hasSeenDifference) {
+    if (stage == Stage.CHECK_COPIES) {
+      equalAtEnd = areEqual ? Set.copyOf(digests.keySet()) : Set.of();
+      equalFrom = read.scope().offsets().from();
+      stage = Stage.CONFIRM;
+    } else if (areEqual || stage == Stage.CONFIRM) {
       return conclude(read.scope().offsets(), digests);
+    } else {
+      stage = Stage.CHECK_COPIES;
+      occasion = Occasion.VERIFICATION;
+      portion = Portion.all(portion.keys().salt());
     }
-    hasSeenDifference = true;
-    occasion = occasion == Occasion.REJOIN ? Occasion.VERIFICATION : occasion;
     return new Repeat(/* pauses= */ false);
+  }
+
+  /**
+   * The topic may have been compacted once, whatever its cleanup policy is now. Returns whether
+   * that changes the scope.
+   */
+  private boolean learnOfCompaction(Map<BrokerId, LogDigest> digests) {
+    long traces = highest(digests, LogDigest::compactedBefore);
+    boolean isKnown = traces > 0 && digests.values().stream().anyMatch(LogDigest::wasCompacted);
+    boolean isNews = traces > compactedBefore || (isKnown && !wasCompacted);
+    compactedBefore = Math.max(compactedBefore, traces);
+    wasCompacted |= isKnown;
+    return isNews;
   }
 
   private boolean mayRetry() {
     return ++retries <= RETRIES_MAX;
   }
 
-  private static Conclude conclude(OffsetRange offsets, Map<BrokerId, LogDigest> digests) {
+  private Conclude conclude(OffsetRange offsets, Map<BrokerId, LogDigest> digests) {
+    long unprovenBefore = equalAtEnd.containsAll(digests.keySet()) ? equalFrom : offsets.to();
     return new Conclude(
         offsets,
+        portion.keys(),
         digests.entrySet().stream()
-            .map(one -> new ReplicaDigest(one.getKey(), one.getValue().value()))
+            .map(
+                one ->
+                    new ReplicaDigest(
+                        one.getKey(),
+                        one.getValue().value(),
+                        Objects.requireNonNull(offers.get(one.getKey())).copiedFrom()
+                            < unprovenBefore))
             .toList());
   }
 

@@ -43,9 +43,6 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   /** What a follower and its leader read before the follower joins the ISR. */
   static final long REJOIN_BYTES = 8 << 20;
 
-  /** For about eight million keys. A scrub reads slowly, and the log is not compacted meanwhile. */
-  private static final int SCRUB_PASSES_MAX = 8;
-
   private static final DigestRequest REJOIN_OFFER =
       new DigestRequest(Occasion.REJOIN, DigestScope.NOTHING);
 
@@ -112,12 +109,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     } else if (replica.isUnwritten()) {
       job.reply()
           .complete(
-              Optional.of(new LogDigest(scope.offsets(), 0, 0))
-                  .filter(empty -> scope.equals(DigestScope.NOTHING)));
+              Optional.of(LogDigest.UNWRITTEN).filter(empty -> scope.equals(DigestScope.NOTHING)));
     } else if (idle != null && !idle.isNeeded() && job.request().equals(REJOIN_OFFER)) {
       // Nothing was written while it was away, and a rolling restart must not open every log.
-      long end = idle.log().logEndOffset();
-      job.reply().complete(Optional.of(new LogDigest(new OffsetRange(end, end), 0, 0)));
+      job.reply().complete(Optional.of(LogDigest.IDLE));
     } else if (idle != null) {
       getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> job);
     } else if (replica.status().leaderEpoch().value() != job.leaderEpoch()) {
@@ -125,11 +120,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     } else if (scope.equals(DigestScope.NOTHING)) {
       job.reply().complete(offer(replica, job.request().occasion()));
     } else {
-      int passesMax =
-          job.request().occasion() == Occasion.SCRUB ? SCRUB_PASSES_MAX : Integer.MAX_VALUE;
+      boolean readsAllKeys = job.request().occasion() != Occasion.SCRUB;
       getContext()
           .pipeToSelf(
-              replica.runOnLog("a digest", log -> log.digests().begin(scope, passesMax)),
+              replica.runOnLog("a digest", log -> log.digests().begin(scope, readsAllKeys)),
               (begun, fault) ->
                   new Begun(
                       job, replica, begun == null ? null : begun.flatMap(one -> one).orElse(null)));
@@ -158,10 +152,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
             ? log.digests().startOfNewest(REJOIN_BYTES)
             : view.localLogStartOffset();
     return Optional.of(
-        new LogDigest(
+        LogDigest.offer(
             new OffsetRange(Math.min(start, end), end),
-            log.config().compacts() ? DigestScope.COMPACTED : 0,
-            0));
+            log.copyMark().from(),
+            log.config().compacts()));
   }
 
   /** Until it has fetched from a new leader, a follower may have the records of a deposed one. */

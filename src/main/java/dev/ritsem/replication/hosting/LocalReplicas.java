@@ -97,6 +97,7 @@ public final class LocalReplicas implements Replicas {
    * @param controller decides on proposed ISRs
    * @param brokerEpoch of this broker's registration in its present life; -1 before that. While the
    *     image has another one, this broker does not become leader
+   * @param salts unpredictable numbers, for the digests by which replicas are compared
    * @param host where the replicas' actors live
    */
   public record Parts(
@@ -112,6 +113,7 @@ public final class LocalReplicas implements Replicas {
       PeerLinks links,
       Controller controller,
       LongSupplier brokerEpoch,
+      LongSupplier salts,
       ReplicaHost host) {
     public Parts {
       directories = List.copyOf(directories);
@@ -157,6 +159,7 @@ public final class LocalReplicas implements Replicas {
                     parts.lease(),
                     parts.controller(),
                     listener -> node(parts, isrWatch, blockingIo, listener),
+                    parts.salts(),
                     blockingIo,
                     parts.eventLoops(),
                     ready)),

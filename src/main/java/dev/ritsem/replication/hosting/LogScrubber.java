@@ -1,6 +1,5 @@
 package dev.ritsem.replication.hosting;
 
-import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -10,10 +9,8 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
-import dev.ritsem.replication.peer.DigestRequest;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies all local segments in the background, one log at a time and within {@code
  * ritsem.scrub.bytes.per.second}, so that damage is repaired before a second copy fails. Idle
- * replicas are started for it. One replica of each partition then has all of them compared.
+ * replicas are started for it. {@link BackgroundComparisons} then compares them.
  *
  * <p>Each replica has a fixed time in every {@code ritsem.scrub.interval.ms}, which follows from
  * its id and its broker. So the work is spread evenly, and a restart does not begin it again.
@@ -40,15 +37,12 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
 
   private record Scrubbed(TopicIdPartition id, @Nullable String failure) implements Command {}
 
-  private record Compared(TopicIdPartition id, @Nullable String failure)
-      implements Command, DeadLetterSuppression {}
-
   private final SelfHealing.Parts parts;
   private final BrokerComparer comparer;
   private final TimerScheduler<Command> timers;
 
   private final Set<TopicIdPartition> due = new LinkedHashSet<>();
-  private final Set<TopicIdPartition> comparing = new HashSet<>();
+
   private long lastTickMs;
   private boolean scrubbing;
 
@@ -78,7 +72,6 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     return newReceiveBuilder()
         .onMessage(Tick.class, message -> onTick())
         .onMessage(Scrubbed.class, this::onScrubbed)
-        .onMessage(Compared.class, this::onCompared)
         .build();
   }
 
@@ -142,24 +135,6 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     return this;
   }
 
-  /** Comparisons have their own queue, so a long one keeps no other log from being verified. */
-  private void compare(TopicIdPartition id) {
-    CompletableFuture<ReplicaComparison.Result> compared = new CompletableFuture<>();
-    comparer.compare(new ReplicaComparisons.Request(id, DigestRequest.Occasion.SCRUB, compared));
-    getContext().pipeToSelf(compared, (found, fault) -> new Compared(id, found.failure()));
-  }
-
-  private Behavior<Command> onCompared(Compared compared) {
-    comparing.remove(compared.id());
-    if (compared.failure() != null) {
-      logger.warn(
-          "{}: not all replicas were compared ({}); run 'ritsem verify' or wait for the next interval",
-          compared.id().topicPartition(),
-          compared.failure());
-    }
-    return this;
-  }
-
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {
     scrubbing = false;
     if (scrubbed.failure() != null) {
@@ -167,9 +142,8 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
           "{}: cannot be verified ({}); retrying in the next interval",
           scrubbed.id().topicPartition(),
           scrubbed.failure());
-    } else if (comparing.add(scrubbed.id())) {
-      compare(scrubbed.id());
     }
+    comparer.scrubbed(scrubbed.id());
     return scrubNext();
   }
 }

@@ -66,12 +66,20 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
    *
    * @param differing the replicas that differed from the majority, or else from the leader
    * @param failure why not all replicas were compared; null if they were
+   * @param covered what was compared; null if nothing was
    */
-  record Result(List<BrokerId> differing, @Nullable String failure) {
-    static final Result EQUAL = new Result(List.of(), null);
+  record Result(
+      List<BrokerId> differing,
+      @Nullable String failure,
+      ComparisonCore.@Nullable Conclude covered) {
+    static final Result EQUAL = new Result(List.of(), null, null);
 
     static Result failed(String failure) {
-      return new Result(List.of(), failure);
+      return new Result(List.of(), failure, null);
+    }
+
+    boolean areAllEqual() {
+      return differing.isEmpty() && failure == null;
     }
   }
 
@@ -89,6 +97,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   /** The followers that waited at the {@link RejoinGate} when the round began. */
   private List<BrokerId> joining = List.of();
 
+  private ComparisonCore.@Nullable Conclude conclusion;
   private Result outcome = Result.failed("the comparison was stopped");
 
   private ReplicaComparison(
@@ -97,14 +106,14 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       SelfHealing.Parts parts,
       ReplicaComparer local,
       PartitionHandle replica,
-      Occasion occasion,
+      ComparisonCore core,
       CompletableFuture<Result> result) {
     super(context);
     this.timers = timers;
     this.parts = parts;
     this.local = local;
     this.replica = replica;
-    this.core = new ComparisonCore(occasion);
+    this.core = core;
     this.result = result;
     context.getSelf().tell(new RoundDue());
   }
@@ -113,14 +122,13 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       SelfHealing.Parts parts,
       ReplicaComparer local,
       PartitionHandle replica,
-      Occasion occasion,
+      ComparisonCore core,
       CompletableFuture<Result> result) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new ReplicaComparison(
-                        context, timers, parts, local, replica, occasion, result)));
+                    new ReplicaComparison(context, timers, parts, local, replica, core, result)));
   }
 
   @Override
@@ -238,6 +246,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       return ask(round, read.replicas(), read);
     }
     if (next instanceof ComparisonCore.Conclude end) {
+      conclusion = end;
       return conclude(
           round.partition(),
           new ComparedDigests(round.partition().leaderEpoch(), end.offsets(), end.digests()));
@@ -246,8 +255,9 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   }
 
   private Behavior<Command> conclude(PartitionRegistration partition, ComparedDigests digests) {
+    // Only a verification covers all records.
     boolean isAwaited =
-        core.occasion() != Occasion.REJOIN
+        core.occasion() == Occasion.VERIFICATION
             && (partition.awaitsComparison() || partition.recovery().difference() != null);
     if (digests.areEqual() && !isAwaited) {
       return finish(digests, partition);
@@ -295,7 +305,8 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
             compared.stream().filter(partition.recovery()::differs).toList(),
             missing.isEmpty()
                 ? null
-                : "the replicas on nodes %s are out of sync or unavailable".formatted(missing)));
+                : "the replicas on nodes %s are out of sync or unavailable".formatted(missing),
+            conclusion));
   }
 
   private Behavior<Command> finish(Result found) {

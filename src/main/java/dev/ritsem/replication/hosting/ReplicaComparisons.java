@@ -14,6 +14,7 @@ import dev.ritsem.model.Backoff;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicaComparer;
+import dev.ritsem.replication.hosting.ComparisonCore.Portion;
 import dev.ritsem.replication.hosting.ReplicaComparison.Result;
 import dev.ritsem.replication.peer.DigestRequest.Occasion;
 import java.time.Duration;
@@ -44,8 +45,17 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
   /** A partition may need a comparison. */
   record Check(TopicIdPartition id) implements Command, DeadLetterSuppression {}
 
-  /** Compare the replicas of a partition, unless another broker is responsible for that. */
-  record Request(TopicIdPartition id, Occasion occasion, CompletableFuture<Result> reply)
+  /**
+   * Compare the replicas of a partition.
+   *
+   * @param portion null for all records, unless another broker is responsible for that. Only {@link
+   *     BackgroundComparisons} names one, and it has one request at a time
+   */
+  record Request(
+      TopicIdPartition id,
+      Occasion occasion,
+      @Nullable Portion portion,
+      CompletableFuture<Result> reply)
       implements Command, DeadLetterSuppression {}
 
   private record RetryDue(TopicIdPartition id) implements Command {}
@@ -136,11 +146,7 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
   }
 
   private Behavior<Command> onRequest(Request request) {
-    PartitionRegistration partition = parts.registration(request.id());
-    // Not the leader, because the brokers would disagree on who that is during an election.
-    if (partition == null
-        || partition.replicas().size() == 1
-        || parts.onlineReplicas(partition).indexOf(parts.self()) != 0) {
+    if (request.portion() == null && !parts.comparesAll(request.id())) {
       request.reply().complete(Result.EQUAL);
       return this;
     }
@@ -201,10 +207,13 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
       ended(id, requests, Result.failed("the replica is offline"));
       return;
     }
+    Portion portion = requests.isEmpty() ? null : requests.get(0).portion();
+    ComparisonCore core =
+        new ComparisonCore(
+            occasion, portion == null ? Portion.all(parts.salts().getAsLong()) : portion);
     CompletableFuture<Result> result = new CompletableFuture<>();
     ActorRef<ReplicaComparison.Command> actor =
-        getContext()
-            .spawnAnonymous(ReplicaComparison.create(parts, local, replica, occasion, result));
+        getContext().spawnAnonymous(ReplicaComparison.create(parts, local, replica, core, result));
     running.put(id, new Running(occasion, actor, requests));
     getContext().pipeToSelf(result, (found, fault) -> new Ended(id, found));
   }

@@ -148,6 +148,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       LeadershipLease lease,
       Controller controller,
       Function<ReplicaListener, PartitionReplica.Node> replicas,
+      LongSupplier salts,
       Executor blockingIo,
       int eventLoops,
       CompletableFuture<Done> ready) {}

@@ -263,7 +263,8 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
     check.remote = verified.result();
     CompletableFuture<ReplicaComparison.Result> result = new CompletableFuture<>();
     comparer.accept(
-        new ReplicaComparisons.Request(check.id, DigestRequest.Occasion.VERIFICATION, result));
+        new ReplicaComparisons.Request(
+            check.id, DigestRequest.Occasion.VERIFICATION, /* portion= */ null, result));
     getContext().pipeToSelf(result, (compared, fault) -> new Compared(check, compared));
     return this;
   }
@@ -290,7 +291,7 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
     findings.sort(Comparator.comparing(Finding::resolved).thenComparing(Finding::partition));
     List<Comparison> comparisons =
         included.stream()
-            .filter(check -> check.done && !check.compared.equals(ReplicaComparison.Result.EQUAL))
+            .filter(check -> check.done && !check.compared.areAllEqual())
             .filter(check -> replica(check.id) != null)
             .map(this::comparison)
             .sorted(Comparator.comparing(Comparison::partition))

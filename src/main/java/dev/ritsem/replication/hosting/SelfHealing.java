@@ -41,6 +41,7 @@ final class SelfHealing {
       PeerLinks links,
       Controller controller,
       Clock clock,
+      LongSupplier salts,
       Executor blockingIo) {
 
     @Nullable PartitionHandle replica(TopicIdPartition id) {
@@ -50,6 +51,17 @@ final class SelfHealing {
     /** Null unless the current image has a replica of the partition on this broker. */
     @Nullable PartitionRegistration registration(TopicIdPartition id) {
       return registration(image.get(), id, self);
+    }
+
+    /**
+     * Whether this broker runs a partition's comparisons for scrubs and for operators. That is not
+     * the leader, because the brokers would disagree on who that is during an election.
+     */
+    boolean comparesAll(TopicIdPartition id) {
+      PartitionRegistration partition = registration(id);
+      return partition != null
+          && partition.replicas().size() > 1
+          && onlineReplicas(partition).indexOf(self) == 0;
     }
 
     List<BrokerId> onlineReplicas(PartitionRegistration partition) {
@@ -88,6 +100,7 @@ final class SelfHealing {
             node.links(),
             host.controller(),
             node.leading().clock(),
+            host.salts(),
             host.blockingIo());
     this.supervisor = supervisor;
     this.reporter = supervisor.spawn(LogReporter.create(parts), "log-reports");

@@ -3,6 +3,7 @@ package dev.ritsem.replication.peer;
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.KeyHashRange;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
@@ -21,7 +22,8 @@ import java.nio.ByteBuffer;
  *                                | max bytes i32
  *                                | since version 2, optional: log start offset i64 | purpose u8
  *                                | then, optional: purge offset i64 | purge id i64
- *                                | or for a digest: occasion u8 | from i64 | to i64 | compacted before i64
+ *                                | or for a digest: occasion u8 | from i64 | to i64 | salt i64
+ *                                | keys from i64 | keys to i64 | compacted before i64 | ignores keyless u8
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | batches, at least one byte
@@ -34,6 +36,7 @@ import java.nio.ByteBuffer;
  *                  21 start      as progress, but it ends the fetch; since version 2
  *                  22 purged     fetch id i64 | leader epoch i32 | purge offset i64 | purge id i64
  *                  23 digest     fetch id i64 | leader epoch i32 | from i64 | to i64
+ *                                | copied from i64 | keys end i64 | was compacted u8
  *                                | compacted before i64 | value i64
  *  both ways       32 ping
  * </pre>
@@ -62,8 +65,8 @@ public sealed interface PeerFrame {
   int FETCH_BYTES = 1 + 8 + 16 + 4 + 4 + 8 + 4 + 8 + 4;
   int LONG_FETCH_BYTES = FETCH_BYTES + 8 + 1;
   int COPY_FETCH_BYTES = LONG_FETCH_BYTES + 8 + 8;
-  int DIGEST_FETCH_BYTES = LONG_FETCH_BYTES + 1 + 8 + 8 + 8;
-  int DIGEST_BYTES = 1 + 8 + 4 + 8 + 8 + 8 + 8;
+  int DIGEST_FETCH_BYTES = LONG_FETCH_BYTES + 1 + 8 + 8 + 8 + 8 + 8 + 8 + 1;
+  int DIGEST_BYTES = 1 + 8 + 4 + 8 + 8 + 8 + 8 + 1 + 8 + 8;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
@@ -251,14 +254,26 @@ public sealed interface PeerFrame {
           case 2 -> DigestRequest.Occasion.SCRUB;
           default -> throw new PeerProtocolException("unknown occasion for a digest " + code);
         };
-    return new DigestRequest(occasion, new DigestScope(readOffsets(frame), frame.getLong()));
+    return new DigestRequest(
+        occasion,
+        new DigestScope(
+            readOffsets(frame),
+            new KeyHashRange(frame.getLong(), frame.getLong(), frame.getLong()),
+            frame.getLong(),
+            frame.get() != 0));
   }
 
   private static PeerFrame readDigest(ByteBuffer frame) {
     return new Digest(
         frame.getLong(),
         notNegative("leader epoch", frame.getInt()),
-        new LogDigest(readOffsets(frame), frame.getLong(), frame.getLong()));
+        new LogDigest(
+            readOffsets(frame),
+            frame.getLong(),
+            frame.getLong(),
+            frame.get() != 0,
+            frame.getLong(),
+            frame.getLong()));
   }
 
   private static OffsetRange readOffsets(ByteBuffer frame) {
@@ -362,7 +377,13 @@ public sealed interface PeerFrame {
             case VERIFICATION -> (byte) 1;
             case SCRUB -> (byte) 2;
           });
-      writeOffsets(to, digest.scope().offsets()).putLong(digest.scope().compactedBefore());
+      DigestScope scope = digest.scope();
+      writeOffsets(to, scope.offsets())
+          .putLong(scope.keys().salt())
+          .putLong(scope.keys().from())
+          .putLong(scope.keys().to())
+          .putLong(scope.compactedBefore())
+          .put((byte) (scope.ignoresKeyless() ? 1 : 0));
     }
     if (bytesOf(fetch) == COPY_FETCH_BYTES) {
       writePurgeMark(to, fetch.purgeMark());
@@ -418,6 +439,9 @@ public sealed interface PeerFrame {
     } else if (answer instanceof FollowerFetchResponse.Digest found) {
       to.putInt(DIGEST_BYTES).put(DIGEST).putLong(fetchId).putInt(found.leaderEpoch());
       writeOffsets(to, found.digest().offsets())
+          .putLong(found.digest().copiedFrom())
+          .putLong(found.digest().keysEnd())
+          .put((byte) (found.digest().wasCompacted() ? 1 : 0))
           .putLong(found.digest().compactedBefore())
           .putLong(found.digest().value());
     } else if (answer instanceof FollowerFetchResponse.Refused refused) {

@@ -254,12 +254,29 @@ public final class FollowerReplica implements ReplicaRole {
           return;
         }
         requireEpochsUpTo(leaderEpoch, batches);
+        markCopies(batches, response.highWatermark());
         log.appendAsFollower(batches);
       } catch (IOException e) {
         throw new UncheckedIOException("the records of a fetch response cannot be read", e);
       }
     }
     followOffsets(response.highWatermark(), response.logStartOffset());
+  }
+
+  /**
+   * Marks the records that were committed without this replica, or written by an earlier leader.
+   */
+  private void markCopies(ByteBuffer batches, long leadersHighWatermark) {
+    long from = log.view().logEndOffset();
+    boolean isOld =
+        RecordBatch.fits(batches, batches.position())
+            && RecordBatch.at(batches, batches.position()).partitionLeaderEpoch()
+                < leaderEpoch.value();
+    // A comparison reaches the end of the earlier epochs in any case.
+    long to = Math.max(leadersHighWatermark, isOld ? from + 1 : 0);
+    if (from < to) {
+      log.copyMark().add(new OffsetRange(from, to));
+    }
   }
 
   /**

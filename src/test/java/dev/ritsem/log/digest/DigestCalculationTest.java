@@ -13,8 +13,10 @@ import dev.ritsem.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,7 @@ class DigestCalculationTest {
   private static final long NOW_MS = 1_700_000_000_000L;
   private static final long NO_PRODUCER = -1;
   private static final int KEYS_MAX = 1_000;
+  private static final KeyHashRange KEYS = KeyHashRange.all(42);
 
   private final List<RecordBatch> log = new ArrayList<>();
   private long end;
@@ -109,23 +112,44 @@ class DigestCalculationTest {
       }
     }
 
-    assertThat(digest(log, DigestScope.COMPACTED, 7).value()).isEqualTo(state(log));
+    assertThat(digest(log, scope(KEYS, DigestScope.COMPACTED), 7).value()).isEqualTo(state(log));
   }
 
   @Test
-  void tooManyKeysShowInTheFirstPassOverThem() {
+  void singleRangesOfKeysAddUpToTheWholeState() {
     for (int i = 0; i < 100; i++) {
       append(NO_PRODUCER, "key-" + i + "=1");
     }
-    DigestCalculation calculation =
-        new DigestCalculation(new DigestScope(new OffsetRange(0, end), DigestScope.COMPACTED), 10);
-    log.forEach(calculation::add);
-    assertThat(calculation.endPass()).isTrue();
-    assertThat(calculation.passesLeft()).isOne();
+    long sum = 0;
+    int ranges = 0;
+    for (KeyHashRange keys = KEYS; keys != null; ranges++) {
+      DigestCalculation calculation =
+          new DigestCalculation(scope(keys, DigestScope.COMPACTED), 10, /* readsAllKeys= */ false);
+      log.forEach(calculation::add);
+      assertThat(calculation.endPass()).isTrue();
+      log.forEach(calculation::add);
+      assertThat(calculation.endPass()).isFalse();
+      sum += calculation.result(false).value();
+      keys = keys.endingAt(calculation.result(false).keysEnd()).next();
+    }
 
-    log.forEach(calculation::add);
+    assertThat(sum).isEqualTo(state(log));
+    assertThat(ranges).isBetween(10, 64);
+  }
 
-    assertThat(calculation.passesLeft()).isBetween(8L, 32L);
+  @Test
+  void theSaltChangesTheHashesOfBatchesAndKeys() {
+    append(NO_PRODUCER, "a=1");
+    Set<Long> batches = new HashSet<>();
+    Set<Boolean> isInFirstHalf = new HashSet<>();
+    for (int salt = 0; salt < 20; salt++) {
+      KeyHashRange half = KeyHashRange.all(salt).endingAt(KeyHashRange.END / 2);
+      batches.add(digest(log, scope(half, 0), KEYS_MAX).value());
+      isInFirstHalf.add(digest(log, scope(half, DigestScope.COMPACTED), KEYS_MAX).value() != 0);
+    }
+
+    assertThat(batches).hasSize(20);
+    assertThat(isInFirstHalf).hasSize(2);
   }
 
   @Test
@@ -145,6 +169,18 @@ class DigestCalculationTest {
     append(NO_PRODUCER, "=2");
 
     assertThat(digest(without(lost), 1).value()).isNotEqualTo(digest(log, 1).value());
+  }
+
+  @Test
+  void aKnownCompactionMayHaveRemovedRecordsWithoutKeys() {
+    RecordBatch removed = append(NO_PRODUCER, "=1");
+    RecordBatch later = append(NO_PRODUCER, "=2");
+    DigestScope scope =
+        new DigestScope(new OffsetRange(0, end), KEYS, 1, /* ignoresKeyless= */ true);
+    long whole = digest(log, scope, KEYS_MAX).value();
+
+    assertThat(digest(without(removed), scope, KEYS_MAX).value()).isEqualTo(whole);
+    assertThat(digest(without(later), scope, KEYS_MAX).value()).isNotEqualTo(whole);
   }
 
   /** Each record is {@code key=value}, a tombstone's key, or {@code =value} without a key. */
@@ -188,16 +224,20 @@ class DigestCalculationTest {
   }
 
   private LogDigest digest(List<RecordBatch> batches, long compactedBefore) {
-    return digest(batches, compactedBefore, KEYS_MAX);
+    return digest(batches, scope(KEYS, compactedBefore), KEYS_MAX);
   }
 
-  private LogDigest digest(List<RecordBatch> batches, long compactedBefore, int keysMax) {
-    DigestCalculation calculation =
-        new DigestCalculation(new DigestScope(new OffsetRange(0, end), compactedBefore), keysMax);
+  private DigestScope scope(KeyHashRange keys, long compactedBefore) {
+    return new DigestScope(
+        new OffsetRange(0, end), keys, compactedBefore, compactedBefore == DigestScope.COMPACTED);
+  }
+
+  private static LogDigest digest(List<RecordBatch> batches, DigestScope scope, int keysMax) {
+    DigestCalculation calculation = new DigestCalculation(scope, keysMax, /* readsAllKeys= */ true);
     do {
       batches.forEach(calculation::add);
     } while (calculation.endPass());
-    return calculation.result();
+    return calculation.result(/* hasCompactionMarks= */ false);
   }
 
   private static @Nullable ByteBuffer bytes(String text) {

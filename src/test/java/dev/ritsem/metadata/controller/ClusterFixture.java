@@ -246,7 +246,8 @@ public final class ClusterFixture {
   /** The ISR of partition 0 compares its logs and finds them equal. */
   public PartitionRegistration compareIsr(String topic) {
     PartitionRegistration partition = topic(topic).partitions().get(0);
-    return compare(topic, 0, partition.isr().stream().map(id -> new ReplicaDigest(id, 1)).toList());
+    return compare(
+        topic, 0, partition.isr().stream().map(id -> new ReplicaDigest(id, 1, false)).toList());
   }
 
   public PartitionRegistration compare(String topic, int partition, List<ReplicaDigest> digests) {

@@ -137,6 +137,27 @@ class ContentDifferenceTest {
   }
 
   @Test
+  void aReplicaWithANewDiskDoesNotVoteWithTheLeaderThatItHasCopied() {
+    assertThat(compare("BbA").isr()).isEqualTo(ids(0, 1, 2));
+    assertThat(partition().recovery().hasUnacceptedLoss()).isTrue();
+    assertThat(mustRecopy(2, 'A')).isFalse();
+  }
+
+  @Test
+  void copiesDoNotCountTowardTheSizeOfTheMajority() {
+    cluster.assigned("five", 0, 1, 2, 3, 4);
+
+    assertThat(cluster.compare("five", 0, digests("BAAbb")).isr()).isEqualTo(ids(1, 2));
+  }
+
+  @Test
+  void aDigestWithAnotherSaltIsNoReasonToCopyAgain() {
+    compare("ABA");
+
+    assertThat(mustRecopy(1, 'C')).isFalse();
+  }
+
+  @Test
   void moreCopiesOfTheLeaderDoNotSettleADispute() {
     compare("ABC");
     reassign(0, 1, 2, 3, 4);
@@ -199,7 +220,7 @@ class ContentDifferenceTest {
   @Test
   void theSizeEstimateCoversEachDifferingReplica() {
     List<BrokerId> many = Collections.nCopies(100, new BrokerId(Integer.MAX_VALUE));
-    ContentDifference difference = new ContentDifference(OFFSETS, -1, many, true);
+    ContentDifference difference = new ContentDifference(OFFSETS, List.of(-1L), many, true);
 
     assertThat(
             new PartitionRecovery(List.of(), false, List.of(), 0, 0, null, difference)
@@ -207,7 +228,7 @@ class ContentDifferenceTest {
         .isGreaterThan(100L * CborFields.NUMBER_BYTES_MAX);
   }
 
-  /** A letter for each broker; a hyphen if it has no digest. */
+  /** A letter for each broker; lower case for an unconfirmed copy, a hyphen for no digest. */
   private PartitionRegistration compare(String digests) {
     return cluster.compare("a", 0, digests(digests));
   }
@@ -215,7 +236,12 @@ class ContentDifferenceTest {
   private static List<ReplicaDigest> digests(String letters) {
     return IntStream.range(0, letters.length())
         .filter(id -> letters.charAt(id) != '-')
-        .mapToObj(id -> new ReplicaDigest(new BrokerId(id), letters.charAt(id)))
+        .mapToObj(
+            id ->
+                new ReplicaDigest(
+                    new BrokerId(id),
+                    Character.toUpperCase(letters.charAt(id)),
+                    Character.isLowerCase(letters.charAt(id))))
         .toList();
   }
 

@@ -307,7 +307,7 @@ class NextPartitionRegistrationTest {
   /** The partition after broker 0 has found the whole ISR equal. */
   private PartitionRegistration compared(PartitionRegistration before) {
     List<ComparedDigests.ReplicaDigest> digests =
-        before.isr().stream().map(id -> new ComparedDigests.ReplicaDigest(id, 1)).toList();
+        before.isr().stream().map(id -> new ComparedDigests.ReplicaDigest(id, 1, false)).toList();
     return next(before, 1)
         .withDigests(new ComparedDigests(before.leaderEpoch(), RANGE, digests), id(0))
         .decide()

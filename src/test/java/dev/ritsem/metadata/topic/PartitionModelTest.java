@@ -274,7 +274,9 @@ class PartitionModelTest {
               cluster.compare(
                   partition.topic(),
                   partition.partition(),
-                  now.isr().stream().map(id -> new ComparedDigests.ReplicaDigest(id, 1)).toList());
+                  now.isr().stream()
+                      .map(id -> new ComparedDigests.ReplicaDigest(id, 1, false))
+                      .toList());
           assertThat(after.reassigning()).as("%s was compared", now).isEqualTo(!isDone);
         }
       }

@@ -3,12 +3,15 @@ package dev.ritsem.replication.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.KeyHashRange;
 import dev.ritsem.log.digest.LogDigest;
+import dev.ritsem.metadata.topic.ComparedDigests.ReplicaDigest;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.hosting.ComparisonCore.Conclude;
 import dev.ritsem.replication.hosting.ComparisonCore.GiveUp;
 import dev.ritsem.replication.hosting.ComparisonCore.Next;
+import dev.ritsem.replication.hosting.ComparisonCore.Portion;
 import dev.ritsem.replication.hosting.ComparisonCore.Read;
 import dev.ritsem.replication.hosting.ComparisonCore.Repeat;
 import dev.ritsem.replication.peer.DigestRequest.Occasion;
@@ -17,20 +20,24 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ComparisonCoreTest {
   private static final BrokerId LEADER = new BrokerId(1);
   private static final BrokerId FOLLOWER = new BrokerId(2);
   private static final List<BrokerId> BOTH = List.of(LEADER, FOLLOWER);
   private static final OffsetRange COMMON = new OffsetRange(20, 100);
-  private static final LogDigest LEADERS_OFFER = new LogDigest(new OffsetRange(10, 100), 0, 0);
-  private static final LogDigest FOLLOWERS_OFFER = new LogDigest(new OffsetRange(20, 90), 0, 0);
+  private static final LogDigest LEADERS_OFFER =
+      LogDigest.offer(new OffsetRange(10, 100), LogDigest.NOT_COPIED, false);
+  private static final KeyHashRange KEYS = KeyHashRange.all(42);
 
-  private final ComparisonCore core = new ComparisonCore(Occasion.REJOIN);
+  private LogDigest followersOffer = offerOfCopy(LogDigest.NOT_COPIED, /* compacts= */ false);
+  private ComparisonCore core = new ComparisonCore(Occasion.REJOIN, new Portion(0, KEYS));
 
   @Test
   void theScopeEndsAtTheHighestHighWatermark() {
-    assertThat(read()).isEqualTo(new Read(new DigestScope(COMMON, 0), BOTH));
+    assertThat(read()).isEqualTo(new Read(new DigestScope(COMMON, KEYS, 0, false), BOTH));
   }
 
   @Test
@@ -51,7 +58,7 @@ class ComparisonCoreTest {
     assertThat(round(digest(8, 50))).isEqualTo(new Repeat(false));
 
     assertThat(core.hasSeenDifference()).isFalse();
-    assertThat(read().scope()).isEqualTo(new DigestScope(COMMON, 50));
+    assertThat(read().scope()).isEqualTo(new DigestScope(COMMON, KEYS, 50, false));
   }
 
   @Test
@@ -66,7 +73,7 @@ class ComparisonCoreTest {
 
   @Test
   void noFollowerWaitsForASuspectLeader() {
-    assertThat(core.offered(LEADER, BOTH, new TreeMap<>(Map.of(FOLLOWER, FOLLOWERS_OFFER))))
+    assertThat(core.offered(LEADER, BOTH, new TreeMap<>(Map.of(FOLLOWER, followersOffer))))
         .isInstanceOf(GiveUp.class);
   }
 
@@ -79,9 +86,74 @@ class ComparisonCoreTest {
     assertThat(offer()).isInstanceOf(GiveUp.class);
   }
 
+  @Test
+  void anIdleFollowerDoesNotSpareAnotherOneItsComparison() {
+    BrokerId idle = new BrokerId(3);
+    SortedMap<BrokerId, LogDigest> offers =
+        new TreeMap<>(Map.of(LEADER, LEADERS_OFFER, idle, LogDigest.IDLE));
+    assertThat(core.offered(LEADER, List.of(LEADER, idle), offers)).isInstanceOf(Conclude.class);
+
+    offers.put(FOLLOWER, followersOffer);
+
+    assertThat(core.offered(LEADER, List.of(LEADER, FOLLOWER, idle), offers))
+        .isEqualTo(new Read(new DigestScope(COMMON, KEYS, 0, false), BOTH));
+  }
+
+  @Test
+  void recordsWithoutKeysAreLeftOutOnceCompactionIsKnownToHaveRun() {
+    round(new LogDigest(COMMON, LogDigest.NOT_COPIED, KeyHashRange.END, true, 50, 8));
+
+    assertThat(read().scope()).isEqualTo(new DigestScope(COMMON, KEYS, 50, true));
+  }
+
+  @Test
+  void aScrubAgreesOnTheKeysThatFitAndADifferenceExtendsItToAll() {
+    core = new ComparisonCore(Occasion.SCRUB, new Portion(0, KEYS));
+    LogDigest some = new LogDigest(COMMON, LogDigest.NOT_COPIED, 500, true, 0, 8);
+    LogDigest others = new LogDigest(COMMON, LogDigest.NOT_COPIED, 500, true, 0, 9);
+    assertThat(round(some)).isEqualTo(new Repeat(false));
+    assertThat(core.hasSeenDifference()).isFalse();
+
+    Read narrowed = read();
+    assertThat(narrowed.scope().keys()).isEqualTo(KEYS.endingAt(500));
+    core.computed(LEADER, narrowed, new TreeMap<>(Map.of(LEADER, some, FOLLOWER, others)));
+
+    assertThat(core.occasion()).isEqualTo(Occasion.VERIFICATION);
+    assertThat(read().scope().keys()).isEqualTo(KEYS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, false", "8, true"})
+  void aReplicaThatHasCopiedTheEndVotesOnlyIfTheDifferenceIsElsewhere(long end, boolean isCopy) {
+    followersOffer = offerOfCopy(60, /* compacts= */ false);
+    round(digest(8, 0));
+    assertThat(read().scope().offsets()).isEqualTo(new OffsetRange(60, 100));
+    round(digest(end, 0));
+
+    assertThat(((Conclude) round(digest(8, 0))).digests())
+        .extracting(ReplicaDigest::isCopy)
+        .containsExactly(false, isCopy);
+  }
+
+  @Test
+  void theEndOfACompactedLogConfirmsNoCopy() {
+    followersOffer = offerOfCopy(60, /* compacts= */ true);
+    core = new ComparisonCore(Occasion.SCRUB, new Portion(60, KEYS));
+    assertThat(read().scope().offsets()).isEqualTo(COMMON);
+    round(digest(8, 0));
+
+    assertThat(((Conclude) round(digest(8, 0))).digests())
+        .extracting(ReplicaDigest::isCopy)
+        .containsExactly(false, true);
+  }
+
+  private static LogDigest offerOfCopy(long copiedFrom, boolean compacts) {
+    return LogDigest.offer(new OffsetRange(20, 90), copiedFrom, compacts);
+  }
+
   private Next offer() {
     return core.offered(
-        LEADER, BOTH, new TreeMap<>(Map.of(LEADER, LEADERS_OFFER, FOLLOWER, FOLLOWERS_OFFER)));
+        LEADER, BOTH, new TreeMap<>(Map.of(LEADER, LEADERS_OFFER, FOLLOWER, followersOffer)));
   }
 
   private Read read() {
@@ -94,6 +166,7 @@ class ComparisonCoreTest {
   }
 
   private static LogDigest digest(long value, long compactedBefore) {
-    return new LogDigest(COMMON, compactedBefore, value);
+    return new LogDigest(
+        COMMON, LogDigest.NOT_COPIED, KeyHashRange.END, false, compactedBefore, value);
   }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.calls.VerificationStatus.Comparison;
+import dev.ritsem.log.Log;
 import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.TopicRequest;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.role.AppendOutcomes;
 import dev.ritsem.replication.role.Batches;
@@ -20,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,13 +51,17 @@ class DifferentReplicasTest {
   @BeforeEach
   void start() throws IOException {
     cluster = ReplicationTestCluster.start(home, Map.of("min.insync.replicas", "2"));
+    append(0);
+    ALL.forEach(id -> cluster.awaitHighWatermark(id, RECORDS));
+    original = content(ONE);
+  }
+
+  private void append(int first) {
     AppendOutcomes answers = new AppendOutcomes();
-    for (int i = 0; i < RECORDS; i++) {
+    for (int i = first; i < first + RECORDS; i++) {
       cluster.leader(ONE).append(Batches.allReplicas("value-%02d".formatted(i)), answers);
       assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
     }
-    ALL.forEach(id -> cluster.awaitHighWatermark(id, RECORDS));
-    original = content(ONE);
   }
 
   @AfterEach
@@ -134,6 +142,96 @@ class DifferentReplicasTest {
   }
 
   @Test
+  void aNewDiskDoesNotVoteWithTheLeaderThatItHasCopied() throws IOException {
+    byte[] altered = alter(ONE, 7);
+    replaceDisk(TWO);
+    assertThat(content(TWO)).isEqualTo(altered);
+    cluster.stop(TWO);
+    cluster.fence(TWO);
+    cluster.restart(TWO);
+    cluster.awaitIsr(ONE, TWO, THREE);
+
+    verify();
+
+    assertThat(cluster.registration().recovery().difference())
+        .isNotNull()
+        .matches(one -> !one.outvoted());
+    assertThat(content(THREE)).isEqualTo(original);
+  }
+
+  @Test
+  void aFollowerThatHasCaughtUpDoesNotVoteOnTheRecordsThatItHadMissed() throws IOException {
+    catchUpAfterAltering(RECORDS + 7);
+
+    verify();
+
+    assertThat(cluster.registration().recovery().difference())
+        .isNotNull()
+        .matches(one -> !one.outvoted());
+  }
+
+  @Test
+  void aFollowerThatHasCaughtUpStillVotesOnItsEarlierRecords() throws IOException {
+    catchUpAfterAltering(7);
+
+    awaitAllEqualTo(content(THREE));
+  }
+
+  @Test
+  void aNewDiskVotesOnceAllReplicasHaveConfirmedIt() throws IOException {
+    replaceDisk(TWO);
+    Log log = Objects.requireNonNull(((PartitionHandle) cluster.partition(TWO)).log());
+    awaitInBackground("the copy is confirmed", () -> !log.copyMark().exists());
+    alter(THREE, 7);
+
+    verify();
+
+    awaitAllEqualTo(original);
+  }
+
+  @Test
+  void allReplicasAreComparedSoonAfterACrash() throws IOException {
+    alter(THREE, 7);
+    cluster.kill(TWO);
+    cluster.fence(TWO);
+    cluster.restart(TWO);
+
+    awaitInBackground(
+        "the replica is repaired",
+        () -> !cluster.repairMetrics(THREE).recent(cluster.clock.nowMs()).isEmpty());
+
+    awaitAllEqualTo(original);
+  }
+
+  /** The manual clock must move for a failed comparison to be repeated. */
+  private void awaitInBackground(String what, BooleanSupplier condition) {
+    Patience.await(
+        what,
+        () -> {
+          cluster.clock.advanceMs(5);
+          return condition.getAsBoolean();
+        });
+  }
+
+  private void catchUpAfterAltering(int offset) throws IOException {
+    cluster.stop(TWO);
+    cluster.fence(TWO);
+    append(RECORDS);
+    alter(ONE, offset);
+    cluster.restart(TWO);
+    cluster.awaitIsr(ONE, TWO, THREE);
+  }
+
+  private void replaceDisk(BrokerId id) throws IOException {
+    cluster.kill(id);
+    cluster.fence(id);
+    Files.move(cluster.homeOf(id), home.resolve("old-disk"));
+    cluster.restart(id);
+    cluster.awaitIsr(ONE, TWO, THREE);
+    cluster.awaitHighWatermark(id, RECORDS);
+  }
+
+  @Test
   void theOnlyCopyThatRemainsIsComparedFirst() throws IOException {
     alter(ONE, 7);
 
@@ -180,7 +278,7 @@ class DifferentReplicasTest {
   /** Changes a value, and the checksum with it. All batches have the same size. */
   private byte[] alter(BrokerId id, int offset) throws IOException {
     byte[] bytes = content(id);
-    int size = bytes.length / RECORDS;
+    int size = original.length / RECORDS;
     bytes[(offset + 1) * size - 3] ^= 1;
     RecordBatch.at(ByteBuffer.wrap(bytes), offset * size).writeCrc();
     Files.write(cluster.segments(id).get(0), bytes);

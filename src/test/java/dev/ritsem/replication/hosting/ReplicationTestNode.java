@@ -162,6 +162,7 @@ final class ReplicationTestNode implements AutoCloseable {
                 member.links(),
                 member.controller(),
                 member.brokerEpoch(),
+                Seeds.random(member.id().value())::nextLong,
                 member.host()));
     this.followerFetchTargets = replicas.followerFetchTargets();
   }

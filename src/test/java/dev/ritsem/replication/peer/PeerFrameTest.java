@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.digest.DigestScope;
+import dev.ritsem.log.digest.KeyHashRange;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
@@ -190,12 +191,13 @@ class PeerFrameTest {
           FollowerFetchRequest.forDigest(
               new TopicIdPartition(TOPIC, "t", 3),
               4,
-              new DigestRequest(occasion, new DigestScope(offsets, 6)));
+              new DigestRequest(
+                  occasion, new DigestScope(offsets, new KeyHashRange(-1, 2, 3), 6, true)));
       assertThat(PeerFrame.readAtLeader(frame(to -> PeerFrame.writeFetch(to, 9, fetch))))
           .isEqualTo(new PeerFrame.FetchFrame(9, fetch));
     }
     FollowerFetchResponse digest =
-        new FollowerFetchResponse.Digest(TOPIC, 3, 4, new LogDigest(offsets, 6, -7));
+        new FollowerFetchResponse.Digest(TOPIC, 3, 4, new LogDigest(offsets, 8, 9, true, 6, -7));
     assertThat(readAnswer(digest)).isEqualTo(digest);
   }
 
@@ -230,7 +232,7 @@ class PeerFrameTest {
 
   /** The written bytes, without the length prefix. */
   private static ByteBuffer frame(Consumer<ByteBuffer> writer) {
-    ByteBuffer bytes = ByteBuffer.allocate(100);
+    ByteBuffer bytes = ByteBuffer.allocate(200);
     writer.accept(bytes);
     bytes.flip();
     assertThat(bytes.getInt()).isEqualTo(bytes.remaining());

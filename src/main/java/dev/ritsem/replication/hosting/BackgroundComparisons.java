@@ -1,0 +1,196 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.hosting.ComparisonSchedule.Turn;
+import dev.ritsem.replication.hosting.ReplicaComparison.Result;
+import dev.ritsem.replication.peer.DigestRequest.Occasion;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests the comparisons for which nobody waits, one at a time, as the {@link ComparisonSchedule}
+ * decides: after a scrub, after a crash, and to confirm the records that a replica has copied. A
+ * partition waits until all its replicas are in sync.
+ */
+final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(BackgroundComparisons.class);
+
+  private static final Duration SCAN_INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * A comparison wakes idle replicas, so thousands of small logs must not follow each other at
+   * once.
+   */
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  sealed interface Command {}
+
+  /** The scrubber has verified this broker's replica. */
+  record Scrubbed(TopicIdPartition id) implements Command, DeadLetterSuppression {}
+
+  private record ScanDue() implements Command {}
+
+  private record Compared(Turn turn, Result result) implements Command, DeadLetterSuppression {}
+
+  private record PauseEnded() implements Command {}
+
+  private final SelfHealing.Parts parts;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<ReplicaComparisons.Command> comparisons;
+  private final ComparisonSchedule schedule;
+
+  /** Whether a turn, or the pause after it, is under way. */
+  private boolean busy;
+
+  private BackgroundComparisons(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SelfHealing.Parts parts,
+      ActorRef<ReplicaComparisons.Command> comparisons) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+    this.comparisons = comparisons;
+    this.schedule = new ComparisonSchedule(parts.salts());
+    timers.startTimerWithFixedDelay(new ScanDue(), SCAN_INTERVAL);
+  }
+
+  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  static Behavior<Command> create(
+      SelfHealing.Parts parts, ActorRef<ReplicaComparisons.Command> comparisons) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new BackgroundComparisons(context, timers, parts, comparisons)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Scrubbed.class, this::onScrubbed)
+        .onMessage(ScanDue.class, message -> onScanDue())
+        .onMessage(Compared.class, this::onCompared)
+        .onMessage(PauseEnded.class, message -> onPauseEnded())
+        .build();
+  }
+
+  private Behavior<Command> onScrubbed(Scrubbed scrubbed) {
+    PartitionHandle replica = parts.replica(scrubbed.id());
+    Log log = replica == null ? null : replica.log();
+    if (parts.comparesAll(scrubbed.id()) || (log != null && awaitsScrub(log))) {
+      schedule.add(scrubbed.id(), 0, parts.clock().nowMs());
+    }
+    return startNext();
+  }
+
+  /**
+   * Only the whole of a compacted log confirms its end. That is too much to read at each restart.
+   */
+  private static boolean awaitsScrub(Log log) {
+    return log.config().compacts()
+        && log.copyMark().exists()
+        && log.copyMark().from() > log.view().logStartOffset();
+  }
+
+  private Behavior<Command> onScanDue() {
+    long nowMs = parts.clock().nowMs();
+    for (PartitionHandle replica : parts.registry().all()) {
+      Log log = replica.log();
+      if (log != null && log.digests().takeRecovered()) {
+        schedule.add(replica.id(), 0, nowMs);
+      } else if (log != null
+          && log.copyMark().exists()
+          && !awaitsScrub(log)
+          && isReplicated(replica.id())) {
+        schedule.add(replica.id(), log.copyMark().from(), nowMs);
+      }
+    }
+    schedule.removeIf(id -> !isReplicated(id));
+    schedule.excuse(id -> !isInSync(id), nowMs);
+    parts
+        .registry()
+        .repairMetrics()
+        .setUncompared(
+            schedule.overdue(parts.settings().get().get(LogSettings.SCRUB_INTERVAL_MS), nowMs));
+    return startNext();
+  }
+
+  private boolean isReplicated(TopicIdPartition id) {
+    PartitionRegistration partition = parts.registration(id);
+    return partition != null && partition.replicas().size() > 1;
+  }
+
+  private boolean isInSync(TopicIdPartition id) {
+    PartitionRegistration partition = parts.registration(id);
+    return partition != null
+        && partition.leader() != null
+        && partition.isr().size() == partition.replicas().size()
+        && partition.recovery().reports().isEmpty()
+        && partition.recovery().difference() == null;
+  }
+
+  private Behavior<Command> startNext() {
+    Turn turn = busy ? null : schedule.next(this::isInSync, parts.clock().nowMs());
+    if (turn != null) {
+      busy = true;
+      CompletableFuture<Result> reply = new CompletableFuture<>();
+      comparisons.tell(
+          new ReplicaComparisons.Request(turn.id(), Occasion.SCRUB, turn.portion(), reply));
+      getContext().pipeToSelf(reply, (result, fault) -> new Compared(turn, result));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onCompared(Compared compared) {
+    Turn turn = compared.turn();
+    ComparisonCore.Conclude covered = compared.result().covered();
+    long nowMs = parts.clock().nowMs();
+    if (covered != null && compared.result().areAllEqual()) {
+      confirm(turn.id(), schedule.succeeded(turn, covered.offsets().to(), covered.keys(), nowMs));
+    } else {
+      String reason =
+          Objects.requireNonNullElse(compared.result().failure(), "the replicas differ");
+      logger.info(
+          "{}: the comparison of the replicas will be repeated: {}",
+          turn.id().topicPartition(),
+          reason);
+      schedule.failed(turn, reason, nowMs);
+    }
+    timers.startSingleTimer(new PauseEnded(), PAUSE);
+    return this;
+  }
+
+  /** If the mark remains, the next scan finds it again. */
+  private void confirm(TopicIdPartition id, @Nullable OffsetRange equal) {
+    PartitionHandle replica = parts.replica(id);
+    Log open = replica == null ? null : replica.log();
+    if (equal != null && replica != null && open != null && open.copyMark().exists()) {
+      CompletionStage<?> unused =
+          replica.runOnLog(
+              "the confirmation of copied records", log -> log.copyMark().confirm(equal));
+    }
+  }
+
+  private Behavior<Command> onPauseEnded() {
+    busy = false;
+    return startNext();
+  }
+}

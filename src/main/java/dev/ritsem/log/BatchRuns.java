@@ -136,7 +136,7 @@ final class BatchRuns {
   private boolean isTooFarAhead(RecordBatch batch) {
     return bounds.endOffset() == SegmentBounds.OPEN_END
         && batch.baseOffset() > bounds.keptOffset()
-        && !bounds.allowGapBefore(batch.baseOffset())
+        && !bounds.compacted()
         && !mayLackGap
         && batch.baseOffset() - expectedOffset > uncountedBytes;
   }

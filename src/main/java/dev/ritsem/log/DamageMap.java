@@ -101,17 +101,15 @@ final class DamageMap {
     if (between(runs).isEmpty()) {
       return List.copyOf(runs);
     }
+    if (bounds.compacted()) {
+      return withoutCopies(runs);
+    }
     // Damage leaves room for batches whose base offset or position is wrong.
-    runs.removeIf(run -> !run.isConfirmed() && !bounds.allowGapBefore(run.baseOffset()));
-    List<BatchRun> believed =
-        IntStream.range(0, runs.size())
-            .filter(
-                index ->
-                    bounds.allowGapBefore(runs.get(index).baseOffset())
-                        || !liesBetweenGapAndDamage(runs, index))
-            .mapToObj(runs::get)
-            .toList();
-    return bounds.compacted() ? withoutCopies(believed) : believed;
+    runs.removeIf(run -> !run.isConfirmed());
+    return IntStream.range(0, runs.size())
+        .filter(index -> !liesBetweenGapAndDamage(runs, index))
+        .mapToObj(runs::get)
+        .toList();
   }
 
   /**

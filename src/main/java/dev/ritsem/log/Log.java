@@ -137,7 +137,9 @@ public final class Log implements Checkpointed {
     this.digests =
         new LogDigests(
             this, !state.cleanShutdown() && loaded.logEndOffset() > loaded.logStartOffset());
-    this.truncation = new LogTruncation(this, disk, chain, producers, snapshots, epochs, flusher);
+    this.truncation =
+        new LogTruncation(
+            this, disk, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
     this.highWatermark = Math.min(Math.max(state.highWatermark(), logStartOffset), logEndOffset);

@@ -51,7 +51,7 @@ final class LogAppender {
           log.published().logStartOffset(),
           true);
     }
-    append(buffer, endOffset - 1, batches.maxTimestamp());
+    append(buffer, endOffset - 1, batches.maxTimestamp(), /* hasGaps= */ false);
     return new LogAppend(
         firstOffset,
         endOffset - 1,
@@ -88,10 +88,7 @@ final class LogAppender {
       return new LogAppend(
           logEndOffset, logEndOffset - 1, LogAppend.NO_LOG_APPEND_TIME, logStartOffset, false);
     }
-    if (checked.hasGaps()) {
-      gaps.write();
-    }
-    append(checked.buffer(), checked.lastOffset(), checked.maxTimestamp());
+    append(checked.buffer(), checked.lastOffset(), checked.maxTimestamp(), checked.hasGaps());
     return new LogAppend(
         checked.firstOffset(),
         checked.lastOffset(),
@@ -100,7 +97,7 @@ final class LogAppender {
         false);
   }
 
-  private void append(ByteBuffer buffer, long lastOffset, long newestMs) {
+  private void append(ByteBuffer buffer, long lastOffset, long newestMs, boolean hasGaps) {
     LogConfig config = log.config();
     int bytes = buffer.remaining();
     LeaderEpochs withNew = epochs.epochs().withThoseOf(buffer);
@@ -116,6 +113,9 @@ final class LogAppender {
       throw new IllegalStateException(
           "offset %d is too far from the log end %d"
               .formatted(lastOffset, log.published().logEndOffset()));
+    }
+    if (hasGaps) {
+      markGaps(active);
     }
     int position = active.sizeInBytes();
     DiskFile file = openActiveFile(active);
@@ -133,6 +133,14 @@ final class LogAppender {
       throw log.breakDown("the log state could not be updated after an append", e);
     }
     log.appended(RecordBatch.at(buffer, buffer.position()).baseOffset(), lastOffset, position);
+  }
+
+  private void markGaps(Segment active) {
+    try {
+      gaps.extendTo(active);
+    } catch (IOException e) {
+      throw new LogIoException("note the gaps of", active.file().path(), e);
+    }
   }
 
   private DiskFile openActiveFile(Segment active) {

@@ -45,6 +45,7 @@ final class LogLoader {
   private final OpenState state;
   private final long nowMs;
   private final SetAsideRecords setAside;
+  private final GapMark gaps;
 
   private final List<Segment> segments = new ArrayList<>();
   private LeaderEpochs epochs = LeaderEpochs.NONE;
@@ -73,6 +74,7 @@ final class LogLoader {
     this.nowMs = clock.nowMs();
     this.setAside = new SetAsideRecords(disk, directory, id, clock);
     disk.createDirectories(directory);
+    this.gaps = GapMark.read(disk, directory);
     this.indexChecksums = IndexChecksums.read(disk, directory);
   }
 
@@ -185,7 +187,7 @@ final class LogLoader {
         replayFrom,
         setAside,
         new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)),
-        new GapMark(disk, directory, !files.namesEndingIn(GapMark.FILE_NAME).isEmpty()),
+        gaps,
         files.namesEndingIn(CopyMark.SUFFIX));
   }
 
@@ -266,6 +268,7 @@ final class LogLoader {
       return Long.MAX_VALUE;
     }
     Segment last = segments.get(segments.size() - 1);
+    markUnknownGaps(last);
     int recoverFrom;
     long checksumsFrom;
     if (!state.cleanShutdown()) {
@@ -333,9 +336,9 @@ final class LogLoader {
       if (wasDamaged) {
         segment.health().suspect();
       }
+      boolean hasGaps = endOffset == SegmentBounds.OPEN_END ? gaps.covers(segment) : mayHaveGaps();
       logEndOffset =
-          new SegmentRecovery(
-                  segment, config, state, knownEpochs(), endOffset, gapsBelow(endOffset))
+          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset, hasGaps)
               .run(wasDamaged ? 0 : checksumsFrom);
       setAside.addTail(segment, logEndOffset);
     }
@@ -345,20 +348,22 @@ final class LogLoader {
     }
   }
 
-  private boolean mayHaveGaps() throws IOException {
-    return config.compacts() || GapMark.existsIn(disk, directory);
+  private boolean mayHaveGaps() {
+    return config.compacts() || gaps.exists();
   }
 
   /**
-   * Compaction works on flushed segments. Gaps among later records were copied by a follower, which
-   * leaves a mark unless it was Apache Kafka.
+   * Nothing is known about a last segment that Apache Kafka may have written, or that was closed
+   * before the later ones were lost.
    */
-  private long gapsBelow(long endOffset) throws IOException {
-    boolean isOwnTail =
-        endOffset == SegmentBounds.OPEN_END
-            && !state.manifest().epochs().isEmpty()
-            && !GapMark.existsIn(disk, directory);
-    return !mayHaveGaps() ? 0 : isOwnTail ? state.keptOffset() : Long.MAX_VALUE;
+  private void markUnknownGaps(Segment last) throws IOException {
+    LogManifest manifest = state.manifest();
+    if (config.compacts()
+        && last.sizeInBytes() > 0
+        && (manifest.epochs().isEmpty()
+            || manifest.segments().stream().anyMatch(one -> one.endOffset() > last.baseOffset()))) {
+      gaps.extendTo(last);
+    }
   }
 
   private KnownEpochs knownEpochs() {

@@ -22,6 +22,7 @@ final class LogTruncation {
   private final ProducerSnapshots snapshots;
   private final LeaderEpochFile epochs;
   private final LogFlusher flusher;
+  private final GapMark gaps;
 
   /** Changes the files, and returns the new log end offset. */
   private interface FileChange {
@@ -35,7 +36,8 @@ final class LogTruncation {
       ProducerStates producers,
       ProducerSnapshots snapshots,
       LeaderEpochFile epochs,
-      LogFlusher flusher) {
+      LogFlusher flusher,
+      GapMark gaps) {
     this.log = log;
     this.disk = disk;
     this.chain = chain;
@@ -43,6 +45,7 @@ final class LogTruncation {
     this.snapshots = snapshots;
     this.epochs = epochs;
     this.flusher = flusher;
+    this.gaps = gaps;
   }
 
   /** See {@link Log#truncateTo} and {@link Log#setAsideFrom}. */
@@ -114,6 +117,9 @@ final class LogTruncation {
   }
 
   private long cut(long offset, boolean setsAside) throws IOException {
+    if (log.config().compacts() && offset < chain.active().baseOffset()) {
+      gaps.extendTo(chain.active());
+    }
     long endOffset = chain.cut(offset, aside(setsAside), log.config(), log.nowMs());
     snapshots.removeAfter(endOffset);
     return endOffset;

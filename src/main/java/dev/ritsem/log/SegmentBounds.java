@@ -8,7 +8,7 @@ import dev.ritsem.record.RecordBatch;
  * @param sizeInBytes the size that the file should have
  * @param endOffset no batch ends after it; {@link #OPEN_END} if the end is to be found
  * @param keptOffset a batch ended at this offset, and all before it were flushed or committed
- * @param gapsBelow below this offset gaps between batches are usual; 0 if they are nowhere
+ * @param compacted whether gaps between the offsets of batches are usual
  * @param batchBytesMax the size of the largest batch that a producer can append
  */
 record SegmentBounds(
@@ -16,7 +16,7 @@ record SegmentBounds(
     long endOffset,
     long keptOffset,
     KnownEpochs epochs,
-    long gapsBelow,
+    boolean compacted,
     int batchBytesMax) {
   static final long OPEN_END = Long.MAX_VALUE;
 
@@ -24,21 +24,15 @@ record SegmentBounds(
   static SegmentBounds complete(
       int sizeInBytes, long endOffset, KnownEpochs epochs, boolean compacted) {
     return new SegmentBounds(
-        sizeInBytes, endOffset, endOffset, epochs, compacted ? endOffset : 0, Integer.MAX_VALUE);
+        sizeInBytes, endOffset, endOffset, epochs, compacted, Integer.MAX_VALUE);
   }
 
   SegmentBounds withBatchBytesMax(int bytes) {
-    return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, gapsBelow, bytes);
+    return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, compacted, bytes);
   }
 
-  /** Whether the segment may have gaps at all. */
-  boolean compacted() {
-    return gapsBelow > 0;
-  }
-
-  /** Whether it is usual that offsets are missing before a batch with this base offset. */
-  boolean allowGapBefore(long baseOffset) {
-    return compacted() && baseOffset <= gapsBelow;
+  SegmentBounds withoutGaps() {
+    return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, false, batchBytesMax);
   }
 
   /** Whether a batch can be in the segment with this base offset. Its checksum is not read. */

@@ -22,11 +22,11 @@ final class SegmentRecovery {
   private final OpenState state;
   private final KnownEpochs epochs;
   private final long endOffset;
-  private final long gapsBelow;
+  private final boolean compacted;
 
   /**
    * @param endOffset the base offset of the next segment, or {@link SegmentBounds#OPEN_END}
-   * @param gapsBelow see {@link SegmentBounds}
+   * @param compacted whether gaps between the offsets of batches are usual
    */
   SegmentRecovery(
       Segment segment,
@@ -34,13 +34,13 @@ final class SegmentRecovery {
       OpenState state,
       KnownEpochs epochs,
       long endOffset,
-      long gapsBelow) {
+      boolean compacted) {
     this.segment = segment;
     this.config = config;
     this.state = state;
     this.epochs = epochs;
     this.endOffset = endOffset;
-    this.gapsBelow = gapsBelow;
+    this.compacted = compacted;
   }
 
   /**
@@ -88,7 +88,7 @@ final class SegmentRecovery {
         endOffset,
         Math.min(endOffset, state.keptOffset()),
         epochs,
-        gapsBelow,
+        compacted,
         config.batchBytesMax());
   }
 

@@ -86,7 +86,9 @@ final class SegmentVerifier {
     try {
       int end = (int) Math.min(bounds.sizeInBytes(), file.size());
       if (!acceptUpTo(new BatchScanner(file, position, end, ScanBuffer.ofThisThread()), until)) {
-        damage = DamageMap.of(file, segment.baseOffset(), bounds).damage();
+        damage =
+            DamageMap.of(file, segment.baseOffset(), endsEarly() ? bounds.withoutGaps() : bounds)
+                .damage();
         position = bounds.sizeInBytes();
       } else if (isDone() && segment.isSealedAt(position) && file.size() > position) {
         int fileBytes = (int) Math.min(Integer.MAX_VALUE, file.size());
@@ -96,6 +98,16 @@ final class SegmentVerifier {
     } finally {
       segment.file().release();
     }
+  }
+
+  /**
+   * Whether the batches have used up all offsets before the size that the segment is known to have
+   * had. One of the gaps before them cannot be real then.
+   */
+  private boolean endsEarly() {
+    return nextOffset == bounds.endOffset()
+        && segment.checksum() != Segment.UNKNOWN_CHECKSUM
+        && segment.isSizeKnown();
   }
 
   /**

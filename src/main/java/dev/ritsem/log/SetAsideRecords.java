@@ -196,7 +196,7 @@ final class SetAsideRecords {
             SegmentBounds.OPEN_END,
             firstOffset,
             KnownEpochs.NONE,
-            /* gapsBelow= */ 0,
+            /* compacted= */ false,
             Integer.MAX_VALUE);
     try (DiskFile file = disk.openForReading(entry.path())) {
       return DamageMap.of(file, firstOffset, bounds).intact();

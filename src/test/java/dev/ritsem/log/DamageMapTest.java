@@ -286,8 +286,7 @@ class DamageMapTest {
   }
 
   private SegmentBounds bounds(byte[] segment, long end, long kept) {
-    return new SegmentBounds(
-        segment.length, end, kept, epochs, compacted ? Long.MAX_VALUE : 0, 1 << 20);
+    return new SegmentBounds(segment.length, end, kept, epochs, compacted, 1 << 20);
   }
 
   private static byte[] segment(String batches) {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A follower that copies a log which was compacted once has gaps in its active segment, whatever
@@ -70,6 +72,38 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.view().logEndOffset()).isLessThanOrEqualTo(6);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLastBatchInThePlaceOfTheFirstDoesNotPassForAGap(boolean crashes) throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.reconfigure(config);
+    copy(0, 0, 1);
+    log.advanceHighWatermark(2);
+    byte[] bytes = disk.content(SEGMENT);
+    disk.put(SEGMENT, Arrays.copyOfRange(bytes, bytes.length / 2, bytes.length * 3 / 2));
+
+    if (crashes) {
+      killAndOpen(2);
+    } else {
+      verify();
+    }
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
+  }
+
+  @Test
+  void aMarkAllowsNoGapsInLaterSegments() throws IOException {
+    copy(0, 0, 5);
+    log.roll();
+    Segment first = log.published().segments().get(0);
+    Segment second = log.published().segments().get(1);
+
+    assertThat(GapMark.read(disk, DIRECTORY).covers(first)).isTrue();
+    assertThat(GapMark.read(disk, DIRECTORY).covers(second)).isFalse();
+    disk.corrupt(DIRECTORY.resolve("has-gaps"), 3);
+    assertThat(GapMark.read(disk, DIRECTORY).covers(second)).as("by a damaged mark").isTrue();
+  }
+
   @Test
   void aPatchThatRestoresTheSegmentsChecksumNeedsNoCopyOfAGap() throws IOException {
     SegmentPatch patch = patchOfBatchBeforeGap();
@@ -99,13 +133,17 @@ class RecoveryOfGapsTest extends LogFixture {
     LogManifest manifest = log.integrity().manifest();
     log.close();
     log = open(new OpenState(true, 12, 0, 12).with(manifest, 1));
+    verify();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 11));
+    return log.integrity().patches().get(0);
+  }
+
+  private void verify() {
     LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
     LogWork.Step step = verification.step();
     while (step instanceof LogWork.More) {
       step = verification.step();
     }
-    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 11));
-    return log.integrity().patches().get(0);
   }
 
   private void copy(int epoch, long... offsets) {

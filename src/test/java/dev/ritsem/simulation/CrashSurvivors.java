@@ -59,13 +59,18 @@ final class CrashSurvivors {
   /**
    * The committed batch that follows garbage in its file; null if there is none, or if the garbage
    * has a sector of zeros or looks like a torn batch, because an interrupted write can leave these.
+   * Nor does a batch count whose offset nothing confirms.
    */
   private @Nullable StoredBatch batchAfterRot(Garbage garbage) {
     ByteBuffer bytes = ByteBuffer.wrap(SegmentScanner.content(disk, garbage.file()));
     for (int position = garbage.position(); position < bytes.limit(); position++) {
       StoredBatch batch = StoredBatch.at(bytes, position);
       if (batch != null && !scanner.forgeries().contains(garbage.file(), position, batch)) {
-        return log.contains(batch) && batch.baseOffset() >= garbage.afterOffset() ? batch : null;
+        return log.contains(batch)
+                && batch.baseOffset() >= garbage.afterOffset()
+                && isOffsetConfirmed(bytes, garbage, position)
+            ? batch
+            : null;
       }
       if (looksTorn(bytes, position, garbage.afterOffset())) {
         return null;
@@ -77,6 +82,26 @@ final class CrashSurvivors {
       }
     }
     return null;
+  }
+
+  /**
+   * No checksum covers a base offset. Either the header of the garbage counts up to that of the
+   * batch at a position, or a valid batch from there on is continued by the next header.
+   */
+  private boolean isOffsetConfirmed(ByteBuffer bytes, Garbage garbage, int position) {
+    RecordBatch damaged = RecordBatch.at(bytes, garbage.position());
+    long offsets = RecordBatch.at(bytes, position).baseOffset() - garbage.afterOffset();
+    if (damaged.recordsCount() == offsets && damaged.lastOffsetDelta() + 1L == offsets) {
+      return true;
+    }
+    return SegmentScanner.baseOffsetOf(garbage.file()) < scanner.activeBaseOffset(disk)
+        || SegmentScanner.batchesIn(bytes.array()).tailMap(position).entrySet().stream()
+            .anyMatch(
+                stored -> {
+                  int end = stored.getKey() + stored.getValue().sizeInBytes();
+                  return end + Long.BYTES <= bytes.limit()
+                      && bytes.getLong(end) == stored.getValue().nextOffset();
+                });
   }
 
   /**

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 enum Exclusion {
   /**
    * A power loss is assumed to take everything that is not flushed. Beyond a replica's checkpoints,
-   * copies do not count if they follow bytes that look like an interrupted write.
+   * copies do not count if they follow bytes that look like an interrupted write, or end the log
+   * behind damage that hides their offsets.
    */
   NEWEST_RECORDS("The newest records can be lost if all replicas crash together"),
   /** Uncommitted batches are only cut off the end of the log, and only of a stopped broker. */

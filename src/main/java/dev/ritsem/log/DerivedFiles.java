@@ -1,13 +1,10 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.disk.AtomicFile;
-import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.index.IndexFile;
-import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import java.io.IOException;
@@ -15,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -102,6 +100,8 @@ public final class DerivedFiles {
     }
     if (index > 0) {
       Path unused = snapshotAt(view, segment.baseOffset());
+    } else {
+      restoreFirstSnapshot(view.history());
     }
     if (index == view.segmentCount() - 1) {
       return;
@@ -126,7 +126,7 @@ public final class DerivedFiles {
     long firstDamaged =
         replay(view, index, new ProducerStates(log.id().topicPartition()), segment.baseOffset())
             .indexingInto((same, transaction) -> aborted.add(transaction))
-            .upTo(view.endOffsetOf(index), PartitionFiles.snapshots(disk, log.directory()));
+            .upTo(view.endOffsetOf(index), snapshots().offsets());
     // Damaged batches may be markers. After their repair the log is opened again.
     if (firstDamaged == LogManifest.NO_REPLAY || !awaitsRepair()) {
       segment.transactionIndex().replace(aborted);
@@ -139,8 +139,8 @@ public final class DerivedFiles {
 
   private ProducerReplay replay(
       PublishedView view, int lastIndex, ProducerStates producers, long indexFrom) {
-    return new ProducerReplay(
-        disk, log.directory(), producers, view.segments().subList(0, lastIndex + 1), indexFrom);
+    LogHistory history = new LogHistory(view.segments().subList(0, lastIndex + 1), view.epochs());
+    return new ProducerReplay(snapshots(), producers, history, indexFrom);
   }
 
   /**
@@ -152,7 +152,8 @@ public final class DerivedFiles {
   int verify(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
     segment.verifyIndexes();
-    boolean lacksSnapshot = index > 0 && !isIntact(segment.baseOffset());
+    boolean lacksSnapshot =
+        index > 0 ? !isIntact(view, segment.baseOffset()) : restoreFirstSnapshot(view.history());
     if (segment.health().isRemoved()) {
       return 0;
     }
@@ -171,47 +172,104 @@ public final class DerivedFiles {
   }
 
   /**
-   * Whether retention may delete the segments before this one, from which alone its snapshot can be
-   * rebuilt. It waits for one attempt. For the log's writer.
+   * Writes the first snapshot from its copy, or the copy from the snapshot, unless both are intact.
+   *
+   * @return whether the snapshot itself was restored
    */
-  boolean canBeFirst(Segment segment) throws IOException {
-    if (awaitedSnapshot != segment.baseOffset() && !isIntact(segment.baseOffset())) {
-      awaitedSnapshot = segment.baseOffset();
+  private synchronized boolean restoreFirstSnapshot(LogHistory history) throws IOException {
+    long offset = history.firstBase();
+    SegmentHealth health = history.segments().get(0).health();
+    if (offset == 0 || health.isRemoved()) {
+      return false;
+    }
+    List<ProducerState> original = snapshots().readOriginal(offset, history);
+    List<ProducerState> copy = snapshots().readCopy(offset, history);
+    if (original == null && copy == null) {
+      health.lostSnapshot();
+    } else if (original == null) {
+      LOG.info("{} is damaged or missing; restoring it from its copy", snapshots().at(offset));
+      snapshots().writeDurably(offset, history, Objects.requireNonNull(copy));
+      return true;
+    } else if (copy == null) {
+      snapshots().writeCopy(offset, history, original);
+    }
+    return false;
+  }
+
+  /** Gives a closed log its first snapshot, from which the next start replays all records. */
+  void replaceFirstSnapshot(List<ProducerState> producers) {
+    LogHistory history = log.published().history();
+    long offset = history.firstBase();
+    try {
+      disk.open(LogFileNames.file(log.directory(), offset, LogFileNames.REPLAY)).close();
+      disk.forceDirectory(log.directory());
+      snapshots().writeCopy(offset, history, producers);
+      snapshots().writeDurably(offset, history, producers);
+    } catch (IOException e) {
+      throw new LogIoException("write", snapshots().at(offset), e);
+    }
+  }
+
+  /**
+   * Copies the snapshot of a segment that is about to become the first one. For the log's writer.
+   *
+   * @return whether retention may delete the earlier segments, from which alone the snapshot can be
+   *     rebuilt. It waits for one attempt
+   */
+  boolean prepareAsFirst(Segment segment) throws IOException {
+    PublishedView view = log.published();
+    long offset = segment.baseOffset();
+    if (view.lacksRemoteProducers() || (awaitedSnapshot == offset && doubtful.contains(segment))) {
+      return false;
+    }
+    List<ProducerState> producers = snapshots().readOriginal(offset, view.history());
+    if (producers != null) {
+      tryToCopy(offset, view.history(), producers);
+    } else if (awaitedSnapshot != offset) {
+      awaitedSnapshot = offset;
       distrust(segment);
       return false;
     }
-    return awaitedSnapshot != segment.baseOffset() || !doubtful.contains(segment);
+    return true;
+  }
+
+  /** Retention must also work on a full disk. */
+  private void tryToCopy(long offset, LogHistory history, List<ProducerState> producers) {
+    try {
+      snapshots().writeCopy(offset, history, producers);
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot be copied ({}); the next scrub tries again",
+          snapshots().at(offset),
+          e.getMessage());
+    }
   }
 
   /**
    * The producer snapshot at the base of a segment, which is rebuilt unless it is intact. Blocks.
    */
   Path snapshotAt(PublishedView view, long offset) throws IOException {
-    Path snapshot = snapshot(offset);
-    if (!isIntact(offset)) {
+    Path snapshot = snapshots().at(offset);
+    if (offset == view.history().firstBase()) {
+      restoreFirstSnapshot(view.history());
+    } else if (!isIntact(view, offset)) {
       LOG.info("{} is damaged or missing; rebuilding it from the records", snapshot);
       ProducerStates producers = new ProducerStates(log.id().topicPartition());
       long firstDamaged =
           replay(view, view.floor(offset - 1), producers, Long.MAX_VALUE)
-              .upTo(offset, PartitionFiles.snapshots(disk, log.directory()));
+              .upTo(offset, snapshots().offsets());
       log.integrity().replayedAcross(firstDamaged);
-      AtomicFile.replaceDurably(
-          disk, snapshot, ProducerSnapshotFile.encode(offset, producers.all()));
+      snapshots().writeDurably(offset, view.history(), producers.all());
     }
     return snapshot;
   }
 
-  private boolean isIntact(long snapshotOffset) throws IOException {
-    try {
-      List<ProducerState> unused =
-          ProducerSnapshotFile.read(disk, snapshot(snapshotOffset), snapshotOffset);
-      return true;
-    } catch (NoSuchFileException | CorruptFileException e) {
-      return false;
-    }
+  private boolean isIntact(PublishedView view, long snapshotOffset) throws IOException {
+    return snapshots().readOriginal(snapshotOffset, view.history()) != null;
   }
 
-  private Path snapshot(long offset) {
-    return LogFileNames.file(log.directory(), offset, LogFileNames.PRODUCER_SNAPSHOT);
+  /** The directory has another name once the log is deleted. */
+  private ProducerSnapshots snapshots() {
+    return new ProducerSnapshots(disk, log.directory(), log.id());
   }
 }

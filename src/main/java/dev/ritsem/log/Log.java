@@ -122,7 +122,7 @@ public final class Log implements Checkpointed {
             loaded.segments(),
             loaded.activeFile(),
             loaded.indexChecksums());
-    this.snapshots = new ProducerSnapshots(disk, directory);
+    this.snapshots = new ProducerSnapshots(disk, directory, id);
     this.integrity = new LogIntegrity(this, disk, flusher, state, loaded);
     this.derivedFiles = new DerivedFiles(this, disk);
     chain.reportHealthTo(integrity::changed);
@@ -138,8 +138,7 @@ public final class Log implements Checkpointed {
         new LogDigests(
             this, !state.cleanShutdown() && loaded.logEndOffset() > loaded.logStartOffset());
     this.truncation =
-        new LogTruncation(
-            this, disk, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
+        new LogTruncation(this, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
     this.highWatermark = Math.min(Math.max(state.highWatermark(), logStartOffset), logEndOffset);
@@ -331,7 +330,7 @@ public final class Log implements Checkpointed {
       return;
     }
     try {
-      snapshots.write(logEndOffset, producers.all());
+      snapshots.write(logEndOffset, view.history(), producers.all());
       chain.begin(logEndOffset, clock.nowMs());
     } catch (IOException e) {
       throw new LogIoException("create a segment in", directory, e);
@@ -612,8 +611,7 @@ public final class Log implements Checkpointed {
       checkUsable();
       if (changedSinceOpen) {
         chain.writeActiveIndexes();
-        snapshots.write(logEndOffset, producers.all());
-        flusher.close(directory, view, producers.isEmpty() ? null : snapshots.at(logEndOffset));
+        flusher.close(directory, view, writeLastSnapshot());
       } else if (chain.writeIndexChecksums()) {
         flusher.forceIndexChecksums(directory);
       }
@@ -622,6 +620,17 @@ public final class Log implements Checkpointed {
     } finally {
       releaseSegments();
     }
+  }
+
+  /**
+   * Returns the file if it must be forced. The first snapshot stays as it is, even if it is lost.
+   */
+  private @Nullable Path writeLastSnapshot() throws IOException {
+    if (logEndOffset == chain.firstBase()) {
+      return null;
+    }
+    snapshots.write(logEndOffset, view.history(), producers.all());
+    return producers.isEmpty() ? null : snapshots.at(logEndOffset);
   }
 
   /** Lets go of all files without writing anything, as a crash would. */

@@ -152,6 +152,9 @@ public final class LogIntegrity {
   public List<OffsetRange> damage() {
     PublishedView view = log.published();
     List<OffsetRange> ranges = new ArrayList<>(0);
+    if (view.lacksRemoteProducers()) {
+      ranges.add(new OffsetRange(view.logStartOffset(), view.localLogStartOffset()));
+    }
     for (Segment segment : view.segments()) {
       needed(segment, view)
           .forEach(
@@ -162,6 +165,14 @@ public final class LogIntegrity {
                           damage.offsets().to())));
     }
     return ranges;
+  }
+
+  /**
+   * Whether the log has lost the state of the producers before its local records. Its remote
+   * records count as damaged until a {@link LogRepair.FirstSnapshot} restores it.
+   */
+  public boolean lacksRemoteProducers() {
+    return log.published().lacksRemoteProducers();
   }
 
   private static List<Damage> needed(Segment segment, PublishedView view) {

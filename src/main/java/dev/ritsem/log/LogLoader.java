@@ -46,6 +46,7 @@ final class LogLoader {
   private final long nowMs;
   private final SetAsideRecords setAside;
   private final GapMark gaps;
+  private final ProducerSnapshots snapshots;
 
   private final List<Segment> segments = new ArrayList<>();
   private LeaderEpochs epochs = LeaderEpochs.NONE;
@@ -73,6 +74,7 @@ final class LogLoader {
     this.state = state;
     this.nowMs = clock.nowMs();
     this.setAside = new SetAsideRecords(disk, directory, id, clock);
+    this.snapshots = new ProducerSnapshots(disk, directory, id);
     disk.createDirectories(directory);
     this.gaps = GapMark.read(disk, directory);
     this.indexChecksums = IndexChecksums.read(disk, directory);
@@ -106,9 +108,16 @@ final class LogLoader {
           setAside.ofRecovery());
     }
     removeStraySnapshots(files);
+    completeEpochs();
+    LogHistory history = new LogHistory(segments, epochs);
+    if (logStartOffset() < history.firstBase()
+        && snapshots.read(history.firstBase(), history) == null) {
+      // The later snapshots may have been computed without it.
+      segments.get(0).health().lostSnapshot();
+    }
     ProducerStates producers = new ProducerStates(partition);
     long replayFrom =
-        new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
+        new ProducerReplay(snapshots, producers, history, rebuiltFrom)
             .trustingFrom(state.cleanShutdown() ? Long.MAX_VALUE : state.recoveryPoint())
             .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);
@@ -154,9 +163,12 @@ final class LogLoader {
     }
   }
 
-  private LoadedLog loaded(ProducerStates producers, long replayFrom, PartitionFiles files)
-      throws IOException {
-    long logStartOffset = Math.max(state.logStartOffset(), firstReadable());
+  private long logStartOffset() {
+    return Math.max(state.logStartOffset(), firstReadable());
+  }
+
+  private void completeEpochs() throws IOException {
+    long logStartOffset = logStartOffset();
     // An epoch that begins at the log end has no records yet and is kept.
     epochs = epochs.truncatedTo(logEndOffset + 1);
     long journaled = Math.min(journaledEpochsEnd, logEndOffset);
@@ -167,6 +179,11 @@ final class LogLoader {
       // The checkpoint is missing, damaged, or beyond the log end.
       epochs = inBatches.read(epochs.truncatedTo(journaled), knownEpochs().max());
     }
+  }
+
+  private LoadedLog loaded(ProducerStates producers, long replayFrom, PartitionFiles files)
+      throws IOException {
+    long logStartOffset = logStartOffset();
     LeaderEpochs known = epochs.startingAt(logStartOffset);
     if (!known.equals(written)) {
       // Epochs of lost records must not apply to new ones.
@@ -434,6 +451,11 @@ final class LogLoader {
     segments.forEach(segment -> kept.add(segment.baseOffset()));
     kept.add(logEndOffset);
     removeSnapshots(files, kept);
+    for (String copy : files.namesEndingIn(ProducerSnapshots.COPY_SUFFIX)) {
+      if (!copy.equals(ProducerSnapshots.copyName(segments.get(0).baseOffset()))) {
+        Removal.delete(disk, directory.resolve(copy));
+      }
+    }
     if (hasLostRecords) {
       // After another crash, their snapshot must not describe the new records at these offsets.
       disk.forceDirectory(directory);

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.producer.ProducerState;
 import java.util.List;
 
 /**
@@ -33,6 +34,25 @@ public sealed interface LogRepair {
       for (int i = patches.size() - 1; i >= 0; i--) {
         patches.get(i).apply();
       }
+    }
+  }
+
+  /**
+   * Restores the producer snapshot at the first local segment.
+   *
+   * @param producers the state before the offset, from the remote records
+   */
+  record FirstSnapshot(Log damaged, long offset, List<ProducerState> producers)
+      implements LogRepair {
+    @Override
+    public boolean isCurrent(Log log) {
+      return log == damaged && log.published().history().firstBase() == offset;
+    }
+
+    @Override
+    public void run(Log log) {
+      log.close();
+      log.derivedFiles().replaceFirstSnapshot(producers);
     }
   }
 

@@ -40,7 +40,7 @@ final class LogRetention {
       release(chain.list().get(expired).baseOffset());
       expired = Math.min(expired, log.published().floor(log.integrity().journaledLocalStart()));
     }
-    if (expired == 0 || !log.derivedFiles().canBeFirst(chain.list().get(expired))) {
+    if (expired == 0 || !log.derivedFiles().prepareAsFirst(chain.list().get(expired))) {
       return 0;
     }
     removeFirst(expired, nowMs);

@@ -36,7 +36,7 @@ public final class LogTiering {
    */
   public List<ClosedSegment> closedSegments(long fromOffset) {
     PublishedView view = log.published();
-    long bound = Math.min(view.lastStableOffset(), flusher.closedUpTo());
+    long bound = Math.min(view.lastStableOffset(), uploadableUpTo(view));
     List<ClosedSegment> closed = new ArrayList<>();
     for (int i = 0; i < view.segments().size() - 1 && view.endOffsetOf(i) <= bound; i++) {
       if (view.endOffsetOf(i) > fromOffset) {
@@ -57,9 +57,14 @@ public final class LogTiering {
     int index = view.floor(offset);
     return offset >= view.localLogStartOffset()
             && index < view.segments().size() - 1
-            && view.endOffsetOf(index) <= Math.min(upToOffset, flusher.closedUpTo())
+            && view.endOffsetOf(index) <= Math.min(upToOffset, uploadableUpTo(view))
         ? Optional.of(closed(view, index))
         : Optional.empty();
+  }
+
+  /** An object would keep an incomplete transaction index forever. */
+  private long uploadableUpTo(PublishedView view) {
+    return view.lacksRemoteProducers() ? -1 : flusher.closedUpTo();
   }
 
   /**
@@ -179,7 +184,11 @@ public final class LogTiering {
   /** The producer snapshot at the beginning of a segment; logs of other programs may lack it. */
   private Path snapshotAt(PublishedView view, long offset) {
     try {
-      return log.derivedFiles().snapshotAt(view, offset);
+      Path snapshot = log.derivedFiles().snapshotAt(view, offset);
+      if (view.lacksRemoteProducers()) {
+        throw new CorruptFileException(snapshot, "the producers of the remote records are unknown");
+      }
+      return snapshot;
     } catch (IOException e) {
       throw new LogIoException("rebuild a producer snapshot in", log.directory(), e);
     }

@@ -1,11 +1,10 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.disk.AtomicFile;
-import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +12,8 @@ import org.jspecify.annotations.Nullable;
  * log's writer. A disk error breaks the log, because its files are then in an unknown state.
  */
 final class LogTruncation {
-  private static final long ALL = -1L;
 
   private final Log log;
-  private final Disk disk;
   private final SegmentChain chain;
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
@@ -31,7 +28,6 @@ final class LogTruncation {
 
   LogTruncation(
       Log log,
-      Disk disk,
       SegmentChain chain,
       ProducerStates producers,
       ProducerSnapshots snapshots,
@@ -39,7 +35,6 @@ final class LogTruncation {
       LogFlusher flusher,
       GapMark gaps) {
     this.log = log;
-    this.disk = disk;
     this.chain = chain;
     this.producers = producers;
     this.snapshots = snapshots;
@@ -74,6 +69,7 @@ final class LogTruncation {
         offset,
         () -> {
           long endOffset = empty(offset, setsAside);
+          snapshots.remove(offset);
           epochs.remember(LeaderEpochs.NONE);
           return endOffset;
         });
@@ -82,9 +78,9 @@ final class LogTruncation {
   /** See {@link Log#truncateFullyAndStartAt(RemoteStart)}. */
   void restartAt(RemoteStart start) {
     LeaderEpochs known = start.epochs();
-    ByteBuffer snapshot = start.snapshot();
+    List<ProducerState> remote = start.producers();
     long offset = start.startOffset();
-    truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, snapshot));
+    truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, remote));
     // Only committed records are copied.
     log.advanceHighWatermark(offset);
   }
@@ -125,16 +121,20 @@ final class LogTruncation {
     return endOffset;
   }
 
+  /** A snapshot at the offset stays: it describes earlier records, which may be remote ones. */
   private long empty(long offset, boolean setsAside) throws IOException {
     chain.restartAt(offset, aside(setsAside), log.config(), log.nowMs());
-    snapshots.removeAfter(ALL);
+    snapshots.removeOthers(offset);
     flusher.startedAt(offset);
     return offset;
   }
 
-  private long empty(long offset, LeaderEpochs known, ByteBuffer snapshot) throws IOException {
+  private long empty(long offset, LeaderEpochs known, List<ProducerState> remote)
+      throws IOException {
     // They come first: a log that begins here without them would take repeated batches again.
-    AtomicFile.replaceDurably(disk, snapshots.at(offset), snapshot);
+    LogHistory history = new LogHistory(chain.list(), known);
+    snapshots.writeCopy(offset, history, remote);
+    snapshots.writeDurably(offset, history, remote);
     epochs.replace(known);
     chain.restartAt(offset, null, log.config(), log.nowMs());
     snapshots.removeOthers(offset);
@@ -147,11 +147,11 @@ final class LogTruncation {
   }
 
   private void replayProducers(long endOffset) throws IOException {
-    Path directory = log.directory();
     producers.clear();
+    LogHistory history = new LogHistory(chain.list(), epochs.epochs());
     long firstDamaged =
-        new ProducerReplay(disk, directory, producers, chain.list(), Long.MAX_VALUE)
-            .upTo(endOffset, PartitionFiles.snapshots(disk, directory));
+        new ProducerReplay(snapshots, producers, history, Long.MAX_VALUE)
+            .upTo(endOffset, snapshots.offsets());
     log.integrity().replayedAcross(firstDamaged);
   }
 }

@@ -1,23 +1,18 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.disk.AtomicFile;
-import dev.ritsem.log.disk.CorruptFileException;
-import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
-import dev.ritsem.log.disk.LogFileNames;
-import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerListing;
-import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restores the producers' state at the end of a log from the newest valid snapshot and the batches
@@ -28,9 +23,10 @@ import java.util.NavigableSet;
  * without a batch has ended when the replay reaches an offset that compaction has removed.
  */
 final class ProducerReplay {
-  private final Disk disk;
-  private final Path directory;
-  private final List<Segment> segments;
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
+
+  private final ProducerSnapshots snapshots;
+  private final LogHistory history;
 
   /** Segments from this base on get their transaction index from the replay. */
   private final long indexTransactionsFrom;
@@ -60,15 +56,13 @@ final class ProducerReplay {
    * @param producers an empty state, to be filled
    */
   ProducerReplay(
-      Disk disk,
-      Path directory,
+      ProducerSnapshots snapshots,
       ProducerStates producers,
-      List<Segment> segments,
+      LogHistory history,
       long indexTransactionsFrom) {
-    this.disk = disk;
-    this.directory = directory;
+    this.snapshots = snapshots;
     this.producers = producers;
-    this.segments = segments;
+    this.history = history;
     this.indexTransactionsFrom = indexTransactionsFrom;
   }
 
@@ -87,20 +81,13 @@ final class ProducerReplay {
   /**
    * Restores the state at the end of the log.
    *
-   * @param snapshots offsets of the snapshots that are there
+   * @param stored offsets of the snapshots that are there
    * @return the base offset of the first segment with damage that it passed; or {@link
    *     LogManifest#NO_REPLAY}
    */
-  long upTo(long logEndOffset, NavigableSet<Long> snapshots) throws IOException {
+  long upTo(long logEndOffset, NavigableSet<Long> stored) throws IOException {
     endOffset = logEndOffset;
-    long usable = Math.min(logEndOffset, indexTransactionsFrom);
-    long from = segments.get(0).baseOffset();
-    for (long offset : snapshots.headSet(usable, true).descendingSet()) {
-      if (restore(offset)) {
-        from = Math.max(from, offset);
-        break;
-      }
-    }
+    long from = restoreNewest(stored.headSet(Math.min(logEndOffset, indexTransactionsFrom), true));
     if (from < logEndOffset) {
       replay(from);
       reach(logEndOffset);
@@ -108,31 +95,41 @@ final class ProducerReplay {
     return firstDamaged;
   }
 
-  private boolean restore(long offset) throws IOException {
-    Path snapshot = snapshot(offset);
-    try {
-      ProducerSnapshotFile.read(disk, snapshot, offset).forEach(producers::restore);
-      return true;
-    } catch (NoSuchFileException | CorruptFileException e) {
-      Removal.delete(disk, snapshot);
-      return false;
+  /** Returns the offset from which on the batches must be replayed. */
+  private long restoreNewest(NavigableSet<Long> usable) throws IOException {
+    long firstBase = history.firstBase();
+    for (long offset : usable.descendingSet()) {
+      if (offset > firstBase) {
+        if (restore(offset)) {
+          return offset;
+        }
+        snapshots.remove(offset);
+      }
     }
+    if (firstBase > 0 && !restore(firstBase)) {
+      LOG.info(
+          "{} is damaged or missing; the producers of earlier records are unknown",
+          snapshots.at(firstBase));
+      history.segments().get(0).health().lostSnapshot();
+    }
+    return firstBase;
   }
 
-  private Path snapshot(long offset) {
-    return LogFileNames.file(directory, offset, LogFileNames.PRODUCER_SNAPSHOT);
+  private boolean restore(long offset) throws IOException {
+    List<ProducerState> stored = snapshots.read(offset, history);
+    if (stored != null) {
+      stored.forEach(producers::restore);
+    }
+    return stored != null;
   }
 
   private void replay(long from) throws IOException {
     nextOffset = from;
-    for (Segment segment : segmentsFrom(from)) {
+    for (Segment segment : history.segmentsFrom(from)) {
       if (segment.baseOffset() > from) {
         reach(segment.baseOffset());
         // An existing snapshot may be incomplete, and earlier segments may be deleted later.
-        AtomicFile.replaceDurably(
-            disk,
-            snapshot(segment.baseOffset()),
-            ProducerSnapshotFile.encode(segment.baseOffset(), producers.all()));
+        snapshots.writeDurably(segment.baseOffset(), history, producers.all());
       }
       if (segment.sizeInBytes() > 0) {
         replay(segment, from);
@@ -217,7 +214,7 @@ final class ProducerReplay {
   /** Whether the log has a batch of a producer's open transaction before the next offset. */
   private boolean hasBatchBeforeGap(ProducerListing producer) throws IOException {
     long from = producer.transactionFirstOffset();
-    for (Segment segment : segmentsFrom(from)) {
+    for (Segment segment : history.segmentsFrom(from)) {
       if (segment.baseOffset() >= nextOffset || segment.sizeInBytes() == 0) {
         continue;
       }
@@ -234,15 +231,6 @@ final class ProducerReplay {
       }
     }
     return false;
-  }
-
-  /** The segments without those that end at or before an offset. */
-  private List<Segment> segmentsFrom(long offset) {
-    int first = segments.size() - 1;
-    while (first > 0 && segments.get(first).baseOffset() > offset) {
-      first--;
-    }
-    return segments.subList(first, segments.size());
   }
 
   private static BatchScanner batchesFrom(Segment segment, DiskFile file, long offset)

@@ -371,10 +371,29 @@ record PublishedView(
     segment.health().verified(damage);
   }
 
+  LogHistory history() {
+    return new LogHistory(segments, epochs);
+  }
+
+  /**
+   * Whether the log has remote records and has lost the state of their producers. Its transaction
+   * indexes and later snapshots may then lack transactions that began there.
+   */
+  boolean lacksRemoteProducers() {
+    Segment first = segments.get(0);
+    return first.health().lacksSnapshot() && logStartOffset < first.baseOffset();
+  }
+
   @Override
   public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
     List<AbortedTransaction> overlapping = new ArrayList<>();
     if (fromOffset < segments.get(0).baseOffset()) {
+      if (lacksRemoteProducers()) {
+        throw new WireException(
+            ErrorCode.KAFKA_STORAGE_ERROR,
+            "The transactions of partition %s are being restored from remote storage on this broker"
+                .formatted(source.name()));
+      }
       overlapping.addAll(remote().abortedTransactions(fromOffset, upToOffset));
     }
     for (int index = Math.max(0, floor(fromOffset)); index < segments.size(); index++) {

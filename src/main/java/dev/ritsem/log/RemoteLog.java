@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
@@ -72,6 +73,15 @@ public interface RemoteLog {
    */
   default int tieredEpoch() {
     return 0;
+  }
+
+  /**
+   * Computes the state of the producers before an offset from the remote snapshots and records.
+   *
+   * @return fails if the record before the offset is not known, or if the storage fails
+   */
+  default CompletionStage<List<ProducerState>> producersBefore(long offset) {
+    return CompletableFuture.failedFuture(UnknownRemoteLog.notAvailable());
   }
 
   /** How far the copy is, if this replica leads. */

@@ -47,21 +47,18 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
         || epochs().entries().stream().anyMatch(entry -> entry.startOffset() > startOffset)) {
       throw damaged("it begins at offset %d, after its end".formatted(startOffset));
     }
-    ByteBuffer unused = snapshot();
+    List<ProducerState> unused = producers();
   }
 
   LeaderEpochs epochs() {
     return read(state.duplicate());
   }
 
-  /** The content of the snapshot's file. */
-  ByteBuffer snapshot() {
+  List<ProducerState> producers() {
     ByteBuffer rest = state.duplicate();
     LeaderEpochs unused = read(rest);
     try {
-      List<ProducerState> unusedToo =
-          ProducerSnapshotFile.read(rest.slice(), SNAPSHOT, startOffset);
-      return rest.slice();
+      return ProducerSnapshotFile.read(rest.slice(), SNAPSHOT, startOffset);
     } catch (CorruptFileException e) {
       throw damaged(String.valueOf(e.getMessage()));
     }

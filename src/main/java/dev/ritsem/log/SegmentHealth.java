@@ -9,6 +9,7 @@ final class SegmentHealth {
   private volatile boolean suspect;
   private volatile boolean sealed;
   private volatile boolean removed;
+  private volatile boolean lacksSnapshot;
   private volatile Runnable listener = () -> {};
 
   /** Sets who is told about each suspicion and each change of the damage, on any thread. */
@@ -52,6 +53,18 @@ final class SegmentHealth {
     if (changes) {
       listener.run();
     }
+  }
+
+  /** The segment is the first one, and no file has the state of the producers before it. */
+  void lostSnapshot() {
+    if (!lacksSnapshot) {
+      lacksSnapshot = true;
+      listener.run();
+    }
+  }
+
+  boolean lacksSnapshot() {
+    return lacksSnapshot;
   }
 
   /** The segment gets no more batches, so its size and checksum are final. */

@@ -3,18 +3,16 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
-import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.producer.ProducerListing;
-import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,7 @@ final class UndecidedTransactions {
   /** Where the newest batch of a transaction is. */
   record LastBatch(Segment segment, Damage range) {}
 
-  private final Disk disk;
+  private final ProducerSnapshots snapshots;
   private final Log log;
   private final PublishedView view;
   private final Map<Long, Undecided> byProducer = new TreeMap<>();
@@ -40,7 +38,7 @@ final class UndecidedTransactions {
   private long readUpTo = -1;
 
   UndecidedTransactions(Disk disk, Log log) {
-    this.disk = disk;
+    this.snapshots = new ProducerSnapshots(disk, log.directory(), log.id());
     this.log = log;
     this.view = log.published();
   }
@@ -71,8 +69,9 @@ final class UndecidedTransactions {
 
   /** Returns the offset from which on the records must be read. */
   private long beginAtSnapshot(long upTo) throws IOException {
-    for (long offset :
-        PartitionFiles.snapshots(disk, log.directory()).headSet(upTo, true).descendingSet()) {
+    NavigableSet<Long> offsets = snapshots.offsets();
+    offsets.add(view.history().firstBase());
+    for (long offset : offsets.headSet(upTo, true).descendingSet()) {
       ProducerStates producers = readSnapshot(offset);
       if (producers != null) {
         long from = offset;
@@ -89,14 +88,13 @@ final class UndecidedTransactions {
   }
 
   private @Nullable ProducerStates readSnapshot(long offset) throws IOException {
-    Path file = LogFileNames.file(log.directory(), offset, LogFileNames.PRODUCER_SNAPSHOT);
-    ProducerStates producers = new ProducerStates(log.id().topicPartition());
-    try {
-      ProducerSnapshotFile.read(disk, file, offset).forEach(producers::restore);
-      return producers;
-    } catch (NoSuchFileException | CorruptFileException unusable) {
+    List<ProducerState> stored = snapshots.read(offset, view.history());
+    if (stored == null) {
       return null;
     }
+    ProducerStates producers = new ProducerStates(log.id().topicPartition());
+    stored.forEach(producers::restore);
+    return producers;
   }
 
   private void read(Segment segment, long upTo) throws IOException {

@@ -169,8 +169,7 @@ final class RemoteIndexes {
     try {
       return transactions(index(segment, IndexType.TRANSACTION));
     } catch (DamagedIndexException e) {
-      List<AbortedTransaction> rebuilt =
-          new RemoteReplay(storage, calls, this, segments).abortedIn(segment);
+      List<AbortedTransaction> rebuilt = replayOf(segments).abortedIn(segment);
       logger.warn(
           "{}: {}; rebuilt it from the records",
           segment.topicIdPartition().topicPartition(),
@@ -180,6 +179,10 @@ final class RemoteIndexes {
           TransactionIndex.encode(rebuilt));
       return rebuilt;
     }
+  }
+
+  RemoteReplay replayOf(RemoteSegments segments) {
+    return new RemoteReplay(storage, calls, this, segments);
   }
 
   /** Downloads the transaction index of a segment again, if it has one, and checks it. */

@@ -2,6 +2,7 @@ package dev.ritsem.tier;
 
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.tier.RemoteBatches.Aborted;
 import dev.ritsem.tier.TierMetrics.Event;
 import java.io.IOException;
@@ -42,7 +43,10 @@ final class RemoteReader {
    *
    * @param begin its position in the segment, or -1 - offset if that is not known yet
    */
-  private record Wanted(Uuid segment, long begin) {}
+  private record Wanted(Uuid segment, long begin) {
+    /** In place of a position: the replay of the segment. */
+    static final long PRODUCERS = Long.MAX_VALUE;
+  }
 
   private interface Load {
     void run() throws IOException, RemoteStorageException;
@@ -114,6 +118,28 @@ final class RemoteReader {
                 cache.find(id(segment), offset) == null
                     ? download(segment, byOffset, () -> loader.load(offset))
                     : CompletableFuture.<Void>completedFuture(null));
+  }
+
+  /**
+   * The state of the producers before an offset.
+   *
+   * @param segment has the record before the offset
+   */
+  CompletableFuture<List<ProducerState>> producersBefore(
+      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
+    CompletableFuture<List<ProducerState>> producers = new CompletableFuture<>();
+    return download(
+            segment,
+            new Wanted(id(segment), Wanted.PRODUCERS),
+            () ->
+                producers.complete(
+                    services.indexes().replayOf(segments).producersBefore(segment, offset)))
+        .thenCompose(
+            done ->
+                producers.isDone()
+                    ? producers
+                    : CompletableFuture.failedFuture(
+                        new IOException("the segment is being replayed")));
   }
 
   /** Ends the downloads that have not ended: threads may wait for them. */

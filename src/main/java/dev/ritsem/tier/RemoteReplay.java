@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.EndTransactionMarker;
@@ -21,9 +22,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /**
- * Rebuilds the damaged transaction index of a remote segment from its batches. The replay begins
- * with the nearest intact producer snapshot of an earlier object, or else with the first object.
- * Blocks.
+ * Rebuilds the damaged transaction index of a remote segment, or a lost producer snapshot, from the
+ * remote batches. The replay begins with the nearest intact producer snapshot of an earlier object,
+ * or else with the first object. Blocks.
  */
 final class RemoteReplay {
   private final RemoteStorageManager storage;
@@ -49,10 +50,29 @@ final class RemoteReplay {
    */
   List<AbortedTransaction> abortedIn(RemoteLogSegmentMetadata segment)
       throws IOException, RemoteStorageException {
-    ProducerStates producers =
-        new ProducerStates(
-            new TopicPartition(
-                segment.topicIdPartition().topic(), segment.topicIdPartition().partition()));
+    return replayUpTo(segment, segment.endOffset() + 1, noProducers(segment));
+  }
+
+  /** The state of the producers before an offset, in a segment or at its end. */
+  List<ProducerState> producersBefore(RemoteLogSegmentMetadata segment, long offset)
+      throws IOException, RemoteStorageException {
+    ProducerStates producers = noProducers(segment);
+    if (offset <= segment.endOffset() || !restore(segment, producers)) {
+      List<AbortedTransaction> unused = replayUpTo(segment, offset, producers);
+    }
+    return List.copyOf(producers.all());
+  }
+
+  private static ProducerStates noProducers(RemoteLogSegmentMetadata segment) {
+    return new ProducerStates(
+        new TopicPartition(
+            segment.topicIdPartition().topic(), segment.topicIdPartition().partition()));
+  }
+
+  /** Returns the transactions that the last segment aborts. */
+  private List<AbortedTransaction> replayUpTo(
+      RemoteLogSegmentMetadata segment, long endOffset, ProducerStates producers)
+      throws IOException, RemoteStorageException {
     Deque<RemoteLogSegmentMetadata> replayed = new ArrayDeque<>(List.of(segment));
     for (long start = segment.startOffset(); ; start = replayed.getFirst().startOffset()) {
       RemoteLogSegmentMetadata earlier = segments.find(start - 1).orElse(null);
@@ -65,7 +85,7 @@ final class RemoteReplay {
     while (!replayed.isEmpty()) {
       RemoteLogSegmentMetadata next = replayed.removeFirst();
       // Objects of different leaders overlap.
-      long end = replayed.isEmpty() ? next.endOffset() + 1 : replayed.getFirst().startOffset();
+      long end = replayed.isEmpty() ? endOffset : replayed.getFirst().startOffset();
       aborted = calls.run(next.segmentSizeInBytes(), () -> replay(next, end, producers));
     }
     return aborted;

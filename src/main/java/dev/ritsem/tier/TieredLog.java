@@ -7,6 +7,7 @@ import dev.ritsem.log.RemoteLog.Verification;
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.log.TimestampAndOffset;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
@@ -265,6 +266,15 @@ final class TieredLog implements RemoteLog {
     return known == null
         ? CompletableFuture.failedFuture(notKnown())
         : searches.firstAtOrAfter(known, timestampMs, fromOffset, limitMs);
+  }
+
+  @Override
+  public CompletionStage<List<ProducerState>> producersBefore(long offset) {
+    RemoteSegments known = segments;
+    RemoteLogSegmentMetadata segment = known == null ? null : known.find(offset - 1).orElse(null);
+    return known == null || segment == null
+        ? CompletableFuture.failedFuture(notKnown())
+        : reader.producersBefore(known, segment, offset);
   }
 
   private static WireException notKnown() {

@@ -36,14 +36,9 @@ final class AnyFileDamage {
     this.random = random;
   }
 
-  /** Notes the content of files, to which a lost write returns them. */
+  /** Notes the content of files, to which a lost write or an operator returns them. */
   void remember(List<Path> files) {
     files.forEach(file -> earlier.put(file, content(file)));
-  }
-
-  /** A lost write cannot bring back a deleted file in place of a new one with its name. */
-  void forgetDeleted() {
-    earlier.keySet().removeIf(file -> !disk.exists(file));
   }
 
   /** Damages one of the files, and describes that. */

@@ -71,9 +71,11 @@ class DerivedFilesPropertyTest {
     private final AnyFileDamage damage;
     private final LogConfig config;
     private final int appendsPerStep;
+    private final boolean sparesCopy;
     private Log log;
     private long cleanedUpTo;
     private long committed;
+    private int leaderEpoch;
 
     Run(long seed, int segmentBytes, int appendsPerStep) {
       this.random = Seeds.random(seed);
@@ -88,6 +90,7 @@ class DerivedFilesPropertyTest {
               .with(TopicSettings.SEGMENT_BYTES, segmentBytes)
               .with(TopicSettings.INDEX_INTERVAL_BYTES, random.nextInt(200))
               .withProducerIdExpirationMs(Long.MAX_VALUE);
+      this.sparesCopy = random.nextBoolean();
       disk.stampWith(clock::nowMs);
       this.log = Log.open(disk, DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
     }
@@ -96,7 +99,6 @@ class DerivedFilesPropertyTest {
       try {
         for (int step = 0; step < STEPS; step++) {
           step();
-          damage.forgetDeleted();
         }
         scrub();
         assertThat(scrub()).as("damaged files after a scrub").isZero();
@@ -149,7 +151,7 @@ class DerivedFilesPropertyTest {
         ControlRecordType outcome = abort ? ControlRecordType.ABORT : ControlRecordType.COMMIT;
         ByteBuffer marker =
             BatchBuilder.endTransaction(outcome, 1, producerId, (short) 0, clock.nowMs());
-        log.appendAsLeader(TestBatches.validated(marker, clock.nowMs()), 0);
+        log.appendAsLeader(TestBatches.validated(marker, clock.nowMs()), leaderEpoch);
         model.end(open, offset, abort);
       } else {
         append(producerId, offset);
@@ -171,7 +173,7 @@ class DerivedFilesPropertyTest {
         }
         builder.append(timestampMs, UTF_8.encode(key), UTF_8.encode("value"), List.of());
         ValidatedBatches batch = TestBatches.validated(builder.build(), timestampMs);
-        assertThat(log.appendAsLeader(batch, 0).firstOffset()).isEqualTo(offset);
+        assertThat(log.appendAsLeader(batch, leaderEpoch).firstOffset()).isEqualTo(offset);
         if (producerId >= 0) {
           sent.put(offset, batch);
         }
@@ -179,14 +181,17 @@ class DerivedFilesPropertyTest {
       model.records.put(offset, new Written(offset, key, "value", timestampMs, transaction));
     }
 
-    /** The snapshot at the first segment is not derived: its records are deleted. */
+    /** The records before the first segment are deleted, so one of its snapshots must remain. */
     private List<Path> derivedFiles() {
       long firstBase = log.published().segments().get(0).baseOffset();
+      String spared =
+          sparesCopy
+              ? ProducerSnapshots.copyName(firstBase)
+              : LogFileNames.of(firstBase, LogFileNames.PRODUCER_SNAPSHOT);
       return disk.files().stream()
           .filter(file -> !file.toString().endsWith(LogFileNames.LOG))
           .filter(file -> !file.toString().endsWith(LogFileNames.DELETED))
-          .filter(
-              file -> !file.endsWith(LogFileNames.of(firstBase, LogFileNames.PRODUCER_SNAPSHOT)))
+          .filter(file -> !file.endsWith(spared))
           .sorted()
           .toList();
     }
@@ -242,6 +247,7 @@ class DerivedFilesPropertyTest {
               Math.max(committed, log.logStartOffset()), end - random.nextInt(20 * appendsPerStep));
       note("truncation to " + offset);
       log.truncateTo(offset);
+      leaderEpoch++;
       model.truncateTo(offset);
       sent.tailMap(offset).clear();
     }
@@ -268,7 +274,7 @@ class DerivedFilesPropertyTest {
       }
       OpenState state =
           new OpenState(clean, log.recoveryPoint(), log.logStartOffset(), log.highWatermark())
-              .with(log.integrity().manifest(), 0);
+              .with(log.integrity().manifest(), leaderEpoch);
       disk.killProcess();
       for (int i = random.nextInt(4); i > 0; i--) {
         damageOne();

@@ -104,8 +104,8 @@ class LogLoaderTest extends LogFixture {
   @Test
   void stateThatWasComputedAcrossDamageIsComputedAgain() throws IOException {
     log.close();
-    ProducerSnapshots snapshots = new ProducerSnapshots(disk, DIRECTORY);
-    snapshots.write(END, List.of());
+    ProducerSnapshots snapshots = new ProducerSnapshots(disk, DIRECTORY, ID);
+    snapshots.write(END, log.published().history(), List.of());
     LogManifest replay = new LogManifest(0, 0, 0, 0, List.of(), List.of(), List.of(), 2);
 
     log = open(new OpenState(true, END, 0, END).with(replay, 0));

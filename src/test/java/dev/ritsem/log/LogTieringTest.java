@@ -7,16 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
+import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +36,8 @@ import org.junit.jupiter.api.Test;
 /** The local part of a tiered log. */
 class LogTieringTest extends LogFixture {
   private static final long PRODUCER = 7;
+  private static final Path FIRST_SNAPSHOT =
+      LogFileNames.file(DIRECTORY, 1, LogFileNames.PRODUCER_SNAPSHOT);
 
   private final CopiedRecords remote = new CopiedRecords();
 
@@ -221,14 +228,22 @@ class LogTieringTest extends LogFixture {
         .contains(
             closed.records(), closed.offsetIndex(), closed.timeIndex(), closed.producerSnapshot());
     assertThat(closed.transactionIndex()).isNull();
-    assertThat(ProducerSnapshotFile.read(disk, closed.producerSnapshot(), closed.endOffset()))
+    assertThat(
+            ProducerSnapshotFile.read(
+                AtomicFile.read(disk, closed.producerSnapshot()),
+                closed.producerSnapshot(),
+                closed.endOffset()))
         .hasSize(1);
     // Logs of other programs may lack the snapshot. Later producers are not part of it.
     log.appendAsLeader(TestBatches.idempotent(PRODUCER + 1, 0, 0, clock.nowMs(), 1), 3);
     disk.lose(closed.producerSnapshot());
     assertThat(log.tiering().closedSegments(0).get(0).producerSnapshot())
         .isEqualTo(closed.producerSnapshot());
-    assertThat(ProducerSnapshotFile.read(disk, closed.producerSnapshot(), closed.endOffset()))
+    assertThat(
+            ProducerSnapshotFile.read(
+                AtomicFile.read(disk, closed.producerSnapshot()),
+                closed.producerSnapshot(),
+                closed.endOffset()))
         .hasSize(1);
   }
 
@@ -448,6 +463,62 @@ class LogTieringTest extends LogFixture {
     assertThat(log.applyRetention()).isOne();
 
     clock.advanceMs(1);
+    assertThat(log.applyRetention()).isOne();
+  }
+
+  @Test
+  void aReplicaThatCopiesItsLogAgainKeepsTheTransactionsOfRemoteRecords() {
+    offloadOpenTransaction();
+    log.setAsideAll();
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+  }
+
+  @Test
+  void theFirstSnapshotIsRestoredFromItsCopy() {
+    offloadOpenTransaction();
+    disk.lose(FIRST_SNAPSHOT);
+    killAndReopen();
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  @Test
+  void withoutAnyFirstSnapshotTheRemoteRecordsAreDamagedUntilTheirProducersAreRestored()
+      throws IOException {
+    offloadOpenTransaction();
+    List<ProducerState> producers =
+        ProducerSnapshotFile.read(AtomicFile.read(disk, FIRST_SNAPSHOT), FIRST_SNAPSHOT, 1);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
+    log.roll();
+    disk.lose(FIRST_SNAPSHOT);
+    disk.lose(DIRECTORY.resolve(ProducerSnapshots.copyName(1)));
+    killAndReopen();
+    closeAndReopen();
+    log.advanceHighWatermark(2);
+    log.serveRemote(remote);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
+    assertThatThrownBy(() -> log.view().abortedTransactions(0, 1))
+        .isInstanceOfSatisfying(
+            WireException.class,
+            refused -> assertThat(refused.error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR));
+    assertThat(log.tiering().closedSegments(1)).isEmpty();
+    assertThatThrownBy(log.tiering()::start).isInstanceOf(LogIoException.class);
+
+    new LogRepair.FirstSnapshot(log, 1, producers).run(log);
+    closeAndReopen();
+    log.serveRemote(remote);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(log.view().abortedTransactions(0, 1)).hasSize(1);
+  }
+
+  private void offloadOpenTransaction() {
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    log.advanceHighWatermark(1);
+    log.roll();
+    log.flush();
+    clock.advanceMs(10_000);
+    remote.endOffset = 1;
     assertThat(log.applyRetention()).isOne();
   }
 }

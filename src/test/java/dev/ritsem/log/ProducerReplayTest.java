@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerState;
@@ -109,7 +110,7 @@ class ProducerReplayTest extends LogFixture {
 
     assertThat(log.tiering().closedSegments(0)).hasSize(2);
 
-    assertThat(ProducerSnapshotFile.read(disk, snapshot, THIRD_BASE))
+    assertThat(ProducerSnapshotFile.read(AtomicFile.read(disk, snapshot), snapshot, THIRD_BASE))
         .noneMatch(ProducerState::hasOpenTransaction);
   }
 
@@ -186,6 +187,31 @@ class ProducerReplayTest extends LogFixture {
 
       assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSnapshotOfTruncatedRecordsIsNotBelieved(boolean becomesFirst) throws IOException {
+    Path snapshot = LogFileNames.file(DIRECTORY, SECOND_BASE, LogFileNames.PRODUCER_SNAPSHOT);
+    byte[] old = disk.content(snapshot);
+    log.setAsideFrom(1);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 1);
+    log.advanceHighWatermark(SECOND_BASE);
+    log.roll();
+    log.flush();
+    disk.put(snapshot, old);
+    if (becomesFirst) {
+      log.deleteRecordsBefore(SECOND_BASE);
+      log.applyRetention();
+      log.derivedFiles().rebuild();
+      log.applyRetention();
+      assertThat(log.view().segmentCount()).isOne();
+    }
+    log.appendAsLeader(TestBatches.of(NOW_MS, "truncated"), 1);
+
+    log.truncateTo(SECOND_BASE);
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
   }
 
   private void abortAndCompact() {

@@ -10,7 +10,8 @@ public final class RemoteStarts {
 
   /** The start after records of leader epoch 0 without producers. */
   public static RemoteStart of(long logStartOffset, long startOffset) {
-    ByteBuffer producers = ProducerSnapshotFile.encode(startOffset, List.of());
+    ByteBuffer producers =
+        ProducerSnapshotFile.encode(startOffset, new ProducerSnapshotFile.Origin(0, 0), List.of());
     ByteBuffer state = ByteBuffer.allocate(100).putInt(1).putInt(0).putLong(logStartOffset);
     return new RemoteStart(logStartOffset, startOffset, state.put(producers).flip());
   }

@@ -9,6 +9,7 @@ import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
@@ -101,6 +102,26 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
     assertThat(log.view().abortedTransactions(0, 1))
         .containsExactly(new AbortedTransaction(PRODUCER, 0, 1, 2));
+    log.abandon();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theProducersBeforeAnOffsetAreComputedFromTheObjects(
+      boolean withSnapshot, @TempDir Path directory) throws Exception {
+    Log log = withAbortedTransaction(directory);
+    work(lead(log, 1));
+    if (!withSnapshot) {
+      remote.damageFile(
+          remote.segments().get(0), IndexType.PRODUCER_SNAPSHOT.name(), bytes -> new byte[3]);
+    }
+
+    assertThat(log.view().remote().producersBefore(1).toCompletableFuture().join())
+        .singleElement()
+        .matches(ProducerState::hasOpenTransaction);
+    assertThat(log.view().remote().producersBefore(2).toCompletableFuture().join())
+        .singleElement()
+        .matches(producer -> !producer.hasOpenTransaction());
     log.abandon();
   }
 

@@ -1,14 +1,12 @@
 package dev.ritsem.log.producer;
 
-import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
-import dev.ritsem.log.disk.Disk;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -36,10 +34,13 @@ import java.util.zip.CRC32C;
  *           4    offsets after the first
  *           8    largest timestamp, ms
  *           last:
- *           8    the offset in the file's name, so that another snapshot cannot pass for this one
+ *           4    hash of the topic ID and partition
+ *           4    leader epoch of the record before the offset, or -1
+ *           8    the offset in the file's name
  * </pre>
  *
- * Apache Kafka has nothing after the producers. It reads this file, and Ritsem reads Kafka's.
+ * The last three fields keep another snapshot from passing for this one. Apache Kafka has nothing
+ * after the producers. It reads this file, and Ritsem reads Kafka's.
  */
 public final class ProducerSnapshotFile {
   private static final short VERSION = 1;
@@ -49,11 +50,30 @@ public final class ProducerSnapshotFile {
   private static final int PRODUCER_BYTES = 46;
   private static final int BATCH_BYTES = 28;
 
-  public static ByteBuffer encode(long offset, Collection<ProducerState> producers) {
+  private static final int ORIGIN_BYTES = 16;
+
+  /**
+   * The records that a snapshot describes. Offsets are used again after a truncation, but only in a
+   * newer leader epoch.
+   *
+   * @param partition a hash of the topic ID and the partition
+   * @param leaderEpoch of the last record before the snapshot; negative if it is unknown
+   */
+  public record Origin(int partition, int leaderEpoch) {
+    private boolean admits(Origin stored) {
+      return partition == stored.partition
+          && (leaderEpoch < 0 || leaderEpoch == stored.leaderEpoch);
+    }
+  }
+
+  public static ByteBuffer encode(long offset, Origin origin, Collection<ProducerState> producers) {
     int batches = producers.stream().mapToInt(ProducerState::earlierBatchCount).sum();
     ByteBuffer content =
         ByteBuffer.allocate(
-            PRODUCERS_AT + producers.size() * PRODUCER_BYTES + batches * BATCH_BYTES + Long.BYTES);
+            PRODUCERS_AT
+                + producers.size() * PRODUCER_BYTES
+                + batches * BATCH_BYTES
+                + ORIGIN_BYTES);
     content.putShort(VERSION).putInt(0).putInt(producers.size());
     for (ProducerState producer : producers) {
       content
@@ -79,30 +99,29 @@ public final class ProducerSnapshotFile {
       }
       number++;
     }
-    content.putLong(offset).flip();
+    content.putInt(origin.partition()).putInt(origin.leaderEpoch()).putLong(offset).flip();
     return content.putInt(CHECKSUM_AT, checksum(content));
   }
 
-  public static void write(Disk disk, Path file, long offset, Collection<ProducerState> producers)
-      throws IOException {
-    AtomicFile.replace(disk, file, encode(offset, producers));
-  }
-
   /**
-   * Reads a snapshot.
-   *
-   * @throws CorruptFileException if it is damaged, or not the snapshot of this offset
-   */
-  public static List<ProducerState> read(Disk disk, Path file, long offset) throws IOException {
-    return read(AtomicFile.readDerived(disk, file), file, offset);
-  }
-
-  /**
-   * Reads the content of a snapshot.
+   * Reads the content of a snapshot, whichever log it comes from.
    *
    * @param file for the exception
+   * @throws CorruptFileException if it is damaged, or not the snapshot of this offset
    */
   public static List<ProducerState> read(ByteBuffer content, Path file, long offset)
+      throws CorruptFileException {
+    return read(content, file, offset, stored -> true);
+  }
+
+  /** Like {@link #read(ByteBuffer, Path, long)}, and refuses the snapshot of other records. */
+  public static List<ProducerState> read(
+      ByteBuffer content, Path file, long offset, Origin expected) throws CorruptFileException {
+    return read(content, file, offset, expected::admits);
+  }
+
+  private static List<ProducerState> read(
+      ByteBuffer content, Path file, long offset, Predicate<Origin> isExpected)
       throws CorruptFileException {
     if (!isSound(content)) {
       throw new CorruptFileException(file, "unknown version or checksum mismatch");
@@ -111,13 +130,19 @@ public final class ProducerSnapshotFile {
     long batchesAt = PRODUCERS_AT + (long) count * PRODUCER_BYTES;
     if (count >= 0
         && content.limit() > batchesAt
-        && (content.limit() - batchesAt) % BATCH_BYTES == Long.BYTES) {
+        && (content.limit() - batchesAt) % BATCH_BYTES == ORIGIN_BYTES) {
       int offsetAt = content.limit() - Long.BYTES;
       if (content.getLong(offsetAt) != offset) {
         throw new CorruptFileException(
             file, "it is the snapshot of offset " + content.getLong(offsetAt));
       }
-      content.limit(offsetAt);
+      int originAt = content.limit() - ORIGIN_BYTES;
+      if (!isExpected.test(
+          new Origin(content.getInt(originAt), content.getInt(originAt + Integer.BYTES)))) {
+        throw new CorruptFileException(
+            file, "it describes truncated records, or another partition");
+      }
+      content.limit(originAt);
     }
     if (count < 0
         || content.limit() < batchesAt

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogRepair;
+import dev.ritsem.log.LogView;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.Backoff;
@@ -126,13 +127,43 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
                   CompletableFuture.completedStage(
                       Optional.of(log.integrity().verification(/* suspectOnly= */ true))))
               .end());
-    } else if (noteDamage(id, log.integrity().damage())) {
-      CompletableFuture<Void> ended = new CompletableFuture<>();
-      getContext().spawnAnonymous(ReplicaRepair.create(parts, replica, log, ended));
-      await(id, ended);
-    } else {
+    } else if (!noteDamage(id, log.integrity().damage())) {
       recopyIfOutvoted(replica, log);
+    } else if (log.integrity().lacksRemoteProducers() && !isTurnOfRanges(id, log)) {
+      await(id, restoreProducers(replica, log));
+    } else {
+      await(id, repairRanges(replica, log));
     }
+  }
+
+  /** Two kinds of damage take turns, because either may have no intact source. */
+  private boolean isTurnOfRanges(TopicIdPartition id, Log log) {
+    Damaged known = damaged.get(id);
+    return known != null && known.attempts() % 2 == 1 && log.integrity().damage().size() > 1;
+  }
+
+  private CompletionStage<Void> repairRanges(PartitionHandle replica, Log log) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    getContext().spawnAnonymous(ReplicaRepair.create(parts, replica, log, ended));
+    return ended;
+  }
+
+  private static CompletionStage<Boolean> restoreProducers(PartitionHandle replica, Log log) {
+    LogView view = log.view();
+    long offset = view.localLogStartOffset();
+    return view.remote()
+        .producersBefore(offset)
+        .thenCompose(
+            producers -> replica.repair(new LogRepair.FirstSnapshot(log, offset, producers)))
+        .exceptionally(
+            fault -> {
+              logger.warn(
+                  "{}: cannot restore the producer snapshot at offset {} from remote storage ({}); retrying",
+                  replica.id().topicPartition(),
+                  offset,
+                  fault.getMessage());
+              return false;
+            });
   }
 
   /**

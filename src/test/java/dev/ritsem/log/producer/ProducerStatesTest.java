@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.TestBatches;
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
@@ -314,7 +315,8 @@ class ProducerStatesTest {
   void aSnapshotIsWrittenAsKafkaReadsIt() throws Exception {
     append(batch(2, 0, 3));
 
-    ByteBuffer snapshot = ProducerSnapshotFile.encode(3, producers.all());
+    ByteBuffer snapshot =
+        ProducerSnapshotFile.encode(3, new ProducerSnapshotFile.Origin(9, 5), producers.all());
     byte[] bytes = new byte[snapshot.remaining()];
     snapshot.get(bytes);
     String hex = HexFormat.of().formatHex(bytes);
@@ -330,6 +332,8 @@ class ProducerStatesTest {
                 + "0000018bcfe56800"
                 + "ffffffff"
                 + "ffffffffffffffff"
+                + "00000009"
+                + "00000005"
                 + "0000000000000003");
     CRC32C checksum = new CRC32C();
     checksum.update(bytes, 6, bytes.length - 6);
@@ -346,10 +350,13 @@ class ProducerStatesTest {
     Path directory = Path.of("/data/t-0");
     Path file = directory.resolve("00000000000000000021.snapshot");
     disk.createDirectories(directory);
-    ProducerSnapshotFile.write(disk, file, 21, producers.all());
+    AtomicFile.replace(
+        disk,
+        file,
+        ProducerSnapshotFile.encode(21, new ProducerSnapshotFile.Origin(0, 0), producers.all()));
 
     ProducerStates restored = new ProducerStates(new TopicPartition("t", 0));
-    ProducerSnapshotFile.read(disk, file, 21).forEach(restored::restore);
+    ProducerSnapshotFile.read(AtomicFile.read(disk, file), file, 21).forEach(restored::restore);
     for (int i = 2; i < 7; i++) {
       ByteBuffer repeated = batch(0, 2 * i, 2);
       assertThat(restored.check(repeated, TransactionTerms.UNVERIFIED))
@@ -367,21 +374,24 @@ class ProducerStatesTest {
     Path directory = Path.of("/data/t-0");
     Path file = directory.resolve("00000000000000000004.snapshot");
     disk.createDirectories(directory);
-    ProducerSnapshotFile.write(disk, file, 4, producers.all());
+    AtomicFile.replace(
+        disk,
+        file,
+        ProducerSnapshotFile.encode(4, new ProducerSnapshotFile.Origin(0, 0), producers.all()));
 
     ProducerStates restored = new ProducerStates(new TopicPartition("t", 0));
-    ProducerSnapshotFile.read(disk, file, 4).forEach(restored::restore);
+    ProducerSnapshotFile.read(AtomicFile.read(disk, file), file, 4).forEach(restored::restore);
     assertThat(restored.listing()).containsExactlyInAnyOrderElementsOf(producers.listing());
     assertThat(restored.firstUnstableOffset()).isEqualTo(3);
     assertThat(restored.check(batch(2, 0, 3), TransactionTerms.UNVERIFIED)).isNotNull();
 
-    assertThatThrownBy(() -> ProducerSnapshotFile.read(disk, file, 5))
+    assertThatThrownBy(() -> ProducerSnapshotFile.read(AtomicFile.read(disk, file), file, 5))
         .hasMessageContaining("snapshot of offset 4");
 
     int length = disk.content(file).length;
     for (int at : List.of(1, 3, 9, 20, length - 1)) {
       disk.corrupt(file, at);
-      assertThatThrownBy(() -> ProducerSnapshotFile.read(disk, file, 4))
+      assertThatThrownBy(() -> ProducerSnapshotFile.read(AtomicFile.read(disk, file), file, 4))
           .isInstanceOf(CorruptFileException.class);
       disk.corrupt(file, at);
     }

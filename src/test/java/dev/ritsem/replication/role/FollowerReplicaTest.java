@@ -8,6 +8,7 @@ import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
@@ -158,7 +159,10 @@ class FollowerReplicaTest {
     SimulatedDisk disk = new SimulatedDisk();
     Path snapshot = Path.of("/snapshot");
     disk.createDirectories(Path.of("/"));
-    ProducerSnapshotFile.write(disk, snapshot, 9, List.of());
+    AtomicFile.replace(
+        disk,
+        snapshot,
+        ProducerSnapshotFile.encode(9, new ProducerSnapshotFile.Origin(0, 0), List.of()));
     ByteBuffer state =
         ByteBuffer.allocate(100).putInt(1).putInt(3).putLong(0).put(disk.content(snapshot)).flip();
     assertThat(link.take()).isNotNull();

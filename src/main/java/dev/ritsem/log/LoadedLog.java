@@ -12,6 +12,7 @@ import java.util.List;
  * @param closedUpTo base of a segment; those before it are on the disk with all that belongs to
  *     them
  * @param replayFrom see {@link LogManifest}
+ * @param state that which was given, without what an outdated journal has contributed
  */
 record LoadedLog(
     List<Segment> segments,
@@ -27,4 +28,6 @@ record LoadedLog(
     SetAsideRecords setAside,
     PurgeMarkFile purgeMarkFile,
     GapMark gapMark,
-    List<String> copyMarkNames) {}
+    List<String> copyMarkNames,
+    ManifestMark manifestMark,
+    OpenState state) {}

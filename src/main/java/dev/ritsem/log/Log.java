@@ -96,10 +96,10 @@ public final class Log implements Checkpointed {
       TopicIdPartition id,
       LogConfig config,
       Clock clock,
-      OpenState state,
       LoadedLog loaded,
       LogPurges purges,
       @Nullable KeyRuns keyRuns) {
+    OpenState state = loaded.state();
     this.disk = disk;
     this.directory = directory;
     this.id = id;
@@ -170,8 +170,9 @@ public final class Log implements Checkpointed {
           config.hasKeyIndex()
               ? KeyRuns.open(disk, directory, loaded.logEndOffset(), loaded.epochs()::epochAt)
               : null;
-      LogPurges purges = LogPurges.load(loaded, state.manifest(), config.compacts(), clock.nowMs());
-      return new Log(disk, directory, id, config, clock, state, loaded, purges, keyRuns);
+      LogPurges purges =
+          LogPurges.load(loaded, loaded.state().manifest(), config.compacts(), clock.nowMs());
+      return new Log(disk, directory, id, config, clock, loaded, purges, keyRuns);
     } catch (IOException e) {
       throw new LogIoException("open the log in", directory, e);
     }

@@ -39,6 +39,10 @@ public final class LogIntegrity {
   /** Null for a log without a journal, whose decisions count at once. */
   private volatile @Nullable LogManifest journaled;
 
+  /** The last one that was made or loaded. Guarded by this. */
+  private LogManifest latest;
+
+  private final ManifestMark mark;
   private final SetAsideRecords setAside;
 
   LogIntegrity(Log log, Disk disk, LogFlusher flusher, OpenState state, LoadedLog loaded) {
@@ -48,6 +52,8 @@ public final class LogIntegrity {
     this.requiredEnd = state.requiredEnd() > loaded.logEndOffset() ? state.requiredEnd() : 0;
     this.replayFrom = loaded.replayFrom();
     this.setAside = loaded.setAside();
+    this.latest = state.manifest();
+    this.mark = loaded.manifestMark();
     if (state.isEndUnknown()) {
       doubtEnd();
     }
@@ -266,7 +272,12 @@ public final class LogIntegrity {
   // The manifest.
 
   /** What the log must contain from now on. Not while it is being truncated. */
-  public LogManifest manifest() {
+  public synchronized LogManifest manifest() {
+    latest = describe().following(latest);
+    return latest;
+  }
+
+  private LogManifest describe() {
     PublishedView view = log.published();
     if (awaitsVerification && needsVerification()) {
       return LogManifest.lost(view.logStartOffset());
@@ -315,6 +326,9 @@ public final class LogIntegrity {
 
   /** The journal has this manifest. From the first call on, no file is removed that it requires. */
   public void journaled(LogManifest manifest) {
+    if (log.isOpen()) {
+      mark.advanceTo(manifest);
+    }
     journaled = manifest;
   }
 

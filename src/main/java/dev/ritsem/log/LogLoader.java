@@ -42,13 +42,16 @@ final class LogLoader {
   private final Path directory;
   private final TopicPartition partition;
   private final LogConfig config;
-  private final OpenState state;
   private final long nowMs;
   private final SetAsideRecords setAside;
   private final GapMark gaps;
   private final ProducerSnapshots snapshots;
 
   private final List<Segment> segments = new ArrayList<>();
+
+  /** Replaced once, if the journal turns out to be outdated. */
+  private OpenState state;
+
   private LeaderEpochs epochs = LeaderEpochs.NONE;
   private LeaderEpochs written = LeaderEpochs.NONE;
 
@@ -83,6 +86,9 @@ final class LogLoader {
   LoadedLog load() throws IOException {
     OldMessageFormats.refuseForeign(disk, directory, state);
     PartitionFiles files = PartitionFiles.sweep(disk, directory, setAside);
+    ManifestMark mark =
+        ManifestMark.read(disk, directory, files.namesEndingIn(ManifestMark.SUFFIX));
+    state = mark.check(state);
     loadEpochs();
     findSegments(files);
     indexChecksums.applyTo(segments, state.manifest().flushedOffset());
@@ -126,7 +132,7 @@ final class LogLoader {
       Removal.delete(disk, directory.resolve(name));
     }
     producers.expire(nowMs, config.producerIdExpirationMs());
-    return loaded(producers, replayFrom, files);
+    return loaded(producers, replayFrom, files, mark);
   }
 
   /**
@@ -181,7 +187,8 @@ final class LogLoader {
     }
   }
 
-  private LoadedLog loaded(ProducerStates producers, long replayFrom, PartitionFiles files)
+  private LoadedLog loaded(
+      ProducerStates producers, long replayFrom, PartitionFiles files, ManifestMark mark)
       throws IOException {
     long logStartOffset = logStartOffset();
     LeaderEpochs known = epochs.startingAt(logStartOffset);
@@ -205,7 +212,9 @@ final class LogLoader {
         setAside,
         new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)),
         gaps,
-        files.namesEndingIn(CopyMark.SUFFIX));
+        files.namesEndingIn(CopyMark.SUFFIX),
+        mark,
+        state);
   }
 
   /**

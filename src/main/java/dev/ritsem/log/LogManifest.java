@@ -21,6 +21,7 @@ import java.util.List;
  * @param replayFrom the base offset of a damaged segment across which the state of producers and
  *     transactions was computed, so that it must be computed again after the repair; or {@link
  *     #NO_REPLAY}
+ * @param generation grows with each change of the other fields; see {@link ManifestMark}
  */
 public record LogManifest(
     long logStartOffset,
@@ -30,7 +31,8 @@ public record LogManifest(
     List<OffsetAndEpoch> epochs,
     List<SealedSegment> segments,
     List<Long> damagedSegments,
-    long replayFrom) {
+    long replayFrom,
+    long generation) {
 
   public static final long NO_REPLAY = Long.MAX_VALUE;
 
@@ -46,6 +48,28 @@ public record LogManifest(
     epochs = List.copyOf(epochs);
     segments = List.copyOf(segments);
     damagedSegments = List.copyOf(damagedSegments);
+  }
+
+  /** A manifest of generation 0. */
+  public LogManifest(
+      long logStartOffset,
+      long localStartOffset,
+      long flushedOffset,
+      long requiredEnd,
+      List<OffsetAndEpoch> epochs,
+      List<SealedSegment> segments,
+      List<Long> damagedSegments,
+      long replayFrom) {
+    this(
+        logStartOffset,
+        localStartOffset,
+        flushedOffset,
+        requiredEnd,
+        epochs,
+        segments,
+        damagedSegments,
+        replayFrom,
+        0);
   }
 
   /** A manifest that requires no records. */
@@ -91,6 +115,33 @@ public record LogManifest(
         epochs,
         other,
         damagedSegments,
-        replayFrom);
+        replayFrom,
+        generation);
+  }
+
+  public LogManifest withGeneration(long other) {
+    return new LogManifest(
+        logStartOffset,
+        localStartOffset,
+        flushedOffset,
+        requiredEnd,
+        epochs,
+        segments,
+        damagedSegments,
+        replayFrom,
+        other);
+  }
+
+  /**
+   * This manifest as the successor of another one. It is equal to that one if nothing has changed.
+   */
+  LogManifest following(LogManifest earlier) {
+    return withGeneration(earlier.generation).equals(earlier)
+        ? earlier
+        : withGeneration(earlier.generation + 1);
+  }
+
+  boolean requiresNothing() {
+    return withGeneration(0).equals(startingAt(logStartOffset));
   }
 }

@@ -137,7 +137,10 @@ final class ReplicaCore {
       return new ReplicaState(state.role(), state.partitionEpoch(), logStartOffset);
     }
     // Deleted. The role stays: after a restart an old image may assign it again.
-    return new ReplicaState(state.role(), state.partitionEpoch(), state.logStartOffset());
+    return new ReplicaState(
+        state.role(),
+        state.partitionEpoch(),
+        LogManifest.startingAt(state.logStartOffset()).withGeneration(state.log().generation()));
   }
 
   private ReplicaEvent decision(Assignment assignment) {

@@ -46,12 +46,13 @@ import java.util.stream.LongStream;
  *  deleted-1          []
  *  state-1            [partition epoch, log start offset, leader epoch, role, …]
  *                     role: 0 offline; 1 follower, leader; 2 leader, [ISR member, …]
- *  state-2            [as state-1 …, manifest]; for a manifest that requires records
- *  log-changed-1      [manifest, [removed base offset, …]]
- *  log-rebuilt-1      [manifest]
+ *  state-3            [as state-1 …, manifest]; for a manifest that requires records
+ *  log-changed-2      [manifest, [removed base offset, …]]
+ *  log-rebuilt-2      [manifest]
  *  manifest:          log start offset, local start offset, flushed offset, required end, replay from,
  *                     [epoch, first offset, …], [base offset, end offset, bytes, checksum, …],
- *                     [base offset of a damaged segment, …]
+ *                     [base offset of a damaged segment, …], generation
+ *  state-2, log-changed-1 and log-rebuilt-1 have a manifest without the generation
  * </pre>
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest {
@@ -65,9 +66,12 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
   private static final String TRUNCATED = "truncated-1";
   private static final String DELETED = "deleted-1";
   private static final String STATE = "state-1";
-  private static final String STATE_WITH_LOG = "state-2";
-  private static final String LOG_CHANGED = "log-changed-1";
-  private static final String LOG_REBUILT = "log-rebuilt-1";
+  private static final String STATE_WITH_LOG = "state-3";
+  private static final String LOG_CHANGED = "log-changed-2";
+  private static final String LOG_REBUILT = "log-rebuilt-2";
+  private static final String OLD_STATE_WITH_LOG = "state-2";
+  private static final String OLD_LOG_CHANGED = "log-changed-1";
+  private static final String OLD_LOG_REBUILT = "log-rebuilt-1";
   private static final int EPOCH_FIELDS = 2;
   private static final int SEGMENT_FIELDS = 4;
 
@@ -204,9 +208,11 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
                         one.baseOffset(), one.endOffset(), one.sizeInBytes(), one.checksum())),
         out);
     writeLongs(manifest.damagedSegments().stream().mapToLong(Long::longValue), out);
+    out.writeNumber(manifest.generation());
   }
 
-  private static LogManifest readManifest(JsonParser in) throws IOException {
+  private static LogManifest readManifest(String format, JsonParser in) throws IOException {
+    boolean hasGeneration = List.of(STATE_WITH_LOG, LOG_CHANGED, LOG_REBUILT).contains(format);
     long logStartOffset = readLong(in);
     long localStartOffset = readLong(in);
     long flushedOffset = readLong(in);
@@ -221,7 +227,8 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
         readRows(
             in, SEGMENT_FIELDS, row -> new SealedSegment(row[0], row[1], (int) row[2], row[3])),
         readRows(in, 1, row -> row[0]),
-        replayFrom);
+        replayFrom,
+        hasGeneration ? readLong(in) : 0);
   }
 
   private static void writeLongs(LongStream values, JsonGenerator out) throws IOException {
@@ -273,13 +280,13 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       case TRUNCATED -> new Truncated(readLong(in));
       case DELETED -> new Deleted();
       case STATE -> readState(in);
-      case STATE_WITH_LOG -> {
+      case STATE_WITH_LOG, OLD_STATE_WITH_LOG -> {
         ReplicaState state = readState(in);
-        yield new ReplicaState(state.role(), state.partitionEpoch(), readManifest(in));
+        yield new ReplicaState(state.role(), state.partitionEpoch(), readManifest(manifest, in));
       }
-      case LOG_REBUILT -> new ReplicaEvent.LogRebuilt(readManifest(in));
-      case LOG_CHANGED ->
-          new ReplicaEvent.LogChanged(readManifest(in), readRows(in, 1, row -> row[0]));
+      case LOG_REBUILT, OLD_LOG_REBUILT -> new ReplicaEvent.LogRebuilt(readManifest(manifest, in));
+      case LOG_CHANGED, OLD_LOG_CHANGED ->
+          new ReplicaEvent.LogChanged(readManifest(manifest, in), readRows(in, 1, row -> row[0]));
       default -> throw new NotSerializableException("unknown manifest " + manifest);
     };
   }

@@ -40,9 +40,11 @@ class ReplicaEventSerializerTest {
           List.of(new OffsetAndEpoch(1, 7)),
           List.of(new SealedSegment(2, 10, 500, 3)),
           List.of(2L),
-          2);
-  private static final String MANIFEST_HEX =
+          2,
+          5);
+  private static final String OLD_MANIFEST_HEX =
       "0102140002" + "9f0701ff" + "9f020a1901f403ff" + "9f02ff";
+  private static final String MANIFEST_HEX = OLD_MANIFEST_HEX + "05";
 
   private final ReplicaEventSerializer serializer = new ReplicaEventSerializer();
 
@@ -56,14 +58,14 @@ class ReplicaEventSerializerTest {
         Arguments.of(new Truncated(500), "truncated-1", "9f1901f4ff"),
         Arguments.of(
             new ReplicaEvent.LogChanged(MANIFEST, List.of(4L)),
-            "log-changed-1",
+            "log-changed-2",
             "9f" + MANIFEST_HEX + "9f04ffff"),
         Arguments.of(
             new ReplicaState(new Offline(EPOCH), 9, MANIFEST),
-            "state-2",
+            "state-3",
             "9f09010700" + MANIFEST_HEX + "ff"),
         Arguments.of(
-            new ReplicaEvent.LogRebuilt(MANIFEST), "log-rebuilt-1", "9f" + MANIFEST_HEX + "ff"),
+            new ReplicaEvent.LogRebuilt(MANIFEST), "log-rebuilt-2", "9f" + MANIFEST_HEX + "ff"),
         Arguments.of(new Deleted(), "deleted-1", "9fff"),
         Arguments.of(ReplicaState.INITIAL, "state-1", "9f20002000ff"),
         Arguments.of(new ReplicaState(new Offline(EPOCH), 9, 3), "state-1", "9f0903" + "0700ff"),
@@ -107,5 +109,20 @@ class ReplicaEventSerializerTest {
             () -> serializer.fromBinary(new byte[] {(byte) 0x9f, (byte) 0xff}, "state-2"))
         .isInstanceOf(NotSerializableException.class)
         .hasMessageContaining("state-2");
+  }
+
+  @Test
+  void manifestsWithoutAGenerationStayReadable() throws Exception {
+    LogManifest old = MANIFEST.withGeneration(0);
+    assertThat(read("9f" + OLD_MANIFEST_HEX + "9f04ffff", "log-changed-1"))
+        .isEqualTo(new ReplicaEvent.LogChanged(old, List.of(4L)));
+    assertThat(read("9f" + OLD_MANIFEST_HEX + "ff", "log-rebuilt-1"))
+        .isEqualTo(new ReplicaEvent.LogRebuilt(old));
+    assertThat(read("9f09010700" + OLD_MANIFEST_HEX + "ff", "state-2"))
+        .isEqualTo(new ReplicaState(new Offline(EPOCH), 9, old));
+  }
+
+  private Object read(String hex, String manifest) throws NotSerializableException {
+    return serializer.fromBinary(HexFormat.of().parseHex(hex), manifest);
   }
 }

@@ -110,6 +110,32 @@ class DamagedReplicaJournalTest {
     }
   }
 
+  @Test
+  void anOldCopyOfTheJournalBringsNoDeletedRecordsBack(@TempDir Path elsewhere) throws IOException {
+    try (RecoveringCluster replicas = new RecoveringCluster(home)) {
+      Path journal = replicas.cluster.homeOf(ONE).resolve("journal");
+      Path backup = elsewhere.resolve("backup");
+      replicas.keepOnly(ONE);
+      replicas.deleteRecordsBefore(1);
+      replicas.cluster.stop(ONE);
+      for (Path file : files(journal)) {
+        Path copy = backup.resolve(journal.relativize(file));
+        Files.createDirectories(copy.getParent());
+        Files.copy(file, copy);
+      }
+      replicas.cluster.restart(ONE);
+      replicas.awaitHealthy(1);
+      replicas.deleteRecordsBefore(5);
+      replicas.cluster.kill(ONE);
+
+      RecoveringCluster.remove(journal, elsewhere);
+      Files.move(backup, journal);
+      replicas.cluster.restart(ONE);
+
+      replicas.awaitHealthy(5);
+    }
+  }
+
   private RecoveringCluster withDeletions() {
     RecoveringCluster replicas = new RecoveringCluster(home);
     replicas.append(DELETIONS);

@@ -1,0 +1,123 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.Removal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The empty file {@code GENERATION-START.journaled}, whose name has the generation and the log
+ * start offset of the last journaled {@link LogManifest}. It lies with the records, so it exposes
+ * an old copy of the journal, whose checksums are all valid. Kafka ignores it. For the log's
+ * writer.
+ */
+final class ManifestMark {
+  static final String SUFFIX = ".journaled";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ManifestMark.class);
+  private static final Pattern NAME =
+      Pattern.compile("(\\d{1,18})-(\\d{1,18})" + Pattern.quote(SUFFIX));
+
+  private final Disk disk;
+  private final Path directory;
+
+  /** Null if there is none. */
+  private @Nullable Path file;
+
+  private long generation;
+  private long logStartOffset;
+
+  private ManifestMark(Disk disk, Path directory) {
+    this.disk = disk;
+    this.directory = directory;
+  }
+
+  /**
+   * Keeps the newest mark, and deletes all others.
+   *
+   * @param names of the files in the directory that have the suffix
+   */
+  static ManifestMark read(Disk disk, Path directory, List<String> names) throws IOException {
+    ManifestMark mark = new ManifestMark(disk, directory);
+    for (String name : names) {
+      Matcher fields = NAME.matcher(name);
+      if (fields.matches() && Long.parseLong(fields.group(1)) > mark.generation) {
+        mark.file = directory.resolve(name);
+        mark.generation = Long.parseLong(fields.group(1));
+        mark.logStartOffset = Long.parseLong(fields.group(2));
+      }
+    }
+    for (String name : names) {
+      if (!directory.resolve(name).equals(mark.file)) {
+        Removal.delete(disk, directory.resolve(name));
+      }
+    }
+    return mark;
+  }
+
+  /** The state without what an outdated journal has contributed to it. */
+  OpenState check(OpenState state) {
+    LogManifest journaled = state.manifest();
+    if (journaled.generation() >= generation) {
+      return state;
+    }
+    // Without any manifest, Apache Kafka may have moved the start since the mark was written.
+    long start =
+        journaled.generation() == 0
+            ? Math.max(logStartOffset, state.logStartOffset())
+            : logStartOffset;
+    if (!journaled.requiresNothing() && !journaled.isLost()) {
+      LOG.error(
+          "{}: the replica journal is an old copy (manifest {} instead of {}); verifying the log. It cannot lead or join the ISR until it has been compared with the other replicas",
+          directory,
+          journaled.generation(),
+          generation);
+    }
+    LogManifest known =
+        journaled.requiresNothing() ? LogManifest.startingAt(start) : LogManifest.lost(start);
+    return new OpenState(
+        state.cleanShutdown(),
+        state.recoveryPoint(),
+        start,
+        state.highWatermark(),
+        known.withGeneration(generation),
+        Integer.MAX_VALUE);
+  }
+
+  /**
+   * Notes a manifest after the journal has it, and before the log acts on it. Does not wait for the
+   * disk: the name becomes durable in order with the renames that delete segments.
+   */
+  void advanceTo(LogManifest journaled) {
+    if (journaled.generation() <= generation) {
+      return;
+    }
+    Path next =
+        directory.resolve(journaled.generation() + "-" + journaled.logStartOffset() + SUFFIX);
+    try {
+      moveTo(next);
+    } catch (IOException e) {
+      // The journal has the manifest, and a full disk must not keep retention from freeing space.
+      LOG.warn("{} cannot be written ({}); the next manifest tries again", next, e.getMessage());
+      return;
+    }
+    file = next;
+    generation = journaled.generation();
+    logStartOffset = journaled.logStartOffset();
+  }
+
+  private void moveTo(Path next) throws IOException {
+    Path current = file;
+    if (current != null && disk.exists(current)) {
+      Removal.rename(disk, current, next);
+    } else {
+      disk.open(next).close();
+    }
+  }
+}

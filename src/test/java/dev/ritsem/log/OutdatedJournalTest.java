@@ -1,0 +1,117 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A log is opened with a manifest from an old copy of the journal. */
+class OutdatedJournalTest extends LogFixture {
+  private static final int RECORDS = 60;
+
+  private List<String> values = List.of();
+  private LogManifest old = LogManifest.EMPTY;
+
+  @BeforeEach
+  void backUpTheJournal() {
+    values = fill(RECORDS);
+    log.flush();
+    old = journal();
+  }
+
+  @Test
+  void segmentsThatRetentionHasDeletedAreNotMissed() {
+    log.deleteRecordsBefore(50);
+    log.applyRetention();
+    journal();
+    assertThat(log.applyRetention()).isPositive();
+
+    reopenWith(old);
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(log.logStartOffset()).isEqualTo(50);
+    assertThat(values(50)).isEqualTo(values.subList(50, RECORDS));
+  }
+
+  @Test
+  void deletedRecordsDoNotReturnEvenWithoutAJournal() {
+    log.deleteRecordsBefore(3);
+    journal();
+
+    reopenWith(LogManifest.EMPTY);
+
+    assertThat(log.logStartOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void recordsThatHaveReplacedTruncatedOnesStay() {
+    log.setAsideFrom(10);
+    journal();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "newer"), 1);
+
+    reopenWith(old);
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(log.integrity().lostEnd()).isNull();
+    assertThat(values(10)).containsExactly("newer");
+  }
+
+  @Test
+  void theLogIsInDoubtUntilItHasJournaledANewerManifestThanAnyBackupHas() {
+    append("more");
+    log.flush();
+    LogManifest lessOld = journal();
+    log.deleteRecordsBefore(1);
+    journal();
+
+    reopenWith(old);
+    assertThat(log.integrity().isShort()).isTrue();
+    log.integrity().acceptEnd();
+    LogManifest rebuilt = journal();
+
+    reopenWith(rebuilt);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    reopenWith(lessOld);
+    assertThat(log.integrity().isShort()).isTrue();
+  }
+
+  @Test
+  void aMarkThatIsOldOrLostRaisesNoDoubt() {
+    Path oldMark = marks().get(0);
+    log.deleteRecordsBefore(1);
+    LogManifest current = journal();
+    disk.put(oldMark, new byte[0]);
+    reopenWith(current);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(marks()).hasSize(1).doesNotContain(oldMark);
+
+    disk.lose(marks().get(0));
+    reopenWith(current);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(marks()).hasSize(1);
+  }
+
+  private List<Path> marks() {
+    return disk.files().stream()
+        .filter(file -> file.toString().endsWith(ManifestMark.SUFFIX))
+        .toList();
+  }
+
+  private LogManifest journal() {
+    LogManifest manifest = log.integrity().manifest();
+    log.integrity().journaled(manifest);
+    return manifest;
+  }
+
+  private void reopenWith(LogManifest manifest) {
+    disk.killProcess();
+    log = open(OpenState.UNKNOWN.with(manifest, 0));
+    log.integrity().journaled(manifest);
+    LogVerification verification = log.integrity().verification(/* suspectOnly= */ true);
+    while (verification.step() != LogWork.End.DONE) {
+      assertThat(log.isOpen()).isTrue();
+    }
+  }
+}

@@ -19,8 +19,12 @@ public final class ActiveFile {
   public static boolean looksComplete(Log log) {
     Segment active = activeOf(log);
     int sizeInBytes = active.sizeInBytes();
+    return sizeOnDisk(active) >= sizeInBytes;
+  }
+
+  private static long sizeOnDisk(Segment active) {
     try {
-      return active.file().sizeOnDisk() >= sizeInBytes;
+      return active.file().sizeOnDisk();
     } catch (IOException e) {
       throw new LogIoException("inspect", active.file().path(), e);
     }
@@ -48,13 +52,29 @@ public final class ActiveFile {
   }
 
   /**
-   * Writes a removed file back if it is still open, because closing it would destroy what may be
-   * the last copy of its records. Only for a log that has no writer any more.
+   * Like {@link #check}, with a single system call if all is well. For the log's writer.
+   *
+   * @throws BrokenLogException if the last appends have gone into a file that no start finds
+   */
+  public static void confirmAppends(Log log) {
+    Segment active = activeOf(log);
+    if (sizeOnDisk(active) != active.sizeInBytes()) {
+      check(log);
+    }
+  }
+
+  /**
+   * Writes a removed or replaced file back if it is still open, because closing it would destroy
+   * what may be the last copy of its records. A shorter replacement is set aside. Only for a log
+   * that has no writer any more.
    */
   public static void rescue(Log log) {
     SegmentFile file = activeOf(log).file();
     try {
       if (log.isOpen()) {
+        if (file.hasShorterReplacement()) {
+          file.setReplacementAside(log.integrity().newAsideDirectory());
+        }
         file.restoreIfRemoved();
       }
     } catch (IOException e) {

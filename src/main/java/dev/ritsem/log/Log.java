@@ -330,6 +330,8 @@ public final class Log implements Checkpointed {
     if (old.sizeInBytes() == 0 && old.baseOffset() == logEndOffset) {
       return;
     }
+    // Closing a removed file would destroy its records.
+    ActiveFile.confirmAppends(this);
     try {
       snapshots.write(logEndOffset, view.history(), producers.all());
       chain.begin(logEndOffset, clock.nowMs());

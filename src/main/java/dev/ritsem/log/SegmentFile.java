@@ -73,6 +73,16 @@ final class SegmentFile {
     return size >= 0 && (open == null || open.size() == size);
   }
 
+  synchronized boolean hasShorterReplacement() throws IOException {
+    long size = sizeOnDisk();
+    return open != null && size >= 0 && size < open.size();
+  }
+
+  /** Moves the file that has taken the name of the open one to another directory. */
+  synchronized void setReplacementAside(Path directory) throws IOException {
+    Removal.setAside(disk, path, directory.resolve(path.getFileName()));
+  }
+
   /** Copies the open file to its name if no file has that name any more. */
   synchronized void restoreIfRemoved() throws IOException {
     DiskFile removed = open;

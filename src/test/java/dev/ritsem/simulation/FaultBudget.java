@@ -88,7 +88,7 @@ final class FaultBudget {
   private boolean allows(ObservedPartition partition, DamageTrial damage) {
     BrokerId victim = damage.victim().id();
     return leavesCopies(partition, victim, damage.after())
-        && !(partition.losesActiveSegment(damage) && !isReplicatedFromNowOn(partition, victim))
+        && !(partition.losesActiveSegment(damage) && isUnlinkedElsewhere(partition, victim))
         && !(Exclusion.UNCOMMITTED_RECORDS.applies() && hitsUncommitted(partition, damage))
         && !(Exclusion.PAGE_CACHE.applies()
             && new PageCache(cluster, partition, damage).hasUndetectableDamage());
@@ -111,11 +111,7 @@ final class FaultBudget {
     }
   }
 
-  /** Whether another disk gets each record that a broker appends to a file without a name. */
-  private boolean isReplicatedFromNowOn(ObservedPartition partition, BrokerId victim) {
-    return minInSync(partition) > 1 && !isUnlinkedElsewhere(partition, victim);
-  }
-
+  /** Two replicas with removed files would confirm records of which no disk has a copy. */
   private boolean isUnlinkedElsewhere(ObservedPartition partition, BrokerId victim) {
     Life life = unlinked.get(partition.id());
     return life != null && life.continues() && !life.machine().id().equals(victim);

@@ -328,6 +328,7 @@ final class ReplicaDirectory implements LogHome {
     Log failedLog = failedLogs.get(id);
     if (failedLog != null) {
       ActiveFile.rescue(failedLog);
+      adoptSetAside(failedLog);
       failedLog.abandon();
     }
     OpenState used = reopening.get(id);

@@ -185,6 +185,11 @@ final class LeaderCore<T> {
     return isr;
   }
 
+  /** Whether records are committed without any follower. */
+  boolean commitsAlone() {
+    return counted.length == 0;
+  }
+
   /** The followers in the maximal ISR. */
   List<BrokerId> countedFollowers() {
     return Arrays.stream(counted).map(FollowerProgress::id).sorted().toList();

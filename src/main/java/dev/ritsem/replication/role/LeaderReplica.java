@@ -1,8 +1,10 @@
 package dev.ritsem.replication.role;
 
+import dev.ritsem.log.ActiveFile;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogAppend;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
@@ -68,6 +70,9 @@ public final class LeaderReplica implements ReplicaRole {
   private boolean watched;
 
   private @Nullable IsrProposal lastProposal;
+
+  /** The records below this offset were committed, or found in the file of their segment's name. */
+  private long confirmedEnd;
 
   /**
    * What leaders share with their node.
@@ -142,6 +147,8 @@ public final class LeaderReplica implements ReplicaRole {
             node.isrRules(),
             nowMs());
     core.deletedBefore(log.view().logStartOffset(), nowMs());
+    confirmedEnd = highWatermark;
+    confirmOnlyCopy();
     log.startEpoch(core.leaderEpoch().value());
     log.advanceHighWatermark(core.highWatermark());
   }
@@ -207,6 +214,7 @@ public final class LeaderReplica implements ReplicaRole {
               request.batches(),
               core.leaderEpoch().value(),
               request.transactionTerms(config.verifiesTransactions()));
+      confirmOnlyCopy();
     } catch (WireException refusal) {
       ErrorCode error =
           refusal.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
@@ -603,9 +611,23 @@ public final class LeaderReplica implements ReplicaRole {
     progressed(before);
   }
 
+  /**
+   * Appends to a removed or replaced file succeed. Without a follower's copy they must not be
+   * committed.
+   *
+   * @throws BrokenLogException if the file is gone
+   */
+  private void confirmOnlyCopy() {
+    if (core.commitsAlone() && log.view().logEndOffset() > confirmedEnd) {
+      ActiveFile.confirmAppends(log);
+      confirmedEnd = log.view().logEndOffset();
+    }
+  }
+
   /** Publishes the high watermark, then completes appends. */
   private void progressed(long before) {
     if (core.highWatermark() != before) {
+      confirmOnlyCopy();
       log.advanceHighWatermark(core.highWatermark());
     }
     for (LeaderCore.Released<Waiting> released : core.released()) {

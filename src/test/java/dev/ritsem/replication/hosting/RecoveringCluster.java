@@ -42,7 +42,7 @@ final class RecoveringCluster implements AutoCloseable {
       assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
       written.add(value);
     }
-    ALL.forEach(id -> cluster.awaitHighWatermark(id, written.size()));
+    cluster.registration().replicas().forEach(id -> cluster.awaitHighWatermark(id, written.size()));
   }
 
   /** Appends one record, which a leader may refuse that has already noticed a loss. */

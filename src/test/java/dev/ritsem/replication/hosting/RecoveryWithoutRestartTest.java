@@ -74,11 +74,12 @@ class RecoveryWithoutRestartTest {
     }
   }
 
-  @Test
-  void theOnlyReplicaKeepsTheRecordsOfItsOpenSegment() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"PARTITION_DIRECTORY", "NEWER_FILES_OF_THE_PARTITION"})
+  void theOnlyReplicaKeepsTheRecordsOfItsOpenSegment(Loss loss) throws IOException {
     try (RecoveringCluster replicas = new RecoveringCluster(home)) {
       replicas.keepOnly(ONE);
-      remove(replicas.cluster.homeOf(ONE).resolve(PARTITION), elsewhere);
+      suffer(loss, replicas, replicas.cluster.homeOf(ONE));
       replicas.appendUnlessRefused();
 
       replicas.awaitHealthy(0);

@@ -1,0 +1,77 @@
+package dev.ritsem.replication.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.ActiveFile;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leader without followers in sync, whose open segment is removed or replaced. */
+class OnlyCopyTest extends LeaderFixture {
+  private final Path segment = LogFileNames.file(log.directory(), 0, LogFileNames.LOG);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noFurtherAppendIsAcknowledgedAndTheEarlierOnesAreRescued(boolean replaced)
+      throws IOException {
+    LeaderReplica leading = leading(SELF);
+    leading.append(Batches.allReplicas("a"), answers);
+    assertThat(answers.next().isStored()).isTrue();
+    byte[] acknowledged = disk.content(segment);
+    disk.lose(segment);
+    if (replaced) {
+      disk.put(segment, new byte[1]);
+    }
+
+    assertThatThrownBy(() -> leading.append(Batches.allReplicas("b"), answers))
+        .as("the owner takes the replica offline")
+        .hasCauseInstanceOf(BrokenLogException.class);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+    assertThat(log.highWatermark()).isOne();
+    ActiveFile.rescue(log);
+    assertThat(disk.content(segment)).startsWith(acknowledged);
+    assertThat(log.integrity().takeAsideDirectories()).hasSize(replaced ? 1 : 0);
+  }
+
+  @Test
+  void aWaitingAppendIsNotAcknowledgedWhenTheLastFollowerLeaves() {
+    LeaderReplica leading = leading(SELF, SECOND);
+    disk.lose(segment);
+    leading.append(Batches.allReplicas("a"), answers);
+
+    assertThatThrownBy(
+            () -> leading.isrCommitted(new LeaderAndIsr(EPOCH, 1, REPLICAS, List.of(SELF))))
+        .isInstanceOf(BrokenLogException.class);
+    assertThat(answers.isEmpty()).isTrue();
+    assertThat(log.highWatermark()).isZero();
+  }
+
+  @Test
+  void aNewLeaderDoesNotCommitWhatItHasAppendedToARemovedFile() {
+    disk.lose(segment);
+    leading(SELF, SECOND).append(Batches.allReplicas("a"), answers);
+
+    assertThatThrownBy(() -> leading(SELF)).isInstanceOf(BrokenLogException.class);
+    assertThat(log.highWatermark()).isZero();
+  }
+
+  @Test
+  void aRemovedSegmentIsNotClosedByARoll() throws IOException {
+    leading(SELF).append(Batches.allReplicas("a"), answers);
+    byte[] acknowledged = disk.content(segment);
+    disk.lose(segment);
+
+    assertThatThrownBy(log::roll).isInstanceOf(BrokenLogException.class);
+    ActiveFile.rescue(log);
+    assertThat(disk.content(segment)).isEqualTo(acknowledged);
+  }
+}

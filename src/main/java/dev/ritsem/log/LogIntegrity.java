@@ -337,6 +337,14 @@ public final class LogIntegrity {
     return Objects.requireNonNullElse(journaled, LogManifest.EMPTY);
   }
 
+  /**
+   * Whether the journal describes records that the log has lost. New records must not get their
+   * offsets before that is corrected: the next recovery would take them for damage.
+   */
+  public boolean endsBeforeJournal() {
+    return log.published().logEndOffset() < journaled().epochsEnd();
+  }
+
   /** The log start offset that a restart keeps. */
   public long durableLogStartOffset() {
     LogManifest last = journaled;

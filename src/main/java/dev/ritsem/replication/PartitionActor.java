@@ -179,9 +179,9 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     return settled();
   }
 
-  /** The log is open again after a repair, and no other role has come meanwhile. */
+  /** Takes the role from before a repair, if the log has just been opened again after one. */
   Behavior<PartitionCommand> resumeRole() {
-    if (assigned == null) {
+    if (assigned == null || !starting) {
       return this;
     }
     takeRole();

@@ -118,6 +118,10 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
     if (after != next) {
       return after;
     }
+    Log log = next.log();
+    if (log != null && log.integrity().endsBeforeJournal()) {
+      return new PartitionTruncating(getContext(), parts, next.tasks(), next, log).afterLoss(role);
+    }
     return role == null ? next.resumeRole() : next.receive(getContext(), role);
   }
 }

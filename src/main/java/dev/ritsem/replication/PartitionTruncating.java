@@ -43,6 +43,17 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
     return this;
   }
 
+  /**
+   * Treats the end that a log has lost in a crash like one that was just truncated.
+   *
+   * @param role null if none has come while the log was being opened
+   */
+  Behavior<PartitionCommand> afterLoss(@Nullable RoleCommand role) {
+    nextRole = role;
+    actor.manifests().send(log, PartitionReplica.AfterJournal.CONFIRM_TRUNCATION);
+    return this;
+  }
+
   @Override
   public Receive<PartitionCommand> createReceive() {
     return newReceiveBuilder()
@@ -100,7 +111,7 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
     if (nextStep != null) {
       return begin(nextStep);
     }
-    return nextRole == null ? actor : actor.receive(getContext(), nextRole);
+    return nextRole == null ? actor.resumeRole() : actor.receive(getContext(), nextRole);
   }
 
   private Behavior<PartitionCommand> onRole(RoleCommand newRole) {

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.testing.Patience;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -112,5 +116,36 @@ class PartitionOpeningTest extends PartitionActorFixture {
     opening.completeExceptionally(new IllegalStateException("on purpose"));
     assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
     parent.expectMessageClass(PartitionReplica.LogFailed.class);
+  }
+
+  /** The old manifest would make the next recovery cut the records that get the lost offsets. */
+  @Test
+  void aLogThatHasLostAJournaledEpochGetsNoRecordsBeforeTheJournalKnowsThat() {
+    PartitionHandle partition = partition(LogConfig.defaults());
+    ActorRef<PartitionCommand> owner = spawn(partition, AT_ONCE);
+    Log log = openLog(LogConfig.defaults());
+    log.integrity()
+        .journaled(
+            new LogManifest(
+                0,
+                0,
+                0,
+                0,
+                List.of(new OffsetAndEpoch(0, 1)),
+                List.of(),
+                List.of(),
+                LogManifest.NO_REPLAY));
+    owner.tell(lead(EPOCH, SELF));
+    partition.append(Batches.leaderOnly("a"), answers);
+    owner.tell(new PartitionCommand.Open(CompletableFuture.completedFuture(log)));
+
+    assertThat(parent.expectMessageClass(PartitionReplica.LogChanged.class).manifest().epochs())
+        .isEmpty();
+    assertThat(partition.runOnLog("waiting for the actor", Log::id).toCompletableFuture().join())
+        .isEmpty();
+    assertThat(log.view().logEndOffset()).isZero();
+
+    owner.tell(PartitionCommand.TruncationJournaled.MESSAGE);
+    assertThat(answers.next().baseOffset()).isZero();
   }
 }

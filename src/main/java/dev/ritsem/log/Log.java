@@ -695,6 +695,7 @@ public final class Log implements Checkpointed {
   }
 
   BrokenLogException breakDown(String reason, Throwable cause) {
+    FailedFlush.noteIfPossible(disk, directory, cause);
     BrokenLogException failure = new BrokenLogException(directory, reason, cause);
     broken = failure;
     return failure;

@@ -85,7 +85,17 @@ final class LogLoader {
 
   LoadedLog load() throws IOException {
     OldMessageFormats.refuseForeign(disk, directory, state);
+    try {
+      return loadFiles();
+    } catch (IOException e) {
+      FailedFlush.noteIfPossible(disk, directory, e);
+      throw e;
+    }
+  }
+
+  private LoadedLog loadFiles() throws IOException {
     PartitionFiles files = PartitionFiles.sweep(disk, directory, setAside);
+    FailedFlush.repair(disk, directory, files, state.recoveryPoint());
     ManifestMark mark =
         ManifestMark.read(disk, directory, files.namesEndingIn(ManifestMark.SUFFIX));
     state = mark.check(state);

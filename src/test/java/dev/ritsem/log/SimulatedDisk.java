@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ public final class SimulatedDisk implements Disk {
   private long bytesUntilFull = Long.MAX_VALUE;
 
   private volatile Runnable beforeForce = () -> {};
+  private Predicate<Path> failsNextFlush = file -> false;
   private boolean refusesForce;
   private boolean refusesTruncate;
   private boolean refusesOpen;
@@ -63,6 +66,31 @@ public final class SimulatedDisk implements Disk {
     byte[] forced = new byte[0];
     int badSector = -1;
     long modifiedMs;
+
+    /** The sectors that a failed flush has left in the page cache alone, marked as clean. */
+    final BitSet dropped = new BitSet();
+
+    void force() {
+      byte[] before = Arrays.copyOf(forced, size);
+      forced = content();
+      dropped.stream()
+          .map(sector -> sector * SECTOR_BYTES)
+          .filter(from -> from < size)
+          .forEach(
+              from ->
+                  System.arraycopy(
+                      before, from, forced, from, Math.min(SECTOR_BYTES, size - from)));
+    }
+
+    /** Returns false if there was nothing to write. */
+    boolean dropUnwritten() {
+      int changedAt = Arrays.mismatch(forced, content());
+      if (changedAt < 0 || changedAt == size) {
+        return false;
+      }
+      dropped.set(changedAt / SECTOR_BYTES, (size - 1) / SECTOR_BYTES + 1);
+      return true;
+    }
 
     boolean overlapsBadSector(int position, int count) {
       return badSector >= 0 && position < badSector + SECTOR_BYTES && position + count > badSector;
@@ -116,6 +144,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   private static void crash(Inode inode, Random random) {
+    inode.dropped.clear();
     byte[] written = inode.content();
     byte[] forced = inode.forced;
     if (Arrays.equals(written, forced)) {
@@ -175,6 +204,14 @@ public final class SimulatedDisk implements Disk {
     refusesForce = refuse;
   }
 
+  /**
+   * Lets one flush of such a file fail as on Linux: its bytes stay readable, but later flushes skip
+   * them until they are written again.
+   */
+  public synchronized void failNextFlush(Predicate<Path> ofFile) {
+    failsNextFlush = ofFile;
+  }
+
   /** Called before a file is forced, while the disk stays usable for others. */
   public void beforeForce(Runnable action) {
     beforeForce = action;
@@ -222,6 +259,7 @@ public final class SimulatedDisk implements Disk {
     inode.written = content.clone();
     inode.size = content.length;
     inode.forced = content.clone();
+    inode.dropped.clear();
     inode.modifiedMs = nowMs.getAsLong();
   }
 
@@ -324,7 +362,7 @@ public final class SimulatedDisk implements Disk {
       undoNames.addLast(() -> files.remove(file));
     }
     openFiles++;
-    return new OpenFile(inode, generation);
+    return new OpenFile(file, inode, generation);
   }
 
   @Override
@@ -332,7 +370,7 @@ public final class SimulatedDisk implements Disk {
     checkHandles(file);
     Inode inode = inode(file);
     openFiles++;
-    return new OpenFile(inode, generation);
+    return new OpenFile(file, inode, generation);
   }
 
   @Override
@@ -496,11 +534,13 @@ public final class SimulatedDisk implements Disk {
   }
 
   private final class OpenFile implements DiskFile {
+    private final Path path;
     private final Inode inode;
     private final int openedIn;
     private boolean closed;
 
-    OpenFile(Inode inode, int openedIn) {
+    OpenFile(Path path, Inode inode, int openedIn) {
+      this.path = path;
       this.inode = inode;
       this.openedIn = openedIn;
     }
@@ -515,6 +555,9 @@ public final class SimulatedDisk implements Disk {
         boolean full = taken < source.remaining();
         inode.resize(Math.max(inode.size, at + taken));
         source.get(inode.written, at, taken);
+        if (taken > 0) {
+          inode.dropped.clear(at / SECTOR_BYTES, (at + taken - 1) / SECTOR_BYTES + 1);
+        }
         inode.modifiedMs = nowMs.getAsLong();
         if (inode.overlapsBadSector(at, taken)) {
           inode.badSector = -1;
@@ -556,7 +599,11 @@ public final class SimulatedDisk implements Disk {
       synchronized (SimulatedDisk.this) {
         checkOpen();
         checkForce();
-        inode.forced = inode.content();
+        if (failsNextFlush.test(path) && inode.dropUnwritten()) {
+          failsNextFlush = file -> false;
+          throw new IOException("Input/output error");
+        }
+        inode.force();
       }
     }
 

@@ -1,0 +1,70 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.BadSectors;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.Removal;
+import dev.ritsem.model.FileFaults;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty file that says that a flush of a log may have failed. Linux then marks the unwritten
+ * pages as clean: they can still be read, but no later flush writes them. So the next recovery
+ * writes the unflushed segments again. The file need not be durable, because a reboot empties the
+ * page cache.
+ */
+final class FailedFlush {
+  private static final Logger LOG = LoggerFactory.getLogger(FailedFlush.class);
+  private static final String FILE_NAME = "flush-failed";
+  private static final int BUFFER_BYTES = 256 * 1024;
+
+  private FailedFlush() {}
+
+  /** Creates the file, unless the failure is of a kind that no flush reports. */
+  static void noteIfPossible(Disk disk, Path directory, Throwable failure) {
+    if (failure instanceof IOException
+        && !(failure instanceof FileSystemException || failure instanceof CorruptFileException)
+        && !FileFaults.isPassing(failure)) {
+      try {
+        disk.open(directory.resolve(FILE_NAME)).close();
+      } catch (IOException e) {
+        failure.addSuppressed(e);
+      }
+    }
+  }
+
+  /** Writes and flushes the segments from the recovery point on, if the file exists. Blocks. */
+  static void repair(Disk disk, Path directory, PartitionFiles files, long recoveryPoint)
+      throws IOException {
+    if (files.namesEndingIn(FILE_NAME).isEmpty()) {
+      return;
+    }
+    LOG.warn(
+        "{}: a flush may have failed; writing the records from offset {} on again",
+        directory,
+        recoveryPoint);
+    long firstBase = Objects.requireNonNullElse(files.logs().floorKey(recoveryPoint), 0L);
+    for (Disk.Entry segment : files.logs().tailMap(firstBase).values()) {
+      rewrite(disk, segment.path());
+    }
+    Removal.delete(disk, directory.resolve(FILE_NAME));
+  }
+
+  private static void rewrite(Disk disk, Path path) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    try (DiskFile file = disk.open(path)) {
+      for (long position = 0; position < file.size(); position += BUFFER_BYTES) {
+        BadSectors.read(file, buffer.clear(), position);
+        file.write(buffer.flip(), position);
+      }
+      file.force();
+    }
+  }
+}

@@ -259,6 +259,7 @@ public final class SimulatedDisk implements Disk {
     inode.written = content.clone();
     inode.size = content.length;
     inode.forced = content.clone();
+    inode.badSector = -1;
     inode.dropped.clear();
     inode.modifiedMs = nowMs.getAsLong();
   }

@@ -5,12 +5,14 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicId;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Injects the {@linkplain Fault faults} of a scenario at random times, besides lost and duplicated
@@ -96,7 +98,7 @@ final class ClusterFaults {
       case PAUSE -> standStill(victim);
       case NETWORK_CUT -> cut(victim);
       case NO_FILE_HANDLES -> exhaustHandles(victim);
-      case FULL_DISK -> fill(victim);
+      case FULL_DISK -> failWrites(victim);
       case TIER_FAILURE -> failTier();
       case DAMAGED_OBJECT -> damageObjects();
       default -> damage(victim, fault);
@@ -284,6 +286,17 @@ final class ClusterFaults {
         });
   }
 
+  private void failWrites(BrokerId victim) {
+    if (random.nextBoolean()) {
+      fill(victim);
+      return;
+    }
+    Predicate<Path> files =
+        random.nextBoolean() ? SegmentScanner::isSegment : SparedFiles::mayHaveIoErrors;
+    cluster.trace().fault("a flush of broker %s is going to fail".formatted(victim));
+    cluster.machine(victim).disk().failNextFlush(files);
+  }
+
   private void fill(BrokerId victim) {
     Machine machine = cluster.machine(victim);
     if (machine.isAlive()) {
@@ -448,6 +461,7 @@ final class ClusterFaults {
     for (BrokerId broker : cluster.brokers()) {
       cluster.machine(broker).spare();
       cluster.machine(broker).resumed();
+      cluster.machine(broker).disk().failNextFlush(file -> false);
       free(broker);
       cluster.start(broker);
     }

@@ -2,10 +2,14 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.BrokerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -122,8 +126,7 @@ final class DiskDamage {
       case LOST_FILE -> loseFiles(victim, file);
       case LOST_DIRECTORY -> lose(anyDirectoryAbove(file));
       case WIPED_DISK -> lose(ROOT);
-      case RESTORED_BACKUP ->
-          restore(victim, random.nextInt(3) > 0 ? ROOT : anyDirectoryAbove(file));
+      case RESTORED_BACKUP -> restorePart(victim, file);
       default -> changeContent(fault, victim, file);
     };
   }
@@ -146,6 +149,35 @@ final class DiskDamage {
 
   private static Change lose(Path directory) {
     return new Change(directory, directory.toString(), disk -> disk.loseDirectory(directory));
+  }
+
+  private @Nullable Change restorePart(BrokerId victim, Path file) {
+    return switch (random.nextInt(8)) {
+      case 0 -> restore(victim, BrokerProcess.JOURNAL);
+      case 1 -> restoreDeleted(victim);
+      case 2, 3 -> restore(victim, anyDirectoryAbove(file));
+      default -> restore(victim, ROOT);
+    };
+  }
+
+  /** A lost write returns a file to its earlier content; this returns one that no longer exists. */
+  private @Nullable Change restoreDeleted(BrokerId victim) {
+    SimulatedDisk backup = anyBackup(victim);
+    SimulatedDisk disk = disk(victim);
+    List<Path> deleted =
+        backup == null
+            ? List.of()
+            : backup.files().stream()
+                .filter(
+                    file ->
+                        !disk.exists(file) && disk.exists(Objects.requireNonNull(file.getParent())))
+                .toList();
+    if (backup == null || deleted.isEmpty()) {
+      return null;
+    }
+    Path file = any(deleted);
+    byte[] bytes = SegmentScanner.content(backup, file);
+    return new Change(file, "the deleted " + file, one -> one.put(file, bytes));
   }
 
   /** Sometimes the voter's files are on a disk of their own. */
@@ -183,8 +215,29 @@ final class DiskDamage {
                     : new byte[0],
                 () -> SegmentScanner.content(disk, anyOtherFile(disk, file))),
             random);
+    int changedAt = Arrays.mismatch(bytes, result.bytes());
+    boolean unreadable =
+        fault == Fault.ZEROED_BLOCK
+            && changedAt >= 0
+            && random.nextBoolean()
+            && SparedFiles.mayHaveIoErrors(file);
     return new Change(
-        file, file + ", " + result.description(), one -> one.put(file, result.bytes()));
+        file,
+        file + ", " + result.description() + (unreadable ? ", unreadable" : ""),
+        one -> {
+          one.put(file, result.bytes());
+          if (unreadable) {
+            breakSector(one, file, changedAt);
+          }
+        });
+  }
+
+  private static void breakSector(SimulatedDisk disk, Path file, int position) {
+    try {
+      disk.breakSector(file, position);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Often the newest one. */

@@ -35,7 +35,10 @@ enum Exclusion {
    * detects, and consumers may receive them.
    */
   PAGE_CACHE("Memory errors are not detected"),
-  /** A broker is restarted after its disk was full, and stopped before a log directory is lost. */
+  /**
+   * A broker is restarted after its disk was full, and stopped before a log directory is lost. A
+   * voter's files have no unreadable sectors or failed flushes.
+   */
   FAILED_DIRECTORY("A full, failed or replaced disk needs a restart"),
   /** The operator helps a broker that cannot tell whether it has the right log directories. */
   LOG_DIRECTORY("A node does not repair the identity of a log directory"),

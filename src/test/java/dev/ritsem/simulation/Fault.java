@@ -18,7 +18,10 @@ enum Fault {
   OLD_IMAGE,
   /** For a while the process cannot open files. */
   NO_FILE_HANDLES,
-  /** The disk fills up; an operator frees space and restarts the broker later. */
+  /**
+   * The disk fills up, and an operator frees space and restarts the broker later. Or it fails one
+   * flush and drops those bytes, as a thinly provisioned volume does.
+   */
   FULL_DISK,
   /** The remote storage is not available, or damages uploads. */
   TIER_FAILURE,
@@ -29,6 +32,7 @@ enum Fault {
   FLIPPED_HEADER_BIT,
   /** Several bits, close together or anywhere in the file. */
   FLIPPED_BITS,
+  /** A sector reads as zeros, or cannot be read until it is written again. */
   ZEROED_BLOCK,
   /** Random bytes in the place of stored ones. */
   GARBAGE,
@@ -40,7 +44,7 @@ enum Fault {
   APPENDED_GARBAGE,
   LOST_FILE,
   LOST_DIRECTORY,
-  /** The whole disk, or one directory, is replaced by an earlier copy. */
+  /** The whole disk or one directory is replaced by an earlier copy, or a deleted file returns. */
   RESTORED_BACKUP,
   WIPED_DISK;
 

@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import java.nio.file.Path;
 import java.util.Set;
 
 /** The {@linkplain Exclusion exclusions} that depend on which files a fault changes. */
@@ -13,6 +14,10 @@ final class SparedFiles {
   boolean excludes(DamageTrial damage) {
     return (Exclusion.FAILED_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage));
+  }
+
+  static boolean mayHaveIoErrors(Path file) {
+    return !(Exclusion.FAILED_DIRECTORY.applies() && file.startsWith(BrokerProcess.METADATA));
   }
 
   private boolean replacesLogDirectoryInUse(DamageTrial damage) {

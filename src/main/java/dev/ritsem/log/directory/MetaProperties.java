@@ -48,7 +48,7 @@ record MetaProperties(String clusterId, BrokerId nodeId, String directoryId) {
     Path file = directory.resolve(FILE_NAME);
     Properties properties = new Properties();
     try {
-      properties.load(new StringReader(AtomicFile.readText(disk, file)));
+      properties.load(new StringReader(AtomicFile.readDerivedText(disk, file)));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IllegalArgumentException e) {

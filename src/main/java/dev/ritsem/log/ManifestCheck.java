@@ -89,6 +89,7 @@ final class ManifestCheck {
       return List.of();
     }
     ManifestCheck check = new ManifestCheck(disk, directory, manifest, found, expected, setAside);
+    check.setReturnedAside();
     check.addMissing();
     if (manifest.flushedOffset() <= manifest.localStartOffset()
         && expected.startOffset() < found.get(0).baseOffset()
@@ -112,6 +113,40 @@ final class ManifestCheck {
         && first.sizeInBytes() == 0
         && first.baseOffset() > manifest.flushedOffset()
         && manifest.flushedOffset() > manifest.localStartOffset();
+  }
+
+  /** Takes old copies of segments out of the log that compaction or retention has deleted. */
+  private void setReturnedAside() throws IOException {
+    for (Segment segment : List.copyOf(segments.headMap(segments.lastKey()).values())) {
+      if (isMerged(segment.baseOffset()) || isOffloadedBeforeGap(segment)) {
+        segments.remove(segment.baseOffset());
+        setAside.addSegment(segment.file().path(), segment.baseOffset());
+        segment.deleteIndexes();
+      }
+    }
+  }
+
+  /**
+   * Whether the manifest and the file agree that the segment before an offset extends beyond it.
+   */
+  private boolean isMerged(long offset) throws IOException {
+    Map.Entry<Long, Segment> earlier = segments.lowerEntry(offset);
+    SealedSegment known = earlier == null ? null : sealed.get(earlier.getKey());
+    return earlier != null
+        && known != null
+        && known.endOffset() > offset
+        && hasSealedSize(earlier.getValue())
+        && endOfBatches(earlier.getValue()) == known.endOffset();
+  }
+
+  /** An interrupted retention leaves no gap, and readers must find the remote records of one. */
+  private boolean isOffloadedBeforeGap(Segment segment) throws IOException {
+    long nextBase = segments.higherKey(segment.baseOffset());
+    if (nextBase > manifest.localStartOffset() || nextBase <= manifest.logStartOffset()) {
+      return false;
+    }
+    long endOffset = endOfBatches(segment);
+    return endOffset > segment.baseOffset() && endOffset < nextBase;
   }
 
   private void addMissing() throws IOException {

@@ -2,10 +2,12 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -166,6 +168,43 @@ class ManifestCheckTest extends LogFixture {
         manifest.segments().subList(0, sealed),
         List.of(),
         LogManifest.NO_REPLAY);
+  }
+
+  @Test
+  void anOldCopyOfAMergedSegmentIsSetAside() throws IOException {
+    byte[] first = disk.content(segment(0));
+    byte[] second = disk.content(segment(2));
+    byte[] merged =
+        ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+    disk.put(segment(0), merged);
+
+    openWith(
+        manifest.withSegments(
+            List.of(new SealedSegment(0, 4, merged.length, 0), manifest.segments().get(2))));
+
+    assertThat(log.published().segments()).map(Segment::baseOffset).containsExactly(0L, 4L, 6L);
+    assertThat(log.integrity().takeAsideDirectories()).hasSize(1);
+    assertThat(values(0)).hasSize((int) END);
+  }
+
+  @Test
+  void anOldCopyOfAnOffloadedSegmentHidesNoRemoteRecords() {
+    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+    disk.lose(segment(2));
+
+    openWith(
+        new LogManifest(
+            0,
+            4,
+            END,
+            0,
+            manifest.epochs(),
+            manifest.segments().subList(2, 3),
+            List.of(),
+            LogManifest.NO_REPLAY));
+
+    assertThat(log.view().localLogStartOffset()).isEqualTo(4);
+    assertThat(log.integrity().isSuspect()).isFalse();
   }
 
   private void openWith(LogManifest journaled) {

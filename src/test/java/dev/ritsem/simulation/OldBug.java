@@ -33,6 +33,12 @@ enum OldBug {
       Edits.shortLogIgnoredIf("!state.cleanShutdown()"),
       Edits.FOLLOWERS_TRUNCATE),
 
+  /** A replica votes with the altered leader that it has copied. */
+  COPY_VOTES_WITH_ITS_SOURCE(
+      scenario -> scenario.replication().factor() == 3 && !scenario.tiered(),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit("metadata.topic.ContentDifference", "&& !compared.isCopy(id)", "")),
+
   /** Recovery cuts the log at an unflushed batch whose base offset or leader epoch is damaged. */
   RECOVERY_CUTS_AT_DAMAGED_HEADER(
       scenario ->

@@ -1,7 +1,9 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -248,6 +250,22 @@ public final class LogIntegrity {
   /** Creates the directory of a stray partition, for records that may be the last copy. */
   Path newAsideDirectory() throws IOException {
     return setAside.newDirectory();
+  }
+
+  /**
+   * Sets aside the segment files that have appeared under the open log, for example from a backup.
+   * Once the log is empty, the next start would take them for its records.
+   */
+  void setAsideUnknownSegments() throws IOException {
+    List<Long> known = log.published().segments().stream().map(Segment::baseOffset).toList();
+    Path aside = null;
+    for (Disk.Entry file : disk.list(log.directory())) {
+      long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(-1);
+      if (baseOffset > known.get(0) && !known.contains(baseOffset)) {
+        aside = aside == null ? newAsideDirectory() : aside;
+        Removal.setAside(disk, file.path(), aside.resolve(file.name()));
+      }
+    }
   }
 
   /** The directories in which records were set aside since the last call. */

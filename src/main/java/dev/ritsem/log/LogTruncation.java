@@ -90,7 +90,12 @@ final class LogTruncation {
     long committed = Math.max(log.highWatermark(), log.integrity().requiredEnd());
     long offset = log.published().localLogStartOffset();
     truncate(
-        log.logStartOffset(), log.logStartOffset(), () -> empty(offset, /* setsAside= */ true));
+        log.logStartOffset(),
+        log.logStartOffset(),
+        () -> {
+          log.integrity().setAsideUnknownSegments();
+          return empty(offset, /* setsAside= */ true);
+        });
     log.integrity().requireEnd(committed > offset ? committed : 0);
   }
 

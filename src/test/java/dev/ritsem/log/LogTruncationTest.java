@@ -8,6 +8,7 @@ import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -126,6 +127,19 @@ class LogTruncationTest extends LogFixture {
     assertThat(log.view().logEndOffset()).isEqualTo(2);
     assertThat(log.integrity().requiredEnd()).isEqualTo(requiredEnd);
     assertThat(log.integrity().takeAsideDirectories()).isNotEmpty();
+  }
+
+  @Test
+  void aLogThatIsSetAsideLeavesNoRestoredSegmentBehind() throws IOException {
+    produce(0);
+    Path restored = LogFileNames.file(DIRECTORY, 7, LogFileNames.LOG);
+    disk.put(restored, new byte[] {1});
+
+    log.setAsideAll();
+
+    assertThat(disk.exists(restored)).isFalse();
+    assertThat(log.integrity().takeAsideDirectories())
+        .anyMatch(aside -> disk.files().contains(aside.resolve(restored.getFileName())));
   }
 
   @Test

@@ -16,8 +16,13 @@ final class Forgeries {
   /**
    * @param fileName without the directory, because a replica can move
    * @param batches by position
+   * @param originals the batches that the broker had written, by position
    */
-  private record Forgery(Path fileName, byte[] content, Map<Integer, StoredBatch> batches) {}
+  private record Forgery(
+      Path fileName,
+      byte[] content,
+      Map<Integer, StoredBatch> batches,
+      Map<Integer, StoredBatch> originals) {}
 
   private final List<Forgery> all = new ArrayList<>();
 
@@ -25,9 +30,15 @@ final class Forgeries {
     Path file = damage.changed().get(0);
     byte[] content = SegmentScanner.content(damage.after(), file);
     Map<Integer, StoredBatch> batches = new HashMap<>(SegmentScanner.batchesIn(content));
-    SegmentScanner.batchesIn(SegmentScanner.content(damage.before(), file))
-        .forEach(batches::remove);
-    all.add(new Forgery(file.getFileName(), content, batches));
+    Map<Integer, StoredBatch> before =
+        SegmentScanner.batchesIn(SegmentScanner.content(damage.before(), file));
+    before.forEach(batches::remove);
+    // A second flip of the same bit restores a batch.
+    all.stream()
+        .filter(earlier -> file.endsWith(earlier.fileName()))
+        .forEach(earlier -> earlier.originals().forEach(batches::remove));
+    before.entrySet().removeIf(stored -> contains(file, stored.getKey(), stored.getValue()));
+    all.add(new Forgery(file.getFileName(), content, batches, before));
   }
 
   /** The last damage does not happen after all. */

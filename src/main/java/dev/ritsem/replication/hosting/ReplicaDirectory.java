@@ -334,7 +334,8 @@ final class ReplicaDirectory implements LogHome {
     OpenState used = reopening.get(id);
     OpenState last = used == null ? directory.stateOf(id.topicPartition()) : used;
     OpenState state = recovering.contains(id) ? last.afterCrash() : last;
-    boolean beginsEmpty = arriving.remove(id) && !hasRecords(directory.pathOf(id.topicPartition()));
+    boolean beginsEmpty =
+        arriving.contains(id) && !hasRecords(directory.pathOf(id.topicPartition()));
     OpenState known =
         beginsEmpty ? OpenState.UNKNOWN : state.with(decided.log(), decided.leaderEpoch().value());
     Log log;
@@ -376,6 +377,7 @@ final class ReplicaDirectory implements LogHome {
   private void forgetEarlierLog(TopicIdPartition id) {
     reopening.remove(id);
     recovering.remove(id);
+    arriving.remove(id);
     failedLogs.remove(id);
   }
 

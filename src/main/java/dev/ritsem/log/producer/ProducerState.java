@@ -168,6 +168,13 @@ public final class ProducerState {
         : RecordBatch.incrementSequence(lastSequence(), 1) == firstSequence;
   }
 
+  /** Whether a batch is older than the newest one, and not among the known ones. */
+  boolean hasSkipped(RecordBatch batch) {
+    return batch.producerEpoch() == epoch
+        && RecordBatch.isSequenceBefore(batch.baseSequence(), lastSequence())
+        && findDuplicate(batch) == null;
+  }
+
   /** Whether a sequence lies before all known batches, although there is room for more. */
   boolean isBeforeFirstBatch(int sequence) {
     return count > 0

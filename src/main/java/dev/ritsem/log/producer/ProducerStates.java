@@ -129,7 +129,10 @@ public final class ProducerStates {
       return false;
     }
     ProducerState known = producers.get(batch.producerId());
-    return known == null ? batch.maxTimestamp() <= replayedMs : known.lastOffset() < damagedFrom;
+    if (known == null) {
+      return batch.maxTimestamp() <= replayedMs;
+    }
+    return known.lastOffset() < damagedFrom || known.hasSkipped(batch);
   }
 
   /** Adds a producer from a snapshot. */

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +179,24 @@ class ProducerStatesTest {
     producers.logStartsAt(0);
     appendAtSecondTry(batch(0, 12, 1));
     assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 9, 3)));
+  }
+
+  @Test
+  void aBatchMayRepeatADamagedOneAlthoughLaterOnesAreKnown() {
+    append(batch(0, 0, 1));
+    producers.passedDamage(1);
+    producers.update(RecordBatch.at(placed(batch(0, 2, 1), 2), 0), null);
+
+    assertThat(IntStream.rangeClosed(0, 3))
+        .filteredOn(
+            sequence ->
+                producers.mayRepeatDamaged(RecordBatch.at(batch(0, sequence, 1), 0), NOW_MS))
+        .containsExactly(1);
+  }
+
+  private static ByteBuffer placed(ByteBuffer batch, long offset) {
+    RecordBatch.at(batch, 0).assign(offset, 0);
+    return batch;
   }
 
   @Test

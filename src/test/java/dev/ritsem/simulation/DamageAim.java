@@ -14,7 +14,7 @@ import java.util.Random;
 record DamageAim(Target target, int percent, int percentNewest, Moment moment) {
   private static final int PERCENT_NEWEST = 33;
 
-  static final DamageAim MOSTLY_SEGMENTS = new DamageAim(Target.SEGMENTS, 90);
+  private static final DamageAim MOSTLY_SEGMENTS = new DamageAim(Target.SEGMENTS, 90);
 
   private static final List<DamageAim> USUAL =
       List.of(
@@ -39,6 +39,8 @@ record DamageAim(Target target, int percent, int percentNewest, Moment moment) {
 
   enum Target {
     SEGMENTS,
+    CLIENT_SEGMENTS,
+    INTERNAL_SEGMENTS,
     INDEXES_AND_SNAPSHOTS,
     TRANSACTION_INDEXES,
     JOURNAL,
@@ -48,6 +50,8 @@ record DamageAim(Target target, int percent, int percentNewest, Moment moment) {
       String name = file.toString();
       return switch (this) {
         case SEGMENTS -> SegmentScanner.isSegment(file);
+        case CLIENT_SEGMENTS -> SegmentScanner.isSegment(file) && !name.contains("/__");
+        case INTERNAL_SEGMENTS -> SegmentScanner.isSegment(file) && name.contains("/__");
         case INDEXES_AND_SNAPSHOTS ->
             name.endsWith("index") || name.endsWith(LogFileNames.PRODUCER_SNAPSHOT);
         case TRANSACTION_INDEXES -> name.endsWith(LogFileNames.TRANSACTION_INDEX);

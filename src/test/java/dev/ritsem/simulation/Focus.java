@@ -18,8 +18,11 @@ import java.util.Set;
  * seeds runs one of them, with the sizes and intervals that the seed has drawn.
  */
 enum Focus {
-  /** Damage to segments before their upload, and to the metadata of remote segments. */
+  /** Damage to segments before their upload. */
   TIERED_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
+
+  /** Damage to the metadata of remote segments, which each broker reads when it starts. */
+  TIER_METADATA_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Damage to the log of a group coordinator, which then has to load it. */
   GROUP_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Logs lose records while their replicas are idle. */
@@ -78,7 +81,9 @@ enum Focus {
         drawn.flushBeforeAck() && this != CRASH_HEADER_DAMAGE,
         this == MISSED_DELETIONS ? ClusterScenario.SEGMENT_BYTES_MIN : drawn.segmentBytes(),
         new Cleanup(compacts(), -1, -1),
-        this == TIERED_DAMAGE || (this == UNCLEAN_ELECTION && random.nextInt(8) > 0),
+        this == TIERED_DAMAGE
+            || this == TIER_METADATA_DAMAGE
+            || (this == UNCLEAN_ELECTION && random.nextInt(8) > 0),
         restMs(random),
         hasTransactions(random),
         this == GROUP_DAMAGE,
@@ -104,7 +109,10 @@ enum Focus {
 
   private DamageAim aim(DamageAim drawn) {
     return switch (this) {
-      case TIERED_DAMAGE, GROUP_DAMAGE, IDLE_DAMAGE -> DamageAim.MOSTLY_SEGMENTS;
+      case TIERED_DAMAGE, IDLE_DAMAGE ->
+          new DamageAim(Target.CLIENT_SEGMENTS, 100, 80, Moment.WHILE_RUNNING);
+      case OUTAGE_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 90);
+      case TIER_METADATA_DAMAGE, GROUP_DAMAGE -> new DamageAim(Target.INTERNAL_SEGMENTS, 90);
       case FEWER_REPLICAS -> new DamageAim(Target.SEGMENTS, 100, 0, Moment.WHILE_RUNNING);
       case CRASH_HEADER_DAMAGE ->
           new DamageAim(Target.SEGMENTS, 100, 100, Moment.AFTER_CRASH_OF_ALL);

@@ -111,7 +111,7 @@ enum OldBug {
   /** A takeover approves old message formats, and the recovery takes them for damage. */
   OLD_MESSAGE_FORMATS(
       scenario -> true,
-      "records of an accepted log",
+      "records of an accepted log|are damaged on this broker",
       new SourceEdit("log.OldFormatScan", "(magic == 0 || magic == 1)", "false")) {
     @Override
     SimulationContract<?> simulation() {
@@ -185,6 +185,7 @@ enum OldBug {
       Edits.DELETED_WITHOUT_VERIFIED_COPY,
       Edits.GAP_TAKEN_FOR_DELETED,
       Edits.notScrubbed("__remote_log_metadata"),
+      Edits.DIGESTS_REPORT_NO_DAMAGE,
       Edits.readUnverified("__remote_log_metadata")),
 
   /** After an unclean election a follower counts on an object of the abandoned history. */
@@ -248,7 +249,7 @@ enum OldBug {
       scenario -> scenario.groups() && has(scenario, Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK),
       "CommittedOffsetsStay|group-\\d+: offset",
       Edits.notScrubbed("__consumer_offsets"),
-      new SourceEdit("log.DigestReading", "segment.health().suspect();", ""),
+      Edits.DIGESTS_REPORT_NO_DAMAGE,
       Edits.readUnverified("__consumer_offsets"),
       Edits.FOLLOWER_REPORTS_IGNORED),
 
@@ -266,7 +267,7 @@ enum OldBug {
   /** A replica whose log has lost records while it was idle remains in sync, and leads. */
   IDLE_REPLICA_LOST_RECORDS(
       scenario -> canBeIdle(scenario) && scenario.restMs() > 0 && hasDamage(scenario),
-      Symptoms.LOST_RECORDS,
+      Symptoms.LOST_RECORDS + "|ConsumersMissNothing",
       new SourceEdit(
           "replication.hosting.ReplicaDirectory",
           "void reopens(ClosedLog log) {",
@@ -398,6 +399,8 @@ enum OldBug {
     static final SourceEdit FOLLOWER_REPORTS_IGNORED =
         new SourceEdit("replication.role.FollowerReplica", "refetches = true;", "");
 
+    static final SourceEdit DIGESTS_REPORT_NO_DAMAGE =
+        new SourceEdit("log.DigestReading", "segment.health().suspect();", "");
     static final SourceEdit UNVERIFIED_INDEX_FILE =
         new SourceEdit(
             "log.index.IndexFile",

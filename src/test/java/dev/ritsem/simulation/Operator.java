@@ -55,7 +55,7 @@ final class Operator {
     /** Once per run, and only with {@link Focus#LOST_MARKER}. */
     ACCEPT_LOST_MARKER(0),
 
-    /** Once per run, and only with {@link Focus#QUIET_FAILOVER}. */
+    /** Only with {@link Focus#QUIET_FAILOVER}. */
     DELETE_AFTER_FAILOVER(0),
     /** Changes a topic config that does not affect which records are kept. */
     RECONFIGURE(25),
@@ -82,7 +82,6 @@ final class Operator {
   private final List<Operation> operations;
   private final List<NewTopic> topics;
   private boolean lossAccepted;
-  private boolean failedOver;
   private boolean over;
 
   Operator(Cluster cluster, ClusterFaults faults, Workload workload) {
@@ -142,7 +141,7 @@ final class Operator {
       case VERIFY -> verify();
       case ACCEPT_LOSS -> acceptLossOnce();
       case ACCEPT_LOST_MARKER -> loseMarkerOnce();
-      case DELETE_AFTER_FAILOVER -> failOverOnce(partition);
+      case DELETE_AFTER_FAILOVER -> failOverQuietly(partition);
       case REPLACE_BROKER -> replace(any(cluster.brokers()));
       case DELETE_RECORDS -> deleteRecords(partition);
       case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
@@ -233,16 +232,13 @@ final class Operator {
     }
   }
 
-  private void failOverOnce(ObservedPartition partition) {
-    if (!failedOver) {
-      failedOver =
-          new QuietFailover(
-                  cluster,
-                  workload,
-                  partition,
-                  () -> deleteRecords(partition, partition.log().endOffset()))
-              .start();
-    }
+  private void failOverQuietly(ObservedPartition partition) {
+    new QuietFailover(
+            cluster,
+            workload,
+            partition,
+            () -> deleteRecords(partition, partition.log().endOffset()))
+        .start();
   }
 
   private void loseMarkerOnce() {

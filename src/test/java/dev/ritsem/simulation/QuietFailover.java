@@ -25,17 +25,18 @@ final class QuietFailover {
     this.deleteAll = deleteAll;
   }
 
-  /** Returns false if the partition is not ready for it. */
-  boolean start() {
+  /** Does nothing if the partition is not ready for it. */
+  void start() {
     BrokerId leader = registration().leader();
-    if (leader == null || partition.log().endOffset() == 0) {
-      return false;
+    if (leader == null
+        || workload.isSuspended(partition.id())
+        || partition.log().endOffset() == partition.deletedBefore()) {
+      return;
     }
     workload.suspend(partition.id());
     cluster.kill(leader);
     cluster.start(leader);
     deleteOnceInSync(leader, registration().leaderEpoch());
-    return true;
   }
 
   private void deleteOnceInSync(BrokerId restarted, int oldEpoch) {

@@ -110,6 +110,10 @@ final class Workload {
     open.stream().filter(client -> client.partition().equals(partition)).forEach(Client::close);
   }
 
+  boolean isSuspended(TopicIdPartition partition) {
+    return suspended.contains(partition);
+  }
+
   /** Replaces the closed clients of a partition by new ones. */
   void resume(TopicIdPartition partition) {
     if (suspended.remove(partition)) {

@@ -484,7 +484,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     boolean isPossible =
         damaged != null
             && request.repair().isCurrent(damaged)
-            && (request.repair() instanceof LogRepair.Patch
+            && (!(request.repair() instanceof LogRepair.Recopy)
                 || role.role() instanceof FollowerReplica);
     request.started().complete(isPossible);
     if (damaged == null || !isPossible) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -424,5 +425,23 @@ class TieredTopicTest {
             Map.of(new ConfigResource(ConfigResource.Type.GROUP, "workers"), changes))
         .all()
         .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Test
+  void abortedRecordsStayHiddenAfterTheLossOfAllProducerSnapshots() throws Exception {
+    produce(0, RECORDS, Optional.of("aborts"));
+    awaitLocalStart(RECORDS - 60);
+    produce(RECORDS, 1, Optional.empty());
+    stop();
+    for (File file :
+        Objects.requireNonNull(directory.resolve("data/orders-0").toFile().listFiles())) {
+      if (file.getName().matches(".*\\.(snapshot|producers|txnindex)")) {
+        Files.delete(file.toPath());
+      }
+    }
+
+    startNode();
+
+    assertThat(keysFrom(0, 1, "read_committed")).isEqualTo(keys(RECORDS, RECORDS + 1));
   }
 }

@@ -13,6 +13,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.Backoff;
+import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
@@ -161,7 +162,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
                   "{}: cannot restore the producer snapshot at offset {} from remote storage ({}); retrying",
                   replica.id().topicPartition(),
                   offset,
-                  fault.getMessage());
+                  CompletionCause.of(fault).getMessage());
               return false;
             });
   }

@@ -39,6 +39,9 @@ public final class LeaderReplica implements ReplicaRole {
   private static final Logger logger = LoggerFactory.getLogger(LeaderReplica.class);
   private static final long NANOS_PER_MS = 1_000_000L;
 
+  /** A look at the file for each batch would cost a busy partition several percent of its CPU. */
+  static final long CONFIRMATION_INTERVAL_MS = 5;
+
   private final Log log;
   private final RefusedBatches refused;
   private final Node node;
@@ -71,8 +74,10 @@ public final class LeaderReplica implements ReplicaRole {
 
   private @Nullable IsrProposal lastProposal;
 
-  /** The records below this offset were committed, or found in the file of their segment's name. */
+  /** The records below this offset need no {@link #confirmOnlyCopy} any more. */
   private long confirmedEnd;
+
+  private long nextConfirmationMs = Long.MIN_VALUE;
 
   /**
    * What leaders share with their node.
@@ -613,15 +618,21 @@ public final class LeaderReplica implements ReplicaRole {
 
   /**
    * Appends to a removed or replaced file succeed. Without a follower's copy they must not be
-   * committed.
+   * committed. Those that closely follow a confirmed one share its fate: the same file has the only
+   * copy of both, and {@link ActiveFile#rescue} writes it back.
    *
    * @throws BrokenLogException if the file is gone
    */
   private void confirmOnlyCopy() {
-    if (core.commitsAlone() && log.view().logEndOffset() > confirmedEnd) {
-      ActiveFile.confirmAppends(log);
-      confirmedEnd = log.view().logEndOffset();
+    if (!core.commitsAlone() || log.view().logEndOffset() <= confirmedEnd) {
+      return;
     }
+    long nowMs = nowMs();
+    if (nowMs >= nextConfirmationMs) {
+      ActiveFile.confirmAppends(log);
+      nextConfirmationMs = nowMs + CONFIRMATION_INTERVAL_MS;
+    }
+    confirmedEnd = log.view().logEndOffset();
   }
 
   /** Publishes the high watermark, then completes appends. */

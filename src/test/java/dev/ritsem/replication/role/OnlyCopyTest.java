@@ -30,6 +30,7 @@ class OnlyCopyTest extends LeaderFixture {
     if (replaced) {
       disk.put(segment, new byte[1]);
     }
+    clock.advanceMs(LeaderReplica.CONFIRMATION_INTERVAL_MS);
 
     assertThatThrownBy(() -> leading.append(Batches.allReplicas("b"), answers))
         .as("the owner takes the replica offline")
@@ -40,6 +41,19 @@ class OnlyCopyTest extends LeaderFixture {
     ActiveFile.rescue(log);
     assertThat(disk.content(segment)).startsWith(acknowledged);
     assertThat(log.integrity().takeAsideDirectories()).hasSize(replaced ? 1 : 0);
+  }
+
+  @Test
+  void anAppendThatCloselyFollowsAConfirmedOneIsRescuedWithIt() throws IOException {
+    LeaderReplica leading = leading(SELF);
+    leading.append(Batches.allReplicas("a"), answers);
+    disk.lose(segment);
+    leading.append(Batches.allReplicas("b"), answers);
+    assertThat(log.highWatermark()).isEqualTo(2);
+
+    ActiveFile.rescue(log);
+
+    assertThat(disk.content(segment)).hasSize((int) log.view().sizeInBytes());
   }
 
   @Test

@@ -86,6 +86,10 @@ final class PendingFollowerFetch {
   /** A fetch has come, in place of any earlier one. */
   void take(long id, FollowerFetchRequest newest) {
     cancelWaiters();
+    if (fetch != null) {
+      // The replica has started again, or was idle, and may not know what was sent.
+      sentLogStartOffset = UNKNOWN_OFFSET;
+    }
     fetchId = id;
     fetch = newest;
     sentHighWatermark = newest.seenHighWatermark();

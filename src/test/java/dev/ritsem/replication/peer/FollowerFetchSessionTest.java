@@ -356,6 +356,20 @@ class FollowerFetchSessionTest {
     assertThat(out.closed).contains("2000 ms");
   }
 
+  /** A replica that was idle learns only from a response that its leader has no more records. */
+  @Test
+  void aFetchThatReplacesAnUnansweredOneGetsTheOffsetsAgain() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+
+    fetch(partition, 0, 0);
+    settle();
+
+    assertThat(out.answers).containsExactly("2: 0 bytes, hw 0, start 0");
+  }
+
   @Test
   void aFollowerWithoutDataIsDisconnected() {
     loop.advanceMs(1_990);

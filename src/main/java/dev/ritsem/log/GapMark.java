@@ -56,6 +56,7 @@ final class GapMark {
 
   /** Must be called before an active segment gets gaps. Blocks, once for each segment. */
   void extendTo(Segment segment) throws IOException {
+    segment.setMayHaveGaps(true);
     if (!covers(segment)) {
       long base = segment.baseOffset();
       AtomicFile.replaceDurably(

@@ -7,10 +7,12 @@ import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -254,17 +256,39 @@ public final class LogIntegrity {
 
   /**
    * Sets aside the segment files that have appeared under the open log, for example from a backup.
-   * Once the log is empty, the next start would take them for its records.
+   * Once the log is empty, the next start would take them for its records. For the log's writer.
    */
-  void setAsideUnknownSegments() throws IOException {
-    List<Long> known = log.published().segments().stream().map(Segment::baseOffset).toList();
-    Path aside = null;
-    for (Disk.Entry file : disk.list(log.directory())) {
-      long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(-1);
-      if (baseOffset > known.get(0) && !known.contains(baseOffset)) {
-        aside = aside == null ? newAsideDirectory() : aside;
-        Removal.setAside(disk, file.path(), aside.resolve(file.name()));
+  void setAsideUnknownSegments() {
+    List<Path> unknown = unknownSegments();
+    try {
+      if (!unknown.isEmpty()) {
+        Path aside = newAsideDirectory();
+        for (Path file : unknown) {
+          Removal.setAside(disk, file, aside.resolve(file.getFileName()));
+        }
       }
+    } catch (IOException e) {
+      throw new LogIoException("set aside", unknown.get(0), e);
+    }
+  }
+
+  /** Blocks. On another thread than the writer's, the result can include a new segment. */
+  List<Path> unknownSegments() {
+    TreeSet<Long> known = new TreeSet<>();
+    log.published().segments().forEach(segment -> known.add(segment.baseOffset()));
+    try {
+      return disk.list(log.directory()).stream()
+          .filter(
+              file -> {
+                long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(-1);
+                return baseOffset > known.first() && !known.contains(baseOffset);
+              })
+          .map(Disk.Entry::path)
+          .toList();
+    } catch (NoSuchFileException lost) {
+      return List.of();
+    } catch (IOException e) {
+      throw new LogIoException("list", log.directory(), e);
     }
   }
 

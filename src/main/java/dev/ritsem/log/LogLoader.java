@@ -305,6 +305,7 @@ final class LogLoader {
     }
     Segment last = segments.get(segments.size() - 1);
     markUnknownGaps(last);
+    last.setMayHaveGaps(gaps.covers(last));
     int recoverFrom;
     long checksumsFrom;
     if (!state.cleanShutdown()) {

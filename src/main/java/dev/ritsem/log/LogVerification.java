@@ -14,6 +14,7 @@ public final class LogVerification implements LogWork {
   private final PublishedView view;
   private final boolean suspectOnly;
 
+  private boolean hasListedFiles;
   private int index = -1;
   private @Nullable SegmentVerifier verifier;
   private final LongConsumer onRead;
@@ -40,6 +41,12 @@ public final class LogVerification implements LogWork {
 
   @Override
   public Step step() {
+    if (!hasListedFiles) {
+      hasListedFiles = true;
+      if (!suspectOnly && log.isOpen() && !log.integrity().unknownSegments().isEmpty()) {
+        return new Commit(this::setAsideUnknownSegments, 0);
+      }
+    }
     SegmentVerifier current = verifier == null ? nextVerifier() : verifier;
     if (current == null) {
       return End.DONE;
@@ -63,6 +70,14 @@ public final class LogVerification implements LogWork {
     } catch (IOException e) {
       throw new LogIoException("verify", segment.file().path(), e);
     }
+  }
+
+  private boolean setAsideUnknownSegments(Log current) {
+    if (current != log || !log.isOpen()) {
+      return false;
+    }
+    log.integrity().setAsideUnknownSegments();
+    return true;
   }
 
   private @Nullable SegmentVerifier nextVerifier() {

@@ -349,7 +349,10 @@ record PublishedView(
     return new SegmentVerifier(
         segments.get(index),
         SegmentBounds.complete(
-                endPosition, endOffset, KnownEpochs.certain(epochs), config.compacts())
+                endPosition,
+                endOffset,
+                KnownEpochs.certain(epochs),
+                config.compacts() && segments.get(index).mayHaveGaps())
             .withBatchBytesMax(config.batchBytesMax()));
   }
 

@@ -45,6 +45,7 @@ final class Segment {
   private long firstTimestamp = RecordBatch.NO_TIMESTAMP;
   private long createdMs;
   private boolean sizeKnown = true;
+  private volatile boolean mayHaveGaps = true;
 
   private final SegmentHealth health = new SegmentHealth();
 
@@ -85,6 +86,7 @@ final class Segment {
             TransactionIndex.of(disk, transactions, false));
     Removal.openEmpty(disk, segment.file.path()).close();
     segment.createdMs = nowMs;
+    segment.mayHaveGaps = false;
     segment.checksum = EMPTY_CHECKSUM;
     return segment;
   }
@@ -186,6 +188,15 @@ final class Segment {
   /** Whether this segment is known to have another checksum at this size. */
   boolean contradicts(long computed, int bytes) {
     return isSealedAt(bytes) && checksum != UNKNOWN_CHECKSUM && computed != checksum;
+  }
+
+  /** False if the segment is known to have been neither compacted nor copied with gaps. */
+  boolean mayHaveGaps() {
+    return mayHaveGaps;
+  }
+
+  void setMayHaveGaps(boolean possible) {
+    mayHaveGaps = possible;
   }
 
   /** Whether this segment is closed, with this size. */
@@ -505,6 +516,7 @@ final class Segment {
     Segment again =
         existing(disk, directory, baseOffset, sizeInBytes, transactionIndex.isPresent());
     again.createdMs = createdMs;
+    again.mayHaveGaps = mayHaveGaps;
     IndexChecksums.Line.of(this).applyTo(again);
     return again;
   }

@@ -73,22 +73,39 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theLastBatchInThePlaceOfTheFirstDoesNotPassForAGap(boolean crashes) throws IOException {
+  @ValueSource(strings = {"runs", "has restarted", "crashes"})
+  void theLastBatchInThePlaceOfTheFirstDoesNotPassForAGap(String node) throws IOException {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
     log.reconfigure(config);
     copy(0, 0, 1);
     log.advanceHighWatermark(2);
+    if (node.equals("has restarted")) {
+      killAndOpen(2);
+    }
     byte[] bytes = disk.content(SEGMENT);
     disk.put(SEGMENT, Arrays.copyOfRange(bytes, bytes.length / 2, bytes.length * 3 / 2));
 
-    if (crashes) {
+    if (node.equals("crashes")) {
       killAndOpen(2);
     } else {
       verify();
     }
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
+  }
+
+  @Test
+  void aScrubSetsAsideASegmentThatHasAppearedInAGap() throws IOException {
+    copy(0, 0, 10);
+    Path returned = LogFileNames.file(DIRECTORY, 5, LogFileNames.LOG);
+    disk.put(returned, disk.content(SEGMENT));
+
+    LogWork.Step first = log.integrity().verification(/* suspectOnly= */ false).step();
+
+    assertThat(((LogWork.Commit) first).change()).accepts(log);
+    assertThat(disk.exists(returned)).isFalse();
+    assertThat(log.integrity().takeAsideDirectories()).hasSize(1);
+    assertThat(disk.exists(SEGMENT)).isTrue();
   }
 
   @Test

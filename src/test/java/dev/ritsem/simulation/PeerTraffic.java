@@ -87,6 +87,7 @@ final class PeerTraffic implements PeerLinks {
     private @Nullable LeaderLinkCore core;
     private SimulatedNetwork.@Nullable Stream stream;
     private @Nullable Consumer<ByteBuffer> toLeader;
+    private long brokerEpoch;
 
     /** Frames that have arrived while the link does not read. */
     private final Deque<ByteBuffer> unread = new ArrayDeque<>();
@@ -110,7 +111,8 @@ final class PeerTraffic implements PeerLinks {
         execute(core()::onDisconnected);
         return;
       }
-      FollowerId self = new FollowerId(machine.id(), process.control().session().brokerEpoch());
+      brokerEpoch = process.control().session().brokerEpoch();
+      FollowerId self = new FollowerId(machine.id(), brokerEpoch);
       Runnable[] brokenThere = {() -> {}};
       SimulatedNetwork.Stream[] opened = {null};
       opened[0] =
@@ -211,7 +213,9 @@ final class PeerTraffic implements PeerLinks {
     private void send(ByteBuffer frame) {
       SimulatedNetwork.Stream mine = stream;
       Consumer<ByteBuffer> receiver = toLeader;
-      if (mine != null && receiver != null) {
+      if (mine != null && brokerEpoch != process.control().session().brokerEpoch()) {
+        disconnect("this broker has re-registered");
+      } else if (mine != null && receiver != null) {
         mine.sendThere(() -> receiver.accept(frame));
       }
     }

@@ -1,5 +1,7 @@
 package dev.ritsem.log.producer;
 
+import static dev.ritsem.record.RecordBatch.isSequenceBefore;
+
 import dev.ritsem.record.RecordBatch;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -168,18 +170,22 @@ public final class ProducerState {
         : RecordBatch.incrementSequence(lastSequence(), 1) == firstSequence;
   }
 
-  /** Whether a batch is older than the newest one, and not among the known ones. */
-  boolean hasSkipped(RecordBatch batch) {
-    return batch.producerEpoch() == epoch
-        && RecordBatch.isSequenceBefore(batch.baseSequence(), lastSequence())
-        && findDuplicate(batch) == null;
-  }
-
-  /** Whether a sequence lies before all known batches, although there is room for more. */
-  boolean isBeforeFirstBatch(int sequence) {
-    return count > 0
-        && count < BATCHES_MAX
-        && RecordBatch.isSequenceBefore(sequence, batch(0).firstSequence());
+  /**
+   * Whether a batch would be among the known ones if this replica had seen it: it is older than the
+   * newest, few have followed it, and none has its sequence.
+   */
+  boolean hasMissed(RecordBatch batch) {
+    if (batch.producerEpoch() != epoch) {
+      return false;
+    }
+    int sequence = batch.baseSequence();
+    int earlier = 0;
+    while (earlier < count && isSequenceBefore(batch(earlier).lastSequence(), sequence)) {
+      earlier++;
+    }
+    return earlier < count
+        && count - earlier < BATCHES_MAX
+        && isSequenceBefore(sequence, batch(earlier).firstSequence());
   }
 
   /** Adds an appended batch of records. */

@@ -132,7 +132,8 @@ public final class ProducerStates {
     if (known == null) {
       return batch.maxTimestamp() <= replayedMs;
     }
-    return known.lastOffset() < damagedFrom || known.hasSkipped(batch);
+    return known.lastOffset() < damagedFrom
+        || (known.hasMissed(batch) && known.findDuplicate(batch) == null);
   }
 
   /** Adds a producer from a snapshot. */
@@ -507,8 +508,8 @@ public final class ProducerStates {
       }
       return;
     }
-    if (hasDeletedRecords && known.isBeforeFirstBatch(firstSequence)) {
-      // A replica that copied the log after the deletion never saw the batch. The producer learns
+    if (hasDeletedRecords && known.hasMissed(batch)) {
+      // The batch was deleted before this replica could copy or repair it. The producer learns
       // that it is stored when it repeats a later one.
       throw new WireException(
           ErrorCode.NOT_ENOUGH_REPLICAS,

@@ -192,6 +192,10 @@ class ProducerStatesTest {
             sequence ->
                 producers.mayRepeatDamaged(RecordBatch.at(batch(0, sequence, 1), 0), NOW_MS))
         .containsExactly(1);
+
+    producers.logStartsAt(3);
+    producers.update(RecordBatch.at(placed(batch(0, 3, 1), 3), 0), null);
+    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> check(batch(0, 1, 1)));
   }
 
   private static ByteBuffer placed(ByteBuffer batch, long offset) {

@@ -8,6 +8,7 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class LogLoader {
 
   private final Disk disk;
   private final Path directory;
+  private final TopicId topicId;
   private final TopicPartition partition;
   private final LogConfig config;
   private final long nowMs;
@@ -72,6 +74,7 @@ final class LogLoader {
       throws IOException {
     this.disk = disk;
     this.directory = directory;
+    this.topicId = id.topicId();
     this.partition = id.topicPartition();
     this.config = config;
     this.state = state;
@@ -97,7 +100,7 @@ final class LogLoader {
     PartitionFiles files = PartitionFiles.sweep(disk, directory, setAside);
     FailedFlush.repair(disk, directory, files, state.recoveryPoint());
     ManifestMark mark =
-        ManifestMark.read(disk, directory, files.namesEndingIn(ManifestMark.SUFFIX));
+        ManifestMark.read(disk, directory, topicId, files.namesEndingIn(ManifestMark.SUFFIX));
     state = mark.check(state);
     loadEpochs();
     findSegments(files);

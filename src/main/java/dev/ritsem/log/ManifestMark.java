@@ -2,9 +2,11 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.Removal;
+import dev.ritsem.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,20 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The empty file {@code GENERATION-START.journaled}, whose name has the generation and the log
- * start offset of the last journaled {@link LogManifest}. It lies with the records, so it exposes
- * an old copy of the journal, whose checksums are all valid. Kafka ignores it. For the log's
- * writer.
+ * The empty file {@code GENERATION-START-TOPIC.journaled}, whose name has the generation and the
+ * log start offset of the last journaled {@link LogManifest}, and the topic id. It lies with the
+ * records, so it exposes an old copy of the journal, whose checksums are all valid. Kafka ignores
+ * it. For the log's writer.
  */
 final class ManifestMark {
   static final String SUFFIX = ".journaled";
 
   private static final Logger LOG = LoggerFactory.getLogger(ManifestMark.class);
   private static final Pattern NAME =
-      Pattern.compile("(\\d{1,18})-(\\d{1,18})" + Pattern.quote(SUFFIX));
+      Pattern.compile("(\\d{1,18})-(\\d{1,18})-([\\w-]{22})" + Pattern.quote(SUFFIX));
 
   private final Disk disk;
   private final Path directory;
+  private final TopicId topicId;
 
   /** Null if there is none. */
   private @Nullable Path file;
@@ -33,9 +36,10 @@ final class ManifestMark {
   private long generation;
   private long logStartOffset;
 
-  private ManifestMark(Disk disk, Path directory) {
+  private ManifestMark(Disk disk, Path directory, TopicId topicId) {
     this.disk = disk;
     this.directory = directory;
+    this.topicId = topicId;
   }
 
   /**
@@ -43,11 +47,14 @@ final class ManifestMark {
    *
    * @param names of the files in the directory that have the suffix
    */
-  static ManifestMark read(Disk disk, Path directory, List<String> names) throws IOException {
-    ManifestMark mark = new ManifestMark(disk, directory);
+  static ManifestMark read(Disk disk, Path directory, TopicId topicId, List<String> names)
+      throws IOException {
+    ManifestMark mark = new ManifestMark(disk, directory, topicId);
     for (String name : names) {
       Matcher fields = NAME.matcher(name);
-      if (fields.matches() && Long.parseLong(fields.group(1)) > mark.generation) {
+      if (fields.matches()
+          && fields.group(3).equals(topicId.toString())
+          && Long.parseLong(fields.group(1)) > mark.generation) {
         mark.file = directory.resolve(name);
         mark.generation = Long.parseLong(fields.group(1));
         mark.logStartOffset = Long.parseLong(fields.group(2));
@@ -59,6 +66,19 @@ final class ManifestMark {
       }
     }
     return mark;
+  }
+
+  /** The topic that the marks in a directory name; empty unless there is exactly one. */
+  static Optional<TopicId> topicIn(Disk disk, Path directory) throws IOException {
+    List<String> ids =
+        (disk.exists(directory) ? disk.list(directory) : List.<Disk.Entry>of())
+            .stream()
+                .map(entry -> NAME.matcher(entry.name()))
+                .filter(Matcher::matches)
+                .map(fields -> fields.group(3))
+                .distinct()
+                .toList();
+    return ids.size() == 1 ? Optional.of(TopicId.parse(ids.get(0))) : Optional.empty();
   }
 
   /** The state without what an outdated journal has contributed to it. */
@@ -99,7 +119,8 @@ final class ManifestMark {
       return;
     }
     Path next =
-        directory.resolve(journaled.generation() + "-" + journaled.logStartOffset() + SUFFIX);
+        directory.resolve(
+            journaled.generation() + "-" + journaled.logStartOffset() + "-" + topicId + SUFFIX);
     try {
       moveTo(next);
     } catch (IOException e) {

@@ -21,9 +21,16 @@ public record StoredTopicId(TopicId id, Checksum checksum) {
   /** A damaged character changes up to 6 bits. The random ids of two topics differ in some 60. */
   private static final int DAMAGED_BITS_MAX = 16;
 
-  /** The id in a partition's directory; empty if its file is missing or damaged. */
+  /**
+   * The id in a partition's directory; if its file is missing or damaged, that of the {@link
+   * ManifestMark}. Empty without either.
+   */
   public static Optional<StoredTopicId> read(Disk disk, Path partition) throws IOException {
-    return PartitionMetadataFile.read(disk, partition);
+    Optional<StoredTopicId> inFile = PartitionMetadataFile.read(disk, partition);
+    return inFile.isPresent()
+        ? inFile
+        : ManifestMark.topicIn(disk, partition)
+            .map(id -> new StoredTopicId(id, Checksum.CONFIRMED));
   }
 
   /** Whether Apache Kafka has written the file. */

@@ -2,6 +2,9 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.TopicId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +92,19 @@ class OutdatedJournalTest extends LogFixture {
 
     disk.lose(marks().get(0));
     reopenWith(current);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(marks()).hasSize(1);
+  }
+
+  @Test
+  void theMarkNamesTheTopicWhenItsMetadataFileIsDamaged() throws IOException {
+    disk.put(DIRECTORY.resolve(LogFileNames.PARTITION_METADATA), new byte[64]);
+    assertThat(StoredTopicId.read(disk, DIRECTORY))
+        .contains(new StoredTopicId(ID.topicId(), StoredTopicId.Checksum.CONFIRMED));
+
+    disk.put(DIRECTORY.resolve("99-0-" + new TopicId(7, 7) + ManifestMark.SUFFIX), new byte[0]);
+    assertThat(StoredTopicId.read(disk, DIRECTORY)).as("with a mark of another topic").isEmpty();
+    reopenWith(log.integrity().journaled());
     assertThat(log.integrity().isSuspect()).isFalse();
     assertThat(marks()).hasSize(1);
   }

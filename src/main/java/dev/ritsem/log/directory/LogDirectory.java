@@ -8,7 +8,6 @@ import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.LogMove;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.PartitionFiles;
-import dev.ritsem.log.PartitionMetadataFile;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.AtomicFile;
@@ -204,7 +203,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
                 new PartitionDirectory(
                     partition,
                     entry.path(),
-                    closed.isPresent() ? closed : PartitionMetadataFile.read(disk, entry.path())));
+                    closed.isPresent() ? closed : StoredTopicId.read(disk, entry.path())));
           }
         }
       }

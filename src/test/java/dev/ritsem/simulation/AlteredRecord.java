@@ -13,7 +13,6 @@ import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
-import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
@@ -68,11 +67,11 @@ final class AlteredRecord {
     for (ObservedPartition partition : cluster.observer().clientPartitions()) {
       List<BrokerId> replicas = cluster.observer().registration(partition).replicas();
       for (BrokerId broker : replicas) {
+        SimulatedDisk disk = cluster.machine(broker).disk();
         if (replicas.size() >= REPLICAS_MIN
-            && cluster.process(broker).replicas().find(partition.id().topicPartition())
-                instanceof PartitionHandle replica
-            && replica.log() != null
-            && replica.log().copyMark().exists()) {
+            && partition.scanner(broker).directories(disk).stream()
+                .flatMap(directory -> disk.filesBelow(directory).stream())
+                .anyMatch(file -> file.toString().endsWith(".copied"))) {
           return false;
         }
       }

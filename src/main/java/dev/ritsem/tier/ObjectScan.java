@@ -31,6 +31,9 @@ final class ObjectScan {
 
   private long offset;
 
+  /** Where the last gap between two intact batches begins. */
+  private long lastGapFrom = Long.MAX_VALUE;
+
   /** Record values can be full of forged headers, each of which claims the rest of the object. */
   private long searchedBytes;
 
@@ -59,7 +62,7 @@ final class ObjectScan {
       Found batch = intactAt(position);
       if (batch == null) {
         batch = afterDamage();
-        damaged.add(offset, batch == null ? segment.endOffset() + 1 : batch.baseOffset());
+        addDamage(batch == null ? segment.endOffset() + 1 : batch.baseOffset());
         if (batch == null) {
           break;
         }
@@ -70,7 +73,20 @@ final class ObjectScan {
     return new ScannedObject(List.copyOf(pieces), damaged.ranges());
   }
 
+  /**
+   * Damaged bytes had at least one offset. If none is left for them, a misdirected copy of later
+   * batches has used it up, and the last gap is not one that compaction has left.
+   */
+  private void addDamage(long upToOffset) {
+    long from = offset;
+    while (offset == upToOffset && from > lastGapFrom && !pieces.isEmpty()) {
+      from = pieces.remove(pieces.size() - 1).offsets().from();
+    }
+    damaged.add(from, upToOffset);
+  }
+
   private void add(Found batch) {
+    lastGapFrom = batch.baseOffset() > offset ? offset : lastGapFrom;
     Piece last =
         pieces.isEmpty() || batch.position() != position ? null : pieces.get(pieces.size() - 1);
     if (last != null && batch.end() - last.position() <= RemoteBatchCache.PART_BYTES) {

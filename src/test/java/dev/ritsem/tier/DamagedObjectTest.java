@@ -164,6 +164,18 @@ class DamagedObjectTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void laterBatchesInThePlaceOfEarlierOnesDoNotPassForAGap() throws Exception {
+    remote.damageRecords(
+        second,
+        bytes -> {
+          System.arraycopy(bytes, 3 * batchBytes, bytes, batchBytes, 2 * batchBytes);
+          return bytes;
+        });
+
+    assertThat(unreadable(false)).contains(6L, 7L).doesNotContain(5L);
+  }
+
+  @Test
   void aRestoredObjectIsReadAgain() throws Exception {
     flip(2 * batchBytes + RecordBatch.CRC_AT, 1);
     assertThatThrownBy(() -> read(log, 7)).hasMessageContaining("offsets 7 of");

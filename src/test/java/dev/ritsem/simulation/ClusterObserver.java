@@ -273,6 +273,7 @@ final class ClusterObserver {
               .formatted(partition.log(), partition.log().endOffset()));
       for (BrokerId broker : registration(partition).replicas()) {
         text.append("%n  broker %s: %s".formatted(broker, partition.files(broker)));
+        text.append(partition.describeDamaged(broker));
       }
       text.append("%n  tier: %s".formatted(partition.tierFiles()));
     }

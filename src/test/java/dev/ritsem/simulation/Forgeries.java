@@ -14,7 +14,8 @@ import java.util.Map;
  */
 final class Forgeries {
   /**
-   * @param fileName without the directory, because a replica can move
+   * @param fileName with that of its directory, but not of the log directory, because a replica can
+   *     move
    * @param batches by position
    * @param originals the batches that the broker had written, by position
    */
@@ -38,7 +39,12 @@ final class Forgeries {
         .filter(earlier -> file.endsWith(earlier.fileName()))
         .forEach(earlier -> earlier.originals().forEach(batches::remove));
     before.entrySet().removeIf(stored -> contains(file, stored.getKey(), stored.getValue()));
-    all.add(new Forgery(file.getFileName(), content, batches, before));
+    all.add(
+        new Forgery(
+            file.subpath(Math.max(0, file.getNameCount() - 2), file.getNameCount()),
+            content,
+            batches,
+            before));
   }
 
   /** The last damage does not happen after all. */

@@ -89,6 +89,10 @@ final class ObservedPartition {
     return scanner(broker).scan(disk(broker));
   }
 
+  String describeDamaged(BrokerId broker) {
+    return scanner(broker).describeDamaged(disk(broker));
+  }
+
   /**
    * The segments with committed records that are not durable, in log directories with a clean mark.
    */

@@ -140,6 +140,26 @@ final class SegmentScanner {
     return null;
   }
 
+  /** A line for each file with garbage: its size, and the offsets at each position. */
+  String describeDamaged(SimulatedDisk disk) {
+    StringBuilder text = new StringBuilder();
+    for (Path file : scan(disk).garbage().stream().map(Garbage::file).distinct().toList()) {
+      byte[] bytes = content(disk, file);
+      text.append("%n    %s, %d bytes:".formatted(file, bytes.length));
+      batchesIn(bytes)
+          .forEach(
+              (position, batch) ->
+                  text.append(
+                      " %d-%d@%d%s"
+                          .formatted(
+                              batch.baseOffset(),
+                              batch.nextOffset() - 1,
+                              position,
+                              forgeries.contains(file, position, batch) ? "(forged)" : "")));
+    }
+    return text.toString();
+  }
+
   /** The batches with a valid checksum, by their positions. */
   static SortedMap<Integer, StoredBatch> batchesIn(byte[] content) {
     SortedMap<Integer, StoredBatch> batches = new TreeMap<>();

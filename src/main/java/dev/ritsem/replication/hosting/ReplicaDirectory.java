@@ -5,6 +5,7 @@ import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogMove;
 import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.OpenState;
@@ -336,8 +337,13 @@ final class ReplicaDirectory implements LogHome {
     OpenState state = recovering.contains(id) ? last.afterCrash() : last;
     boolean beginsEmpty =
         arriving.contains(id) && !hasRecords(directory.pathOf(id.topicPartition()));
+    // A failed log still knows the manifest that the journal has lost meanwhile.
+    LogManifest manifest =
+        decided.log().isLost() && failedLog != null
+            ? failedLog.integrity().journaled()
+            : decided.log();
     OpenState known =
-        beginsEmpty ? OpenState.UNKNOWN : state.with(decided.log(), decided.leaderEpoch().value());
+        beginsEmpty ? OpenState.UNKNOWN : state.with(manifest, decided.leaderEpoch().value());
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
@@ -353,7 +359,7 @@ final class ReplicaDirectory implements LogHome {
       // The leader may have committed records that this replica had confirmed and has now lost.
       log.integrity().doubtEnd();
     }
-    if (decided.log().isLost()) {
+    if (manifest.isLost()) {
       logger.error(
           "{}: the replica journal has lost entries of this replica; verifying its log. It cannot lead or join the ISR until it has been compared with the other replicas",
           id.topicPartition());

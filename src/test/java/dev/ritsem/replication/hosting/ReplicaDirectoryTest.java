@@ -22,11 +22,13 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.PartitionHandles;
 import dev.ritsem.replication.ReplicaState;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.testing.ManualClock;
@@ -199,6 +201,26 @@ class ReplicaDirectoryTest {
     Log log = open(home, OLD, new ReplicaState(FOLLOWER.role(), 3, earlier));
 
     assertThat(log.integrity().isShort()).isEqualTo(!arrives);
+  }
+
+  @Test
+  void aFailedLogKnowsTheSegmentsThatItsJournalHasLost() {
+    ReplicaDirectory home = home();
+    PartitionHandle replica = handle(home, OLD);
+    Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
+    PartitionHandles.opened(replica, failed);
+    failed.appendAsLeader(Batches.of("closed"), 3);
+    failed.roll();
+    failed.appendAsLeader(Batches.of("active"), 3);
+    failed.flush();
+    failed.integrity().journaled(failed.integrity().manifest());
+    disk.loseDirectory(failed.directory());
+    home.recoverNext(replica);
+
+    Log log = open(home, OLD, new ReplicaState(FOLLOWER.role(), 3, LogManifest.lost(0)));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
   }
 
   @Test
@@ -420,14 +442,16 @@ class ReplicaDirectoryTest {
   }
 
   private static Log open(ReplicaDirectory home, TopicId topicId, ReplicaState decided) {
-    PartitionHandle partition =
-        new PartitionHandle(
-            new TopicIdPartition(topicId, NAME),
-            LogConfig.defaults(),
-            home,
-            LeadershipLease.ALWAYS,
-            BrokerTopicMetrics.ofAllTopics());
-    return home.open(partition, decided).toCompletableFuture().join();
+    return home.open(handle(home, topicId), decided).toCompletableFuture().join();
+  }
+
+  private static PartitionHandle handle(ReplicaDirectory home, TopicId topicId) {
+    return new PartitionHandle(
+        new TopicIdPartition(topicId, NAME),
+        LogConfig.defaults(),
+        home,
+        LeadershipLease.ALWAYS,
+        BrokerTopicMetrics.ofAllTopics());
   }
 
   private ReplicaDirectory home() {

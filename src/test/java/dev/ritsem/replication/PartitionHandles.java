@@ -1,0 +1,12 @@
+package dev.ritsem.replication;
+
+import dev.ritsem.log.Log;
+
+/** Stands in for the actor that owns a replica's log. */
+public final class PartitionHandles {
+  private PartitionHandles() {}
+
+  public static void opened(PartitionHandle replica, Log log) {
+    replica.opened(log);
+  }
+}

@@ -48,7 +48,7 @@ public final class PartitionMetadataFile {
   static void ensure(Disk disk, Path directory, TopicIdPartition id) throws IOException {
     Path file = directory.resolve(LogFileNames.PARTITION_METADATA);
     Optional<StoredTopicId> found = read(disk, directory);
-    if (found.isEmpty()) {
+    if (found.isEmpty() || (!found.get().isOf(id.topicId()) && isMarked(disk, directory, id))) {
       AtomicFile.replace(disk, file, content(id.topicId()));
     } else if (!found.get().isOf(id.topicId())) {
       throw new IOException(
@@ -56,6 +56,11 @@ public final class PartitionMetadataFile {
     } else if (found.get().checksum() != Checksum.CONFIRMED) {
       addChecksum(disk, file, content(id.topicId()));
     }
+  }
+
+  private static boolean isMarked(Disk disk, Path directory, TopicIdPartition id)
+      throws IOException {
+    return ManifestMark.topicIn(disk, directory).filter(id.topicId()::equals).isPresent();
   }
 
   /**

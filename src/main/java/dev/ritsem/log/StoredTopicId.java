@@ -27,10 +27,23 @@ public record StoredTopicId(TopicId id, Checksum checksum) {
    */
   public static Optional<StoredTopicId> read(Disk disk, Path partition) throws IOException {
     Optional<StoredTopicId> inFile = PartitionMetadataFile.read(disk, partition);
-    return inFile.isPresent()
-        ? inFile
-        : ManifestMark.topicIn(disk, partition)
-            .map(id -> new StoredTopicId(id, Checksum.CONFIRMED));
+    return inFile.isPresent() ? inFile : inMark(disk, partition);
+  }
+
+  /**
+   * Like {@link #read}, for decisions about whose records these are. The mark also overrules a
+   * valid file, which may be a misdirected write of another partition. Lists the directory.
+   */
+  public static Optional<StoredTopicId> identify(Disk disk, Path partition) throws IOException {
+    Optional<StoredTopicId> inFile = PartitionMetadataFile.read(disk, partition);
+    return inMark(disk, partition)
+        .filter(mark -> inFile.filter(stored -> stored.isOf(mark.id())).isEmpty())
+        .or(() -> inFile);
+  }
+
+  private static Optional<StoredTopicId> inMark(Disk disk, Path partition) throws IOException {
+    return ManifestMark.topicIn(disk, partition)
+        .map(id -> new StoredTopicId(id, Checksum.CONFIRMED));
   }
 
   /** Whether Apache Kafka has written the file. */

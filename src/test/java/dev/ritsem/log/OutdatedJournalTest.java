@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,6 +108,21 @@ class OutdatedJournalTest extends LogFixture {
     reopenWith(log.integrity().journaled());
     assertThat(log.integrity().isSuspect()).isFalse();
     assertThat(marks()).hasSize(1);
+  }
+
+  @Test
+  void theMarkOverrulesTheMetadataFileOfAnotherTopic() throws IOException {
+    Path other = Path.of("/data/other-0");
+    TopicIdPartition otherId = new TopicIdPartition(new TopicId(7, 7), "other", 0);
+    Log.open(disk, other, otherId, config, clock, OpenState.UNKNOWN);
+    disk.put(
+        DIRECTORY.resolve(LogFileNames.PARTITION_METADATA),
+        disk.content(other.resolve(LogFileNames.PARTITION_METADATA)));
+
+    assertThat(StoredTopicId.identify(disk, DIRECTORY).map(StoredTopicId::id))
+        .contains(ID.topicId());
+    reopenWith(log.integrity().journaled());
+    assertThat(StoredTopicId.read(disk, DIRECTORY).map(StoredTopicId::id)).contains(ID.topicId());
   }
 
   private List<Path> marks() {

@@ -203,7 +203,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
                 new PartitionDirectory(
                     partition,
                     entry.path(),
-                    closed.isPresent() ? closed : StoredTopicId.read(disk, entry.path())));
+                    closed.isPresent() ? closed : StoredTopicId.identify(disk, entry.path())));
           }
         }
       }

@@ -31,8 +31,11 @@ final class BatchRuns {
   /** The offset at which the next batch begins if the log has no gap there. */
   private long expectedOffset;
 
-  /** The size of the damage that may hide records which {@link #expectedOffset} does not count. */
-  private long uncountedBytes;
+  /** Whether damage may hide records that {@link #expectedOffset} does not count. */
+  private boolean mayLackRecords;
+
+  /** The confirmed run with the highest offsets. */
+  private @Nullable BatchRun furthest;
 
   /** Whether a batch may have followed a real gap, which that offset does not count either. */
   private boolean mayLackGap;
@@ -63,7 +66,8 @@ final class BatchRuns {
     if (last != null && !last.isContradicted()) {
       runs.set(runs.size() - 1, last.with(Evidence.CONFIRMED));
       expectedOffset = last.nextOffset();
-      uncountedBytes = 0;
+      mayLackRecords = false;
+      furthest = furthest != null && furthest.nextOffset() > last.nextOffset() ? furthest : last;
       mayLackGap = false;
     }
     return expectedOffset;
@@ -94,14 +98,13 @@ final class BatchRuns {
   /**
    * Counts a visited batch whose checksum is wrong.
    *
-   * @param bytes the size of the damage that begins with it
    * @param isWhole whether it is known to end where the next batch may begin
    */
-  void addDamaged(RecordBatch header, int bytes, boolean isWhole) {
+  void addDamaged(RecordBatch header, boolean isWhole) {
     // The two fields agree unless one is damaged, or the batch is compacted.
     boolean hasCount = header.recordsCount() == header.lastOffsetDelta() + 1L;
     expectedOffset += hasCount ? header.recordsCount() : 0;
-    uncountedBytes += hasCount && isWhole ? 0 : bytes;
+    mayLackRecords |= !hasCount || !isWhole;
   }
 
   private Evidence evidenceFor(RecordBatch batch, int position) {
@@ -113,32 +116,35 @@ final class BatchRuns {
     // Compaction may have removed that batch, here from a closed segment, or on the leader.
     boolean isUncompacted = bounds.endOffset() == SegmentBounds.OPEN_END && !bounds.compacted();
     if (isUncompacted
-        && uncountedBytes == 0
+        && !mayLackRecords
         && !mayLackGap
         && expectedOffset < kept
         && kept <= batch.baseOffset()) {
       return Evidence.CONTRADICTED;
     }
-    if (isTooFarAhead(batch)) {
+    if (isTooFarAhead(batch, position)) {
       return Evidence.CONTRADICTED;
     }
     boolean endsAsKnown =
         position + batch.sizeInBytes() == bounds.sizeInBytes()
             && (batch.nextOffset() == kept || batch.nextOffset() == bounds.endOffset());
-    boolean isCounted = uncountedBytes == 0 && batch.baseOffset() == expectedOffset;
+    boolean isCounted = !mayLackRecords && batch.baseOffset() == expectedOffset;
     return isCounted || endsAsKnown ? Evidence.CONFIRMED : Evidence.NONE;
   }
 
   /**
-   * Whether a batch that nothing vouches for skips more offsets than the damage before it has
-   * bytes. A misdirected write can bring such batches from another log.
+   * Whether a batch that nothing vouches for skips more offsets than there are bytes since the last
+   * confirmed one. A misdirected write can bring such batches from another log.
    */
-  private boolean isTooFarAhead(RecordBatch batch) {
+  private boolean isTooFarAhead(RecordBatch batch, int position) {
+    long offsets = batch.baseOffset() - (furthest == null ? segmentBase : furthest.nextOffset());
+    int bytes = position - (furthest == null ? 0 : furthest.endPosition());
     return bounds.endOffset() == SegmentBounds.OPEN_END
-        && batch.baseOffset() > bounds.keptOffset()
         && !bounds.compacted()
+        && batch.baseOffset() > bounds.keptOffset()
+        && batch.baseOffset() != expectedOffset
         && !mayLackGap
-        && batch.baseOffset() - expectedOffset > uncountedBytes;
+        && offsets > bytes;
   }
 
   private @Nullable BatchRun runContinuedBy(RecordBatch header, int position) {

@@ -75,9 +75,7 @@ final class BatchSearch {
             ? endOfDamaged(header, position, statedEnd, expectedOffset)
             : nextBatch(position + 1, end);
     runs.addDamaged(
-        header,
-        next - position,
-        (hasLength && next == statedEnd) || endByChecksum(header, position, next) == next);
+        header, (hasLength && next == statedEnd) || endByChecksum(header, position, next) == next);
     return next;
   }
 

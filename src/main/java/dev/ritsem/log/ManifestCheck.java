@@ -250,13 +250,14 @@ final class ManifestCheck {
   }
 
   private void verify(Segment segment, long endOffset) throws IOException {
-    List<Damage> damage =
-        new ArrayList<>(
-            SegmentVerifier.damageOf(
-                segment,
-                SegmentBounds.complete(
-                        segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())
-                    .withBatchBytesMax(expected.batchBytesMax())));
+    SegmentBounds bounds =
+        SegmentBounds.complete(
+                segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())
+            .withBatchBytesMax(expected.batchBytesMax());
+    List<Damage> damage = new ArrayList<>(SegmentVerifier.damageOf(segment, bounds));
+    if (bounds.compacted() && endsEarly(segment, damage, endOffset)) {
+      damage = new ArrayList<>(SegmentVerifier.damageOf(segment, bounds.withoutGaps()));
+    }
     Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
     if (last != null && last.offsets().from() == endOffset) {
       // All batches are there; only the size of the file is unexpected.
@@ -270,6 +271,19 @@ final class ManifestCheck {
       segment.sizeIsUnknown();
     }
     segment.health().verified(damage);
+  }
+
+  /**
+   * Whether the batches have used up all offsets before the end of the file, although nothing was
+   * appended to it. One of their gaps cannot be real then.
+   */
+  private boolean endsEarly(Segment segment, List<Damage> damage, long endOffset) {
+    Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
+    SealedSegment known = sealed.get(segment.baseOffset());
+    return last != null
+        && last.offsets().from() == endOffset
+        && manifest.damagedSegments().contains(segment.baseOffset())
+        && (known == null || known.sizeInBytes() > last.position());
   }
 
   /** The offset after the last batch; -1 unless the headers lead exactly to the end of the file. */

@@ -92,6 +92,11 @@ class RecoveryOfGapsTest extends LogFixture {
     }
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
+    log.roll();
+    LogManifest manifest = log.integrity().manifest();
+    log.close();
+    log = open(new OpenState(true, 2, 0, 2).with(manifest, 1));
+    assertThat(log.integrity().damage()).as("once closed").containsExactly(new OffsetRange(0, 2));
   }
 
   @Test

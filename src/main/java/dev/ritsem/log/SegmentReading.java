@@ -6,6 +6,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,11 @@ final class SegmentReading implements AutoCloseable {
 
   private long nextOffset;
 
-  /** Of the batches so far; 0 unless they were read from the beginning. */
+  /** Of the batches so far; 0 unless all of them are read. */
   private long checksum;
 
-  private SegmentReading(Segment segment, BatchScanner batches) {
-    this.checksum = batches.endPosition() == 0 ? Segment.EMPTY_CHECKSUM : 0;
+  private SegmentReading(Segment segment, BatchScanner batches, boolean isWhole) {
+    this.checksum = isWhole ? Segment.EMPTY_CHECKSUM : 0;
     this.segment = segment;
     this.batches = batches;
   }
@@ -43,7 +44,15 @@ final class SegmentReading implements AutoCloseable {
               ? 0
               : SegmentLookup.positionOf(segment, file, offset, bytes);
       int start = found == SegmentLookup.NOT_FOUND ? bytes : found;
-      return new SegmentReading(segment, new BatchScanner(file, start, bytes, buffer));
+      // No replica repairs what lies below the log start offset.
+      List<Damage> deleted =
+          segment.health().damage().stream()
+              .filter(damage -> damage.offsets().to() <= view.logStartOffset())
+              .toList();
+      return new SegmentReading(
+          segment,
+          new BatchScanner(file, start, bytes, buffer).skipping(deleted),
+          /* isWhole= */ start == 0 && deleted.isEmpty());
     } catch (IOException | RuntimeException e) {
       segment.file().release();
       throw e;

@@ -24,6 +24,18 @@ class CompactionStepsTest extends CompactedLogFixture {
   private static final long PRODUCER = 7;
 
   @Test
+  void damageBelowTheLogStartOffsetDoesNotStopCompaction() throws IOException {
+    segment("a", "b", "b");
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
+    log.integrity().verification(/* suspectOnly= */ false).step();
+    log.deleteRecordsBefore(1);
+
+    compact(0);
+
+    assertThat(committedOffsets()).containsExactly(2L);
+  }
+
+  @Test
   void anAbortedValueDoesNotReplaceTheCommittedOne() {
     segment("a");
     put(

@@ -130,7 +130,9 @@ final class Convergence {
       // These bytes are not part of the log, and the next append overwrites them.
       files.garbage().removeIf(garbage -> garbage.afterOffset() == view.logEndOffset());
     }
-    return !files.uncommitted().isEmpty()
+    // Like garbage, a damaged base offset is not repaired below the log start offset.
+    return files.uncommitted().stream()
+            .anyMatch(batch -> batch.nextOffset() > view.logStartOffset())
         ? "a batch is not a committed one"
         : partition.defect(files, Math.max(view.logStartOffset(), view.localLogStartOffset()));
   }

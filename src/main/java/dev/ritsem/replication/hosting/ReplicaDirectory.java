@@ -342,8 +342,12 @@ final class ReplicaDirectory implements LogHome {
         decided.log().isLost() && failedLog != null
             ? failedLog.integrity().journaled()
             : decided.log();
+    int leaderEpoch = decided.leaderEpoch().value();
     OpenState known =
-        beginsEmpty ? OpenState.UNKNOWN : state.with(manifest, decided.leaderEpoch().value());
+        beginsEmpty
+            ? OpenState.UNKNOWN.with(
+                LogManifest.EMPTY.withGeneration(manifest.generation()), leaderEpoch)
+            : state.with(manifest, leaderEpoch);
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);

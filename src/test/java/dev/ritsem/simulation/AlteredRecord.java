@@ -1,15 +1,8 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.controller.ControllerRequest;
-import dev.ritsem.metadata.topic.ContentDifference;
-import dev.ritsem.metadata.topic.ElectionType;
-import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
-import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
@@ -21,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * The fault that only digests can find: one replica gets another value for a committed record,
@@ -29,11 +21,10 @@ import java.util.stream.Stream;
  * the fault follows the others, in a cluster whose clients have finished.
  *
  * <p>An altered leader is often copied at once, by a follower that loses its directory or by added
- * replicas. If that leaves no majority, the operator decides for an intact replica.
+ * replicas. That can leave no majority: see {@link DifferenceRemedy}.
  */
 final class AlteredRecord {
   private static final int REPLICAS_MIN = 3;
-  private static final int OPERATOR_MS = 500;
 
   private final Cluster cluster;
   private final ObservedPartition partition;
@@ -64,19 +55,9 @@ final class AlteredRecord {
 
   /** Until the earlier copies are confirmed, they have no vote. */
   static boolean areCopiesConfirmed(Cluster cluster) {
-    for (ObservedPartition partition : cluster.observer().clientPartitions()) {
-      List<BrokerId> replicas = cluster.observer().registration(partition).replicas();
-      for (BrokerId broker : replicas) {
-        SimulatedDisk disk = cluster.machine(broker).disk();
-        if (replicas.size() >= REPLICAS_MIN
-            && partition.scanner(broker).directories(disk).stream()
-                .flatMap(directory -> disk.filesBelow(directory).stream())
-                .anyMatch(file -> file.toString().endsWith(".copied"))) {
-          return false;
-        }
-      }
-    }
-    return true;
+    return cluster.observer().clientPartitions().stream()
+        .filter(one -> cluster.observer().registration(one).replicas().size() >= REPLICAS_MIN)
+        .noneMatch(one -> DifferenceRemedy.hasCopies(cluster, one));
   }
 
   private boolean inject() {
@@ -95,7 +76,6 @@ final class AlteredRecord {
       addReplicas();
     } else {
       loseDirectory(replicas.get(0));
-      decideWithoutMajority(replicas.get(1));
     }
     return true;
   }
@@ -104,7 +84,7 @@ final class AlteredRecord {
     cluster.trace().fault("%s is to be on all brokers".formatted(partition.log()));
     List<BrokerId> before = registration().replicas();
     cluster.brokers().stream().filter(id -> !before.contains(id)).forEach(partition::harm);
-    reassign(cluster.brokers());
+    Operator.reassign(cluster, partition, cluster.brokers());
   }
 
   private void loseDirectory(BrokerId follower) {
@@ -116,33 +96,6 @@ final class AlteredRecord {
     partition.harm(follower);
     disk.loseDirectory(directory);
     cluster.start(follower);
-  }
-
-  private void decideWithoutMajority(BrokerId intact) {
-    PartitionRegistration now = registration();
-    ContentDifference difference = now.recovery().difference();
-    List<TopicPartition> named = List.of(partition.id().topicPartition());
-    if (difference != null && !difference.outvoted()) {
-      if (!now.preferredLeader().equals(intact)) {
-        reassign(Stream.concat(Stream.of(intact), now.replicas().stream()).distinct().toList());
-      } else {
-        ask(
-            new ElectLeaders(
-                now.isLedBy(intact) ? ElectionType.UNCLEAN : ElectionType.PREFERRED, named));
-      }
-    }
-    cluster.scheduler().afterMs(OPERATOR_MS, () -> decideWithoutMajority(intact));
-  }
-
-  private void reassign(List<BrokerId> target) {
-    NewReassignment reassignment =
-        new NewReassignment(
-            partition.id().topicPartition(), target.stream().map(BrokerId::value).toList());
-    ask(new AlterReassignments(List.of(reassignment), /* factorMayChange= */ true));
-  }
-
-  private void ask(ControllerRequest<?> request) {
-    Operator.ask(cluster, request);
   }
 
   private PartitionRegistration registration() {

@@ -368,4 +368,11 @@ final class Operator {
   private <T> T any(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
+
+  static void reassign(Cluster cluster, ObservedPartition partition, List<BrokerId> target) {
+    NewReassignment reassignment =
+        new NewReassignment(
+            partition.id().topicPartition(), target.stream().map(BrokerId::value).toList());
+    ask(cluster, new AlterReassignments(List.of(reassignment), /* factorMayChange= */ true));
+  }
 }

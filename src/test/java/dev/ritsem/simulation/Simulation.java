@@ -164,6 +164,7 @@ final class Simulation {
     faults.repair();
     operator.stop();
     workload.end();
+    DifferenceRemedy.watch(cluster);
     Convergence convergence = new Convergence(cluster, workload);
     await(convergence, log);
     if (cluster.random().nextInt(ONE_IN_ALTERED) == 0) {

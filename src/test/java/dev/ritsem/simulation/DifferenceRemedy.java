@@ -1,0 +1,68 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.topic.ContentDifference;
+import dev.ritsem.metadata.topic.ElectionType;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
+import dev.ritsem.model.BrokerId;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the operator does when replicas differ and too few of them can vote: makes an intact replica
+ * the leader, and decides for its records. Where a majority is possible, the cluster gets no help.
+ */
+final class DifferenceRemedy {
+  private static final int LOOK_MS = 500;
+  private static final int VOTERS_MIN = 3;
+
+  private DifferenceRemedy() {}
+
+  static void watch(Cluster cluster) {
+    cluster.observer().partitions().forEach(partition -> decide(cluster, partition));
+    cluster.scheduler().afterMs(LOOK_MS, () -> watch(cluster));
+  }
+
+  /** Whether a replica has copied records that no comparison has confirmed yet. */
+  static boolean hasCopies(Cluster cluster, ObservedPartition partition) {
+    for (BrokerId broker : cluster.observer().registration(partition).replicas()) {
+      SimulatedDisk disk = cluster.machine(broker).disk();
+      if (partition.scanner(broker).directories(disk).stream()
+          .flatMap(directory -> disk.filesBelow(directory).stream())
+          .anyMatch(file -> file.toString().endsWith(".copied"))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void decide(Cluster cluster, ObservedPartition partition) {
+    PartitionRegistration now = cluster.observer().registration(partition);
+    ContentDifference difference = now.recovery().difference();
+    if (difference == null
+        || difference.outvoted()
+        || !now.addingReplicas().isEmpty()
+        || (now.replicas().size() >= VOTERS_MIN && !hasCopies(cluster, partition))) {
+      return;
+    }
+    now.isr().stream()
+        .filter(
+            broker -> partition.defect(partition.files(broker), partition.deletedBefore()) == null)
+        .findFirst()
+        .ifPresent(intact -> decideFor(cluster, partition, intact));
+  }
+
+  private static void decideFor(Cluster cluster, ObservedPartition partition, BrokerId intact) {
+    PartitionRegistration now = cluster.observer().registration(partition);
+    if (now.isLedBy(intact) || now.preferredLeader().equals(intact)) {
+      ElectionType type = now.isLedBy(intact) ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
+      Operator.ask(cluster, new ElectLeaders(type, List.of(partition.id().topicPartition())));
+    } else {
+      Operator.reassign(
+          cluster,
+          partition,
+          Stream.concat(Stream.of(intact), now.replicas().stream()).distinct().toList());
+    }
+  }
+}

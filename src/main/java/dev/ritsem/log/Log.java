@@ -500,14 +500,18 @@ public final class Log implements Checkpointed {
   /**
    * Whether the log was neither read nor written between the last two calls of {@link
    * #closeIdleFiles}, nor written since, and nothing is lost if it is closed now: all records are
-   * committed, no transaction is open, and no deleted file waits for its removal. Any thread.
+   * committed, no transaction is open, and no background work waits for it. Any thread.
    */
   public boolean isUnused() {
     return unused
         && view.logEndOffset() == endAtIdleCheck
         && ClosedLog.canDescribe(view, config)
-        && chain.deleted().isEmpty()
-        && !integrity.isSuspect();
+        && !awaitsAttention();
+  }
+
+  /** Whether files wait for their removal, damage for a repair, or copies for a comparison. */
+  private boolean awaitsAttention() {
+    return !chain.deleted().isEmpty() || integrity.isSuspect() || copyMark.exists();
   }
 
   /** Forgets producers that have been silent for too long. */
@@ -586,7 +590,7 @@ public final class Log implements Checkpointed {
 
   @Override
   public @Nullable ClosedLog closed() {
-    return closed && broken == null && !integrity.isSuspect() && chain.deleted().isEmpty()
+    return closed && broken == null && !awaitsAttention()
         ? ClosedLog.of(id, view, config, recoveryPoint(), clock.nowMs())
         : null;
   }

@@ -10,6 +10,7 @@ import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.WireException;
@@ -185,6 +186,20 @@ class ClosedLogsTest {
     log.closeIdleFiles();
     assertThat(log.isUnused()).isTrue();
     append(log, 0, "b".repeat(100));
+    log.closeIdleFiles();
+    log.closeIdleFiles();
+    assertThat(log.isUnused()).isFalse();
+    stop(directory, log);
+
+    assertThat(start().takeClosed(ID)).isNull();
+  }
+
+  @Test
+  void aLogWithUnconfirmedCopiesStaysOpen() {
+    LogDirectory directory = start();
+    Log log = open(directory);
+    append(log, 0, "a");
+    log.copyMark().add(new OffsetRange(0, 1));
     log.closeIdleFiles();
     log.closeIdleFiles();
     assertThat(log.isUnused()).isFalse();

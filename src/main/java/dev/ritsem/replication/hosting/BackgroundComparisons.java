@@ -116,10 +116,10 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
       Log log = replica.log();
       if (log != null && log.digests().takeRecovered()) {
         schedule.add(replica.id(), 0, nowMs);
-      } else if (log != null
-          && log.copyMark().exists()
-          && !awaitsScrub(log)
-          && isReplicated(replica.id())) {
+      } else if (log != null && log.copyMark().exists() && isOnlyReplica(replica.id())) {
+        // The only replica has nothing to differ from.
+        confirm(replica.id(), OffsetRange.startingAt(0));
+      } else if (log != null && log.copyMark().exists() && !awaitsScrub(log)) {
         schedule.add(replica.id(), log.copyMark().from(), nowMs);
       }
     }
@@ -136,6 +136,11 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   private boolean isReplicated(TopicIdPartition id) {
     PartitionRegistration partition = parts.registration(id);
     return partition != null && partition.replicas().size() > 1;
+  }
+
+  private boolean isOnlyReplica(TopicIdPartition id) {
+    PartitionRegistration partition = parts.registration(id);
+    return partition != null && partition.replicas().size() == 1;
   }
 
   private boolean isInSync(TopicIdPartition id) {

@@ -22,7 +22,7 @@ enum Exclusion {
   UNCOMMITTED_RECORDS("Corrupt unreplicated records can block writes"),
   /** The end of the log remains on a replica for which an election waits. */
   UNAWAITED_REPLICAS("Elections do not always wait for out-of-sync replicas"),
-  /** One replica of a compacted log keeps all records. */
+  /** One replica of a compacted log keeps all records, and has no damage. */
   COMPACTED_RANGES("Compacted topics may need one fully intact replica"),
   /** Records keep an intact copy even after retention may have deleted it on another replica. */
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),

@@ -195,6 +195,7 @@ final class FaultBudget {
 
   private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {
     return brokers.stream()
+        .filter(broker -> partition.files(broker).garbage().isEmpty())
         .anyMatch(broker -> partition.log().firstMissingIn(copies(partition, List.of(broker))) < 0);
   }
 

@@ -46,7 +46,7 @@ enum Exclusion {
   UNWITNESSED_BACKUP("A restored voter needs a witness"),
   /**
    * Copies on the replicas that a reassignment adds do not count, nor do those that it removes once
-   * the final comparison has begun.
+   * the final comparison has begun. No replica is removed while an object is damaged.
    */
   REASSIGNED_COPIES("A reassignment verifies the remaining replicas only once");
 

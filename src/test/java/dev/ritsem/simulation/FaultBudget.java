@@ -121,7 +121,10 @@ final class FaultBudget {
   boolean takeObjectDamage(ObservedPartition partition, OffsetRange offsets) {
     BitSet lost = new BitSet();
     lost.set((int) offsets.from(), (int) offsets.to());
-    holders(partition).forEach(broker -> lost.andNot(survivors(partition, broker).offsets()));
+    List<BrokerId> removed = observer.registration(partition).removingReplicas();
+    holders(partition).stream()
+        .filter(broker -> !(Exclusion.REASSIGNED_COPIES.applies() && removed.contains(broker)))
+        .forEach(broker -> lost.andNot(survivors(partition, broker).offsets()));
     if (!lost.isEmpty()) {
       return false;
     }

@@ -166,6 +166,14 @@ final class ObservedPartition {
     harmedInTier.set((int) offsets.from(), (int) offsets.to());
   }
 
+  /** Whether an object that a fault has damaged is not replaced yet. */
+  boolean hasDamagedObject() {
+    BitSet lost = log.requiredFrom(log.deletableBefore());
+    lost.and(harmedInTier);
+    lost.andNot(tierFiles().intact());
+    return !lost.isEmpty();
+  }
+
   /** A fault is about to take bytes from a disk. */
   void harm(BrokerId broker) {
     long end = log.endOffset();

@@ -155,6 +155,9 @@ final class Operator {
 
   /** Other replicas, or the same in another order. */
   private void reassign(ObservedPartition partition, List<BrokerId> candidates, int factor) {
+    if (Exclusion.REASSIGNED_COPIES.applies() && partition.hasDamagedObject()) {
+      return;
+    }
     List<BrokerId> brokers = new ArrayList<>(candidates);
     Collections.shuffle(brokers, random);
     List<BrokerId> target = brokers.subList(0, factor);

@@ -6,6 +6,7 @@ import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.simulation.invariant.ScannedReplica;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,10 +48,14 @@ final class DifferenceRemedy {
       return;
     }
     now.isr().stream()
-        .filter(
-            broker -> partition.defect(partition.files(broker), partition.deletedBefore()) == null)
+        .filter(broker -> isIntact(partition, partition.sight(broker).files()))
         .findFirst()
         .ifPresent(intact -> decideFor(cluster, partition, intact));
+  }
+
+  private static boolean isIntact(ObservedPartition partition, ScannedReplica files) {
+    return files.uncommitted().isEmpty()
+        && partition.defect(files, partition.log().deletableBefore()) == null;
   }
 
   private static void decideFor(Cluster cluster, ObservedPartition partition, BrokerId intact) {

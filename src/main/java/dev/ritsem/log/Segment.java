@@ -491,9 +491,7 @@ final class Segment {
     health.removed();
     // The .log goes first: an index without records is swept away at the next start, records
     // without an index would be given a new one.
-    if (disk.exists(file.path())) {
-      file.rename(records);
-    }
+    file.retire(records);
     for (IndexFile index : indexFiles()) {
       index.rename(LogFileNames.withSuffix(index.path(), LogFileNames.DELETED));
     }

@@ -114,6 +114,16 @@ final class SegmentFile {
     }
   }
 
+  /**
+   * Like {@link #rename}. A missing file gives up its name too, because another one may take it.
+   */
+  synchronized void retire(Path to) throws IOException {
+    if (disk.exists(path)) {
+      rename(to);
+    }
+    path = to;
+  }
+
   /** Renames the file; its holders can go on. */
   synchronized void rename(Path to) throws IOException {
     Removal.rename(disk, path, to);

@@ -21,6 +21,25 @@ class LogTruncationTest extends LogFixture {
   private static final long PRODUCER = 7;
 
   @Test
+  void theDeletionOfAMissingSegmentSparesALaterOneOfItsName() {
+    append("a");
+    log.roll();
+    append("b");
+    log.roll();
+    disk.lose(LogFileNames.file(DIRECTORY, 1, LogFileNames.LOG));
+    log.truncateTo(0);
+    append("c");
+    log.roll();
+    append("d");
+
+    clock.advanceMs(config.fileDeleteDelayMs());
+    log.removeDeletedFiles();
+    closeAndReopen();
+
+    assertThat(values(0)).containsExactly("c", "d");
+  }
+
+  @Test
   void aTruncatedBatchIsNoDuplicateWhenItsProducerSendsItAgain() {
     append("a");
     produce(0);

@@ -300,8 +300,8 @@ final class ClusterObserver {
     partitions.values().forEach(partition -> partition.log().decided(end));
   }
 
-  void consumedDamage(TopicIdPartition partition, long offset) {
-    report(partition, (invariant, log) -> invariant.consumedDamage(log, offset));
+  void consumedDamage(TopicIdPartition partition, long offset, long statedOffset) {
+    report(partition, (invariant, log) -> invariant.consumedDamage(log, offset, statedOffset));
   }
 
   void consumedCommitted(

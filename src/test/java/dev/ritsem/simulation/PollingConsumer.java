@@ -88,10 +88,14 @@ final class PollingConsumer {
       return;
     }
     List<StoredBatch> batches = verified(fetched.records());
-    if (batches.stream().mapToInt(StoredBatch::sizeInBytes).sum() < fetched.records().remaining()) {
+    ByteBuffer records = fetched.records();
+    int damagedAt = records.position() + batches.stream().mapToInt(StoredBatch::sizeInBytes).sum();
+    if (damagedAt < records.limit()) {
+      long next = batches.isEmpty() ? from : batches.get(batches.size() - 1).nextOffset();
       observer.consumedDamage(
           client.partition(),
-          batches.isEmpty() ? from : batches.get(batches.size() - 1).nextOffset());
+          next,
+          damagedAt + Long.BYTES <= records.limit() ? records.getLong(damagedAt) : next);
     }
     observer.consumed(client.partition(), from, batches);
     if (readCommitted) {

@@ -110,7 +110,7 @@ public interface Invariant {
   default void offsetFetched(String group, long offset) {}
 
   /** A consumer has received bytes that are no batch with a valid checksum. */
-  default void consumedDamage(CommittedLog log, long offset) {}
+  default void consumedDamage(CommittedLog log, long offset, long statedOffset) {}
 
   /** A fault has changed the segments of a replica in a way that checksums may not reveal. */
   default void segmentsAltered(CommittedLog log) {}

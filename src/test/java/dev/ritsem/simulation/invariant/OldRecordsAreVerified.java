@@ -18,8 +18,11 @@ public final class OldRecordsAreVerified implements Invariant {
   }
 
   @Override
-  public void consumedDamage(CommittedLog log, long offset) {
-    if (!excused(log).get((int) offset)) {
+  public void consumedDamage(CommittedLog log, long offset, long statedOffset) {
+    // A batch whose last offset is too high is also sent in the place of later ones.
+    boolean isEarlierBatch =
+        statedOffset >= 0 && statedOffset < offset && excused(log).get((int) statedOffset);
+    if (!excused(log).get((int) offset) && !isEarlierBatch) {
       throw new Violation(
           OldRecordsAreVerified.class,
           "a consumer of %s got damaged bytes for offset %d".formatted(log, offset));

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The accepted loss of damaged offsets, and the transactions that were open there. */
@@ -66,6 +67,20 @@ class DamageDiscardTest extends LogFixture {
     acceptLoss();
 
     assertThat(committedOffsets()).containsExactly(6L);
+  }
+
+  @Test
+  void transactionsWithSeveralBatchesAreAbortedInThePlaceOfTheirLastOnes() throws IOException {
+    LongStream.of(1, 2, 3).forEach(producer -> write(producer, 0));
+    LongStream.of(3, 2, 1).forEach(producer -> write(producer, 1));
+    LongStream.of(1, 2, 3).forEach(producer -> end(producer, ControlRecordType.COMMIT));
+    write(1, 2);
+    end(1, ControlRecordType.COMMIT);
+    damage(6);
+
+    acceptLoss();
+
+    assertThat(committedOffsets()).containsExactly(9L);
   }
 
   @Test
@@ -157,6 +172,7 @@ class DamageDiscardTest extends LogFixture {
   private void acceptLoss() {
     for (int round = 0; round < 2 && log.integrity().isSuspect(); round++) {
       new LogRepair.Patch(log.integrity().discard(log.integrity().patches())).run(log);
+      assertThat(disk.openFiles()).isZero();
       log = open(state());
     }
     assertThat(log.integrity().isSuspect()).isFalse();

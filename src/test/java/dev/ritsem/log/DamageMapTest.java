@@ -70,6 +70,7 @@ class DamageMapTest {
           100 101? 238 239           |     | 102  | 100 238 239
           100 101? 239 240           |     | 102  | 100
           100 101 102? 100 101 105 106 |   | 100  | 100 101 105 106
+          100 101? 900 901           |     | 900  | 100 900 901
           100 101? 900 901           |     | 902  | 100 900 901
           100 101! 900 901           |     | 103  | 100
           100 110 120 121            |     | 115  | 100 110 120 121
@@ -106,6 +107,38 @@ class DamageMapTest {
 
     compacted = true;
     assertThat(intact(segment, 200, 200)).isEqualTo("100 110 130");
+  }
+
+  @Test
+  void aConfirmedOffsetDecidesBetweenTwoBatches() throws IOException {
+    compacted = true;
+
+    assertThat(intact(segment("100e2 110e1"), 200, 200)).isEqualTo("100");
+  }
+
+  @Test
+  void theLargestPossibleLengthMayBeThatOfATornBatch() throws IOException {
+    byte[] segment = lengthened(segment("100 101! 102 103"), 69, (1 << 20) - 69);
+
+    assertThat(intact(segment, OPEN, BASE)).isEqualTo("100");
+  }
+
+  @Test
+  void aCompleteSegmentIsNotTornEvenIfItEndsWithAPage() throws IOException {
+    byte[] segment = lengthened(Arrays.copyOf(segment("100 101 102"), 4_096), 0, 9_000);
+
+    assertThat(intact(segment, 103, 103)).isEqualTo("101 102");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99, false", "100, true", "101, false"})
+  void adjacentRunsShareNoOffset(long offset, boolean shares) {
+    assertThat(runAt(100).sharesOffsetsWith(runAt(offset))).isEqualTo(shares);
+  }
+
+  private static BatchRun runAt(long offset) {
+    return BatchRun.of(
+        RecordBatch.at(ByteBuffer.wrap(batch(offset, 0)), 0), 0, BatchRun.Evidence.NONE, false);
   }
 
   /** A misdirected copy of later batches can pass for the result of a compaction. */

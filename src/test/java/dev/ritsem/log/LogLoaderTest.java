@@ -1,15 +1,18 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.testing.OldMessages;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -303,6 +306,7 @@ class LogLoaderTest extends LogFixture {
   @Test
   void aTransactionIndexThatIsRebuiltBelowTheRecoveryPointIsDurable() throws IOException {
     Path index = file(4, LogFileNames.TRANSACTION_INDEX);
+    disk.put(index, new byte[0]);
 
     crashAndOpen(new OpenState(false, 6, 0, END));
     disk.forceDirectory(DIRECTORY);
@@ -330,6 +334,64 @@ class LogLoaderTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(END);
     assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void onlyTheFirstSnapshotKeepsItsCopy() {
+    Path first = DIRECTORY.resolve(ProducerSnapshots.copyName(0));
+    Path other = DIRECTORY.resolve(ProducerSnapshots.copyName(2));
+    disk.put(first, new byte[0]);
+    disk.put(other, new byte[0]);
+
+    closeAndReopen();
+
+    assertThat(disk.files()).contains(first).doesNotContain(other);
+  }
+
+  @Test
+  void aReplayFromOffsetZeroNeedsNoSnapshot() {
+    crashAndOpen(OpenState.UNKNOWN);
+
+    assertThat(log.published().segments().get(0).health().lacksSnapshot()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplayFromALaterFirstSegmentMissesItsSnapshot(boolean isLost) {
+    log.deleteRecordsBefore(2);
+    log.applyRetention();
+    if (isLost) {
+      disk.lose(file(2, LogFileNames.PRODUCER_SNAPSHOT));
+      disk.lose(DIRECTORY.resolve(ProducerSnapshots.copyName(2)));
+    }
+
+    crashAndOpen(new OpenState(false, 0, 2, END));
+
+    assertThat(log.published().segments().get(0).health().lacksSnapshot()).isEqualTo(isLost);
+  }
+
+  @Test
+  void aReplayNotesTheUnreadableEndOfASegment() throws IOException {
+    log.close();
+    for (long offset : PartitionFiles.snapshots(disk, DIRECTORY)) {
+      disk.lose(file(offset, LogFileNames.PRODUCER_SNAPSHOT));
+    }
+    Path segment = file(2, LogFileNames.LOG);
+    int marker = RecordBatch.at(ByteBuffer.wrap(disk.content(segment)), 0).sizeInBytes();
+    disk.corrupt(segment, marker + RecordBatch.LENGTH_AT);
+
+    log = open(new OpenState(true, END, 0, END).with(log.integrity().manifest(), 0));
+
+    assertThat(log.integrity().manifest().replayFrom()).isEqualTo(2);
+  }
+
+  @Test
+  void aFlushThatFailsDuringTheStartIsNotedForTheNextOne() {
+    disk.killProcess();
+    disk.failNextFlush(file -> true);
+
+    assertThatThrownBy(() -> open(OpenState.UNKNOWN)).isInstanceOf(LogIoException.class);
+    assertThat(disk.files()).contains(DIRECTORY.resolve("flush-failed"));
   }
 
   private void crashAndOpen(OpenState state) {

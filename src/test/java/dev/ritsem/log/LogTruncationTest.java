@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +38,28 @@ class LogTruncationTest extends LogFixture {
     closeAndReopen();
 
     assertThat(values(0)).containsExactly("c", "d");
+  }
+
+  @Test
+  void truncatedCopiesNeedNoConfirmation() {
+    log.copyMark().add(new OffsetRange(0, 1_000));
+    fill(2);
+
+    log.truncateTo(1);
+
+    assertThat(log.copyMark().confirm(new OffsetRange(0, 1))).isTrue();
+  }
+
+  @Test
+  void aLogThatStartsOverKeepsNoSnapshotOfItsRemovedRecords() {
+    fill(1);
+    log.roll();
+    long end = log.view().logEndOffset();
+
+    log.truncateFullyAndStartAt(end);
+
+    assertThat(disk.files())
+        .doesNotContain(LogFileNames.file(DIRECTORY, end, LogFileNames.PRODUCER_SNAPSHOT));
   }
 
   @Test

@@ -158,6 +158,63 @@ class ManifestCheckTest extends LogFixture {
     assertThat(disk.files()).doesNotContain(segment(6));
   }
 
+  @Test
+  void aLogThatStartsWithinASegmentWithUnnoticedDamageLacksNoFile() throws IOException {
+    disk.corrupt(segment(0), RecordBatch.LENGTH_AT);
+    openWith(unsealed(1, 2, List.of()));
+
+    assertThat(closed(1).baseOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void aDamagedSegmentBeforeTheLogStartDoesNotHideTheMissingFirstOne() {
+    disk.lose(segment(2));
+    openWith(unsealed(2, 4, List.of(0L)));
+
+    assertThat(closed(1).baseOffset()).isEqualTo(2);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+  }
+
+  @Test
+  void offloadedSegmentsWithoutAGapAreLeftToTheRetention() {
+    openOffloadedUpToOffset4(0);
+
+    assertThat(log.integrity().takeAsideDirectories()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true, true", "0, false, false", "4, true, false"})
+  void theFirstSnapshotIsMissedIfEarlierRecordsAreInTheTier(
+      long logStartOffset, boolean isLost, boolean isMissed) {
+    Stream.of(0, 2).forEach(baseOffset -> disk.lose(segment(baseOffset)));
+    if (isLost) {
+      disk.lose(LogFileNames.file(DIRECTORY, 4, LogFileNames.PRODUCER_SNAPSHOT));
+    }
+
+    openOffloadedUpToOffset4(logStartOffset);
+
+    assertThat(closed(0).health().lacksSnapshot()).isEqualTo(isMissed);
+  }
+
+  private void openOffloadedUpToOffset4(long logStartOffset) {
+    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+    openWith(
+        new LogManifest(
+            logStartOffset,
+            4,
+            END,
+            0,
+            manifest.epochs(),
+            manifest.segments().subList(2, 3),
+            List.of(),
+            LogManifest.NO_REPLAY));
+  }
+
+  private static LogManifest unsealed(long start, long flushedOffset, List<Long> damaged) {
+    return new LogManifest(
+        start, start, flushedOffset, 0, List.of(), List.of(), damaged, LogManifest.NO_REPLAY);
+  }
+
   private LogManifest manifest(long flushedOffset, int sealed) {
     return new LogManifest(
         0,
@@ -185,23 +242,15 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.published().segments()).map(Segment::baseOffset).containsExactly(0L, 4L, 6L);
     assertThat(log.integrity().takeAsideDirectories()).hasSize(1);
     assertThat(values(0)).hasSize((int) END);
+    assertThat(disk.files())
+        .doesNotContain(LogFileNames.file(DIRECTORY, 2, LogFileNames.OFFSET_INDEX));
   }
 
   @Test
   void anOldCopyOfAnOffloadedSegmentHidesNoRemoteRecords() {
-    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
     disk.lose(segment(2));
 
-    openWith(
-        new LogManifest(
-            0,
-            4,
-            END,
-            0,
-            manifest.epochs(),
-            manifest.segments().subList(2, 3),
-            List.of(),
-            LogManifest.NO_REPLAY));
+    openOffloadedUpToOffset4(0);
 
     assertThat(log.view().localLogStartOffset()).isEqualTo(4);
     assertThat(log.integrity().isSuspect()).isFalse();

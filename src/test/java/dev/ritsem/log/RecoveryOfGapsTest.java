@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -143,6 +145,77 @@ class RecoveryOfGapsTest extends LogFixture {
     patch.add(TestBatches.placed(7, 0, NOW_MS, "a"));
 
     assertThat(patch.isComplete()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"delete, true, 6", "compact, false, 6", "delete, false, 1"})
+  void aGapBesideDamageInAClosedSegmentNeedsAMarkOrCompaction(
+      String policy, boolean hasMark, long damagedFrom) throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of(policy));
+    copy(0, 0, 5, 10, 11);
+    log.roll();
+    copy(0, 12);
+    disk.corrupt(SEGMENT, disk.content(SEGMENT).length / 2 + RecordBatch.CRC_AT);
+    if (!hasMark) {
+      disk.lose(DIRECTORY.resolve("has-gaps"));
+    }
+
+    killAndOpen(13);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(damagedFrom, 11));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, true"})
+  void theLastSegmentOfKafkasCompactedLogMayHaveGaps(int records, boolean isMarked)
+      throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    fill(records);
+
+    killAndReopen();
+
+    assertThat(GapMark.read(disk, DIRECTORY).exists()).isEqualTo(isMarked);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aClosedSegmentThatBecomesTheLastOneMayHaveGaps(boolean losesActive) throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    fill(2);
+    log.roll();
+    fill(1);
+    log.flush();
+    if (losesActive) {
+      disk.lose(LogFileNames.file(DIRECTORY, 2, LogFileNames.LOG));
+    }
+
+    killAndOpen(3);
+
+    assertThat(GapMark.read(disk, DIRECTORY).exists()).isEqualTo(losesActive);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compact, 1, true", "compact, 2, false", "delete, 1, false"})
+  void aTruncationIntoAClosedSegmentOfACompactedLogAllowsGaps(
+      String policy, long offset, boolean isMarked) throws IOException {
+    log.reconfigure(config.with(TopicSettings.CLEANUP_POLICY, List.of(policy)));
+    copy(0, 0, 1);
+    log.roll();
+    copy(0, 2);
+
+    log.truncateTo(offset);
+
+    assertThat(GapMark.read(disk, DIRECTORY).exists()).isEqualTo(isMarked);
+    assertThat(log.integrity().takeAsideDirectories()).isEmpty();
+  }
+
+  @Test
+  void copiedGapsShowThatTheLogWasCompacted() {
+    copy(0, 0);
+    assertThat(log.cleaning().hasLeftMarks()).isFalse();
+
+    copy(0, 5);
+    assertThat(log.cleaning().hasLeftMarks()).isTrue();
   }
 
   private SegmentPatch patchOfBatchBeforeGap() throws IOException {

@@ -27,6 +27,7 @@ class DigestCalculationTest {
   private static final KeyHashRange KEYS = KeyHashRange.all(42);
 
   private final List<RecordBatch> log = new ArrayList<>();
+  private Compression compression = Compression.GZIP;
   private long end;
 
   @Test
@@ -183,9 +184,44 @@ class DigestCalculationTest {
     assertThat(digest(without(later), scope, KEYS_MAX).value()).isNotEqualTo(whole);
   }
 
+  /** Nodes of different versions compare their digests during a rolling upgrade. */
+  @Test
+  void theDigestsOfALogNeverChange() {
+    compression = Compression.NONE;
+    append(NO_PRODUCER, "=keyless");
+    append(NO_PRODUCER, "a=1", "b=2");
+
+    assertThat(List.of(digest(log, 0).value(), digest(log, 1).value()))
+        .containsExactly(5274880388429290167L, -1176629882638743942L);
+  }
+
+  @Test
+  void anOpenTransactionDoesNotHideAnEarlierOneOfItsProducer() {
+    append(7, "a=1");
+    end(7, ControlRecordType.COMMIT);
+    RecordBatch open = append(7, "a=2");
+
+    assertThat(state(log)).isEqualTo(state(without(open)));
+  }
+
+  @Test
+  void aBatchThatLacksOneRecordWasCompacted() {
+    RecordBatch batch = append(NO_PRODUCER, "a=1", "a=2");
+    batch.buffer().putInt(batch.position() + RecordBatch.RECORDS_COUNT_AT, 1);
+
+    assertThat(digest(log, 0).wasCompacted()).isTrue();
+  }
+
+  @Test
+  void aLogWithoutCompactionIsReadOnce() {
+    append(NO_PRODUCER, "a=1");
+
+    assertThat(new DigestCalculation(scope(KEYS, 0), KEYS_MAX, true).endPass()).isFalse();
+  }
+
   /** Each record is {@code key=value}, a tombstone's key, or {@code =value} without a key. */
   private RecordBatch append(long producerId, String... records) {
-    try (BatchBuilder builder = new BatchBuilder(Compression.GZIP)) {
+    try (BatchBuilder builder = new BatchBuilder(compression)) {
       if (producerId != NO_PRODUCER) {
         builder.producer(producerId, (short) 0, 0).transactional(true);
       }

@@ -228,6 +228,14 @@ class ContentDifferenceTest {
         .isGreaterThan(100L * CborFields.NUMBER_BYTES_MAX);
   }
 
+  @Test
+  void theSizeEstimateCoversEachDeviatingDigest() {
+    ContentDifference difference =
+        new ContentDifference(OFFSETS, Collections.nCopies(100, -1L), ids(0), true);
+
+    assertThat(difference.storedBytesMax()).isGreaterThan(100L * (1 + Long.BYTES));
+  }
+
   /** A letter for each broker; lower case for an unconfirmed copy, a hyphen for no digest. */
   private PartitionRegistration compare(String digests) {
     return cluster.compare("a", 0, digests(digests));

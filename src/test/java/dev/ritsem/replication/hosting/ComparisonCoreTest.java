@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ComparisonCoreTest {
   private static final BrokerId LEADER = new BrokerId(1);
@@ -145,6 +146,59 @@ class ComparisonCoreTest {
     assertThat(((Conclude) round(digest(8, 0))).digests())
         .extracting(ReplicaDigest::isCopy)
         .containsExactly(false, true);
+  }
+
+  @Test
+  void aScrubWaitsAWhileForASuspectLeader() {
+    core = new ComparisonCore(Occasion.SCRUB, new Portion(0, KEYS));
+    SortedMap<BrokerId, LogDigest> offers = new TreeMap<>(Map.of(FOLLOWER, followersOffer));
+    for (int i = 0; i < ComparisonCore.RETRIES_MAX; i++) {
+      assertThat(core.offered(LEADER, BOTH, offers)).isEqualTo(new Repeat(true));
+    }
+
+    assertThat(core.offered(LEADER, BOTH, offers)).isInstanceOf(GiveUp.class);
+  }
+
+  @Test
+  void aReplicaThatCannotReadItsLogIsLeftOutAfterAWhile() {
+    SortedMap<BrokerId, LogDigest> digests = new TreeMap<>(Map.of(LEADER, digest(7, 0)));
+    for (int i = 1; i < ComparisonCore.READINGS_MAX / 2; i++) {
+      assertThat(core.computed(LEADER, read(), digests)).isEqualTo(new Repeat(true));
+    }
+
+    assertThat(core.computed(LEADER, read(), digests)).isInstanceOf(Conclude.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {20, 100})
+  void aCopyOfAllOrNoneOfTheOffsetsNeedsNoExtraRound(long copiedFrom) {
+    followersOffer = offerOfCopy(copiedFrom, /* compacts= */ false);
+    round(digest(8, 0));
+
+    assertThat(round(digest(8, 0))).isInstanceOf(Conclude.class);
+  }
+
+  @Test
+  void theOffsetsAfterAnEarlierCompactionCanBeComparedAlone() {
+    followersOffer = offerOfCopy(60, /* compacts= */ false);
+    core = new ComparisonCore(Occasion.REJOIN, new Portion(60, KEYS));
+    round(digest(8, 60));
+    assertThat(read().scope().offsets()).as("the portion").isEqualTo(new OffsetRange(60, 100));
+
+    round(digest(8, 60));
+    assertThat(read().scope().offsets()).as("the copy").isEqualTo(new OffsetRange(60, 100));
+  }
+
+  @Test
+  void theNewsOfACompactionExcusesOneDifference() {
+    LogDigest compacted =
+        new LogDigest(COMMON, LogDigest.NOT_COPIED, KeyHashRange.END, true, 50, 8);
+    round(digest(8, 50));
+    round(compacted);
+    assertThat(core.hasSeenDifference()).isFalse();
+
+    round(compacted);
+    assertThat(core.hasSeenDifference()).isTrue();
   }
 
   private static LogDigest offerOfCopy(long copiedFrom, boolean compacts) {

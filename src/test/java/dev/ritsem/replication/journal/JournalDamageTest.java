@@ -8,6 +8,7 @@ import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.journal.JournalEntry.Event;
 import dev.ritsem.replication.journal.JournalStore.StoredEvent;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A small journal with every kind of damage. No intact event is lost, no altered one is read, and
@@ -115,6 +119,62 @@ class JournalDamageTest {
       disk.lose(file);
       assertRepaired(disk, file + " missing");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, RecordBatch.PARTITION_LEADER_EPOCH_AT, RecordBatch.HEADER_BYTES})
+  void theEventsBehindADamagedOneAreKept(int position) throws IOException {
+    intact.corrupt(segments(intact).get(2), position);
+
+    assertRepaired(intact, "byte " + position);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, RecordBatch.HEADER_BYTES})
+  void anInterruptedWriteIsRemovedWithTheUnacknowledgedOnesBehindIt(int position)
+      throws IOException {
+    JournalStore killed = open(intact);
+    killed.write(List.of(event("a", EVENTS_PER_ID + 1)));
+    killed.write(List.of(event("b", EVENTS_PER_ID + 1)));
+    intact.killProcess();
+    Path newest = segments(intact).get(3);
+    long bytes = intact.sizeOf(newest);
+    intact.corrupt(newest, position);
+
+    try (CapturedLog log = new CapturedLog(JournalRecovery.class.getName());
+        JournalStore store = open(intact)) {
+      IDS.forEach(id -> assertThat(store.highestSequenceNr(id)).isEqualTo(EVENTS_PER_ID));
+      assertThat(log.lines()).singleElement().asString().contains("the last " + bytes + " bytes");
+    }
+    assertThat(intact.sizeOf(newest)).isZero();
+    assertThat(repairs).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewSegmentComesAfterTheLostOnes(boolean hasCheckpoint) throws IOException {
+    Path newest = segments(intact).get(2);
+    if (hasCheckpoint) {
+      segments(intact).forEach(intact::lose);
+    } else {
+      intact.put(newest, new byte[SEGMENT_BYTES]);
+      intact.lose(CHECKPOINT);
+    }
+    open(intact).close();
+
+    assertThat(Collections.max(segments(intact))).isGreaterThan(newest);
+  }
+
+  @Test
+  void anEmptySegmentMayBeMissingOnTheDiskOrInTheCheckpoint() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    open(disk).close();
+    segments(disk).forEach(disk::lose);
+    open(disk).close();
+    disk.lose(CHECKPOINT);
+    open(disk).close();
+
+    assertThat(repairs).hasValue(0);
   }
 
   @Test

@@ -203,6 +203,19 @@ class FollowerResponsesTest {
             new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 1, RecordsSlice.EMPTY));
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 0, false", "3, 1, true", "2, 0, true"})
+  void recordsThatAreCommittedOrOfAnEarlierLeaderAreMarkedAsCopies(
+      int epoch, long highWatermark, boolean isCopy) {
+    Log leaders = open(OpenState.UNKNOWN);
+    leaders.appendAsLeader(Batches.of("a"), epoch);
+    RecordsSlice records = leaders.view().read(0, 1, true, 1).records();
+
+    respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, highWatermark, 0, records));
+
+    assertThat(log.copyMark().exists()).isEqualTo(isCopy);
+  }
+
   /** Appends and commits one record in each of these leader epochs. */
   private void commit(int... epochs) {
     for (int epoch : epochs) {

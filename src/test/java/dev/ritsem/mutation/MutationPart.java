@@ -25,7 +25,7 @@ record MutationPart(
       List<String> words = List.of(line.split(" +", -1));
       List<String> values = words.subList(1, words.size());
       switch (words.get(0)) {
-        case "", "#" -> {}
+        case "", "#", "seeds" -> {}
         case "threshold" -> thresholdPercent = Integer.parseInt(values.get(0));
         case "classes" -> classes.addAll(values);
         case "tests" -> tests.addAll(values);

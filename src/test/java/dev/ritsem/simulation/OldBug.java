@@ -111,7 +111,7 @@ enum OldBug {
   /** A takeover approves old message formats, and the recovery takes them for damage. */
   OLD_MESSAGE_FORMATS(
       scenario -> true,
-      "records of an accepted log|are damaged on this broker",
+      "records of an accepted log",
       new SourceEdit("log.OldFormatScan", "(magic == 0 || magic == 1)", "false")) {
     @Override
     SimulationContract<?> simulation() {
@@ -241,6 +241,7 @@ enum OldBug {
       scenario -> !scenario.tiered() && has(scenario, Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK),
       "OldRecordsAreVerified|ConsumersMissNothing|the consumer is at",
       Edits.notScrubbed(ClusterScenario.TOPIC),
+      Edits.DIGESTS_REPORT_NO_DAMAGE,
       Edits.readUnverified(ClusterScenario.TOPIC),
       Edits.FOLLOWER_REPORTS_IGNORED),
 

@@ -58,13 +58,25 @@ final class FailedFlush {
   }
 
   private static void rewrite(Disk disk, Path path) throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try (DiskFile file = disk.open(path)) {
+      ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
       for (long position = 0; position < file.size(); position += BUFFER_BYTES) {
-        BadSectors.read(file, buffer.clear(), position);
-        file.write(buffer.flip(), position);
+        rewrite(file, position, buffer);
       }
       file.force();
+    }
+  }
+
+  /** Leaves unreadable sectors alone, because the disk may yet return them. */
+  private static void rewrite(DiskFile file, long position, ByteBuffer buffer) throws IOException {
+    int bytes = buffer.capacity();
+    if (BadSectors.areAbsent(file, position, position + bytes)) {
+      file.read(buffer.clear(), position);
+      file.write(buffer.flip(), position);
+    } else if (bytes > BadSectors.SECTOR_BYTES) {
+      ByteBuffer half = buffer.clear().slice(0, bytes / 2);
+      rewrite(file, position, half);
+      rewrite(file, position + bytes / 2, half);
     }
   }
 }

@@ -28,4 +28,19 @@ class FailedFlushTest extends LogFixture {
       assertThat(durable.content(file)).isEqualTo(disk.content(file));
     }
   }
+
+  @Test
+  void aSectorThatCannotBeReadIsNotOverwritten() throws IOException {
+    fill(10);
+    Path file = log.published().segments().get(0).file().path();
+    byte[] intact = disk.content(file);
+    disk.failNextFlush(file::equals);
+    assertThatThrownBy(log::flush).isInstanceOf(BrokenLogException.class);
+    disk.breakSector(file, 0);
+
+    disk.killProcess();
+    log = open(new OpenState(false, 0, 0, 10));
+
+    assertThat(disk.content(file)).isEqualTo(intact);
+  }
 }

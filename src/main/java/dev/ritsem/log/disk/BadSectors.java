@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * are located and repaired like any other damage, and the batches beside them stay readable.
  */
 public final class BadSectors {
-  private static final int SECTOR_BYTES = 512;
+  public static final int SECTOR_BYTES = 512;
 
   /** With more in one read, the disk has failed and not a part of the file. */
   private static final int BAD_SECTORS_MAX = 64;

@@ -94,7 +94,12 @@ final class LogTruncation {
         log.logStartOffset(),
         () -> {
           log.integrity().setAsideUnknownSegments();
-          return empty(offset, /* setsAside= */ true);
+          long endOffset = empty(offset, /* setsAside= */ true);
+          if (log.config().compacts()) {
+            // The leader may have purged the markers of the transactions that were open there.
+            snapshots.remove(offset);
+          }
+          return endOffset;
         });
     log.integrity().requireEnd(committed > offset ? committed : 0);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -169,6 +170,22 @@ class LogTruncationTest extends LogFixture {
     assertThat(log.view().logEndOffset()).isEqualTo(2);
     assertThat(log.integrity().requiredEnd()).isEqualTo(requiredEnd);
     assertThat(log.integrity().takeAsideDirectories()).isNotEmpty();
+  }
+
+  @Test
+  void aCompactedLogThatIsSetAsideForgetsTheTransactionsBeforeItsFirstSegment() {
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 0);
+    log.roll();
+    log.appendAsLeader(TestBatches.marker(7, ControlRecordType.ABORT, NOW_MS), 0);
+    log.advanceHighWatermark(2);
+    log.flush();
+    log.deleteRecordsBefore(1);
+    assertThat(log.applyRetention()).isOne();
+    log.reconfigure(config.with(TopicSettings.CLEANUP_POLICY, List.of("compact", "delete")));
+
+    log.setAsideAll();
+
+    assertThat(log.hasOpenTransaction(7, (short) 0)).isFalse();
   }
 
   @Test

@@ -12,10 +12,12 @@ import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.protocol.WireIds;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.ReplicaStatus;
 import dev.ritsem.replication.Role;
+import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
 import dev.ritsem.simulation.invariant.Invariant;
@@ -193,7 +195,7 @@ final class ClusterObserver {
       commit(partition, broker, led.view());
     }
     if (open != null) {
-      if (leads) {
+      if (leads || partition.hasLedUnseen(broker, open.view())) {
         commit(partition, broker, open.view());
       }
       expire(partition);
@@ -284,6 +286,18 @@ final class ClusterObserver {
 
   void acknowledged(TopicIdPartition partition, StoredBatch batch) {
     report(partition, (invariant, log) -> invariant.acknowledged(log, batch));
+  }
+
+  /** A batch was acknowledged, or called a duplicate without an offset. */
+  void answered(TopicIdPartition partition, ProducedBatch batch, AtOffset result) {
+    if (result.succeeded()) {
+      acknowledged(partition, batch.storedAs(result));
+    } else {
+      RecordBatch sent = RecordBatch.at(batch.bytes(), 0);
+      report(
+          partition,
+          (invariant, log) -> invariant.duplicate(log, sent.producerId(), sent.baseSequence()));
+    }
   }
 
   void refused(TopicIdPartition partition, long producerId, int baseSequence, ErrorCode error) {

@@ -104,11 +104,9 @@ final class IdempotentProducer implements SimulatedProducer {
   }
 
   private void onAnswer(Batch batch, AtOffset result) {
-    if (result.succeeded()) {
+    if (result.succeeded() || result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
       // The answer to an earlier attempt is as much of a promise as the first one.
-      observer.acknowledged(client.partition(), batch.produced.storedAs(result));
-      onAcknowledged(batch);
-    } else if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
+      observer.answered(client.partition(), batch.produced, result);
       onAcknowledged(batch);
     } else {
       lastError = result.error();

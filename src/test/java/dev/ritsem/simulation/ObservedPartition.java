@@ -174,6 +174,13 @@ final class ObservedPartition {
     return !lost.isEmpty();
   }
 
+  /** An idle leader can take its role, commit the appends that waited, and resign in one action. */
+  boolean hasLedUnseen(BrokerId broker, LogView view) {
+    return !lossAccepted
+        && view.highWatermark() > log.endOffset()
+        && isKnownToLead(broker, view.latestEpoch());
+  }
+
   /** A fault is about to take bytes from a disk. */
   void harm(BrokerId broker) {
     long end = log.endOffset();

@@ -132,8 +132,8 @@ final class PipeliningProducer implements SimulatedProducer {
 
   private void onAnswer(ProducedBatch batch, AtOffset result) {
     inFlight.remove(batch);
-    if (result.succeeded()) {
-      observer.acknowledged(client.partition(), batch.storedAs(result));
+    if (result.succeeded() || result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
+      observer.answered(client.partition(), batch, result);
       // Earlier batches are stored too, even if the producer received an error for them.
       while (!outstanding.isEmpty() && outstanding.get(0).number() <= batch.number()) {
         outstanding.remove(0);

@@ -153,7 +153,8 @@ public final class ProducerStates {
    * @return the remembered batch, if the first one is a repeat: then nothing is to be appended. For
    *     a marker that is one, the last record of the log
    * @throws WireException OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE
-   *     or TRANSACTION_COORDINATOR_FENCED; NOT_ENOUGH_REPLICAS to have a first batch sent again
+   *     or TRANSACTION_COORDINATOR_FENCED; NOT_ENOUGH_REPLICAS to have a first batch sent again;
+   *     DUPLICATE_SEQUENCE_NUMBER for a repeat whose offset is unknown
    */
   public @Nullable ProducerBatch check(ByteBuffer batches, TransactionTerms terms) {
     RecordBatch first = RecordBatch.at(batches, batches.position());
@@ -509,11 +510,12 @@ public final class ProducerStates {
       return;
     }
     if (hasDeletedRecords && known.hasMissed(batch)) {
-      // The batch was deleted before this replica could copy or repair it. The producer learns
-      // that it is stored when it repeats a later one.
+      // A leader accepted the later batches after this one. It was deleted before this replica
+      // could
+      // copy or repair it, so its offset is unknown.
       throw new WireException(
-          ErrorCode.NOT_ENOUGH_REPLICAS,
-          "Sequence %d of producer %d may repeat a batch that was deleted from partition %s: retry"
+          ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
+          "Sequence %d of producer %d repeats a batch that was deleted from partition %s"
               .formatted(firstSequence, batch.producerId(), partition));
     }
     if (!known.isNext(firstSequence)) {

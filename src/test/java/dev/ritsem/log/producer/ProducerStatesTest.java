@@ -161,11 +161,11 @@ class ProducerStatesTest {
   }
 
   @Test
-  void aBatchThatMayHaveBeenDeletedBeforeTheLogWasCopiedIsRetried() {
+  void aBatchThatWasDeletedBeforeTheLogWasCopiedIsADuplicate() {
     nextOffset = 28;
     producers.logStartsAt(28);
     appendAtSecondTry(batch(0, 12, 1));
-    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> check(batch(0, 9, 3)));
+    assertRefused(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, () -> check(batch(0, 9, 3)));
     assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 12, 2)));
     assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 14, 1)));
     for (int sequence = 13; sequence < 17; sequence++) {
@@ -195,7 +195,7 @@ class ProducerStatesTest {
 
     producers.logStartsAt(3);
     producers.update(RecordBatch.at(placed(batch(0, 3, 1), 3), 0), null);
-    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> check(batch(0, 1, 1)));
+    assertRefused(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, () -> check(batch(0, 1, 1)));
   }
 
   private static ByteBuffer placed(ByteBuffer batch, long offset) {

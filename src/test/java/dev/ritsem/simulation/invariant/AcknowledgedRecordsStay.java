@@ -25,6 +25,17 @@ public final class AcknowledgedRecordsStay implements Invariant {
   }
 
   @Override
+  public void duplicate(CommittedLog log, long producerId, int baseSequence) {
+    if (log.batches().stream()
+        .noneMatch(
+            batch -> batch.producerId() == producerId && batch.baseSequence() == baseSequence)) {
+      throw violation(
+          "sequence %d of producer %d was called a duplicate, but is not committed in %s"
+              .formatted(baseSequence, producerId, log));
+    }
+  }
+
+  @Override
   public void leads(CommittedLog log, ReplicaSight leader, int leaderEpoch, long endOffset) {
     long acknowledged =
         endsOf(log).headMap(leaderEpoch).values().stream().max(Long::compare).orElse(0L);

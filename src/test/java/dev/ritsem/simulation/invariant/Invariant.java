@@ -106,6 +106,9 @@ public interface Invariant {
   /** A group coordinator has acknowledged the commit of an offset. */
   default void offsetCommitted(String group, long offset) {}
 
+  /** A producer was told that its batch is stored, but not where. */
+  default void duplicate(CommittedLog log, long producerId, int baseSequence) {}
+
   /** A group coordinator has responded with this committed offset; -1 for none. */
   default void offsetFetched(String group, long offset) {}
 

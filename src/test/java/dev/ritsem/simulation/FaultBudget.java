@@ -89,6 +89,7 @@ final class FaultBudget {
     BrokerId victim = damage.victim().id();
     return leavesCopies(partition, victim, damage.after())
         && !(partition.losesActiveSegment(damage) && isUnlinkedElsewhere(partition, victim))
+        && !(Exclusion.COMPACTED_RANGES.applies() && hitsLastWholeCopy(partition, damage))
         && !(Exclusion.UNCOMMITTED_RECORDS.applies() && hitsUncommitted(partition, damage))
         && !(Exclusion.PAGE_CACHE.applies()
             && new PageCache(cluster, partition, damage).hasUndetectableDamage());
@@ -194,6 +195,16 @@ final class FaultBudget {
     return Exclusion.EXPIRED_RECORDS.applies()
         ? partition.deletedBefore()
         : partition.log().deletableBefore();
+  }
+
+  /** Also the batches without records count, which compaction leaves at the end of a segment. */
+  private boolean hitsLastWholeCopy(ObservedPartition partition, DamageTrial damage) {
+    BrokerId victim = damage.victim().id();
+    SegmentScanner scanner = partition.scanner(victim);
+    return partition.log().isCompacted()
+        && scanner.emptyBatches(damage.after()) < scanner.emptyBatches(damage.before())
+        && !hasWholeCopy(
+            partition, holders(partition).stream().filter(id -> !id.equals(victim)).toList());
   }
 
   private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {

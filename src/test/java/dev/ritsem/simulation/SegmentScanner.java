@@ -140,6 +140,13 @@ final class SegmentScanner {
     return null;
   }
 
+  long emptyBatches(SimulatedDisk disk) {
+    return segments(disk).stream()
+        .flatMap(file -> batchesIn(content(disk, file)).values().stream())
+        .filter(batch -> batch.records().isEmpty() && log.contains(batch))
+        .count();
+  }
+
   /** A line for each file with garbage: its size, and the offsets at each position. */
   String describeDamaged(SimulatedDisk disk) {
     StringBuilder text = new StringBuilder();

@@ -1,49 +1,36 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.disk.AtomicFile;
-import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
- * A file that names the newest segment that had gaps between its offsets while it was the active
- * one. Compaction never touches that segment, but a follower can copy gaps into it, whatever the
- * topic's policy is now, and a truncation can make a compacted segment active again. Without the
- * file, a recovery could not tell such gaps from misplaced batches. If it is lost, that costs a
- * repair.
+ * The empty file {@code OFFSET.gaps}, which names the newest segment that had gaps between its
+ * offsets while it was the active one. Compaction never touches that segment, but a follower can
+ * copy gaps into it, whatever the topic's policy is now, and a truncation can make a compacted
+ * segment active again. Without the file, a recovery could not tell such gaps from misplaced
+ * batches. If it is lost, that costs a repair.
  */
 final class GapMark {
-  private static final String FILE_NAME = "has-gaps";
+  static final String SUFFIX = ".gaps";
   private static final long NONE = -1;
 
-  /** The base offset, and its complement as a check. */
-  private static final int BYTES = 2 * Long.BYTES;
-
   private final Disk disk;
-  private final Path file;
-  private volatile long baseOffset;
+  private final Path directory;
+  private volatile long baseOffset = NONE;
 
-  private GapMark(Disk disk, Path file, long baseOffset) {
+  GapMark(Disk disk, Path directory) {
     this.disk = disk;
-    this.file = file;
-    this.baseOffset = baseOffset;
+    this.directory = directory;
   }
 
-  /** A damaged file allows gaps in all segments. */
-  static GapMark read(Disk disk, Path directory) throws IOException {
-    Path file = directory.resolve(FILE_NAME);
-    if (!disk.exists(file)) {
-      return new GapMark(disk, file, NONE);
-    }
-    ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-    try (DiskFile content = disk.openForReading(file)) {
-      BadSectors.read(content, bytes, 0);
-    }
-    long stored = bytes.getLong(0);
-    return new GapMark(disk, file, stored == ~bytes.getLong(Long.BYTES) ? stored : Long.MAX_VALUE);
+  /** Takes the newest mark among the names of the directory's files. */
+  void read(List<String> names) {
+    names.forEach(
+        name -> baseOffset = Math.max(baseOffset, LogFileNames.offset(name, SUFFIX).orElse(NONE)));
   }
 
   boolean exists() {
@@ -54,14 +41,21 @@ final class GapMark {
     return segment.baseOffset() <= baseOffset;
   }
 
-  /** Must be called before an active segment gets gaps. Blocks, once for each segment. */
-  void extendTo(Segment segment) throws IOException {
+  /**
+   * Must be called before an active segment gets gaps. Does not wait for the disk.
+   *
+   * @return whether the directory has a new name
+   */
+  boolean extendTo(Segment segment) throws IOException {
     segment.setMayHaveGaps(true);
-    if (!covers(segment)) {
-      long base = segment.baseOffset();
-      AtomicFile.replaceDurably(
-          disk, file, ByteBuffer.allocate(BYTES).putLong(base).putLong(~base).flip());
-      baseOffset = base;
+    if (covers(segment)) {
+      return false;
     }
+    disk.open(LogFileNames.file(directory, segment.baseOffset(), SUFFIX)).close();
+    if (exists()) {
+      Removal.delete(disk, LogFileNames.file(directory, baseOffset, SUFFIX));
+    }
+    baseOffset = segment.baseOffset();
+    return true;
   }
 }

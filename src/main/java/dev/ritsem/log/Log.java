@@ -132,7 +132,7 @@ public final class Log implements Checkpointed {
     this.tiering = new LogTiering(this, disk, flusher);
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
-    this.appender = new LogAppender(this, chain, producers, epochs, loaded.gapMark());
+    this.appender = new LogAppender(this, chain, producers, epochs, loaded.gapMark(), flusher);
     this.copyMark = new CopyMark(disk, directory, flusher, loaded);
     this.digests =
         new LogDigests(

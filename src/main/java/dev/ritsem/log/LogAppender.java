@@ -23,10 +23,17 @@ final class LogAppender {
   private final ProducerStates producers;
   private final LeaderEpochFile epochs;
   private final GapMark gaps;
+  private final LogFlusher flusher;
   private final long openedMs;
 
   LogAppender(
-      Log log, SegmentChain chain, ProducerStates producers, LeaderEpochFile epochs, GapMark gaps) {
+      Log log,
+      SegmentChain chain,
+      ProducerStates producers,
+      LeaderEpochFile epochs,
+      GapMark gaps,
+      LogFlusher flusher) {
+    this.flusher = flusher;
     this.gaps = gaps;
     this.log = log;
     this.chain = chain;
@@ -137,7 +144,9 @@ final class LogAppender {
 
   private void markGaps(Segment active) {
     try {
-      gaps.extendTo(active);
+      if (gaps.extendTo(active)) {
+        flusher.nameAdded();
+      }
     } catch (IOException e) {
       throw new LogIoException("note the gaps of", active.file().path(), e);
     }

@@ -82,7 +82,7 @@ final class LogLoader {
     this.setAside = new SetAsideRecords(disk, directory, id, clock);
     this.snapshots = new ProducerSnapshots(disk, directory, id);
     disk.createDirectories(directory);
-    this.gaps = GapMark.read(disk, directory);
+    this.gaps = new GapMark(disk, directory);
     this.indexChecksums = IndexChecksums.read(disk, directory);
   }
 
@@ -102,6 +102,7 @@ final class LogLoader {
     ManifestMark mark =
         ManifestMark.read(disk, directory, topicId, files.namesEndingIn(ManifestMark.SUFFIX));
     state = mark.check(state);
+    gaps.read(files.namesEndingIn(GapMark.SUFFIX));
     loadEpochs();
     findSegments(files);
     indexChecksums.applyTo(segments, state.manifest().flushedOffset());
@@ -290,8 +291,15 @@ final class LogLoader {
             && StoredTopicId.read(disk, directory).filter(id -> !id.isKafkas()).isPresent());
   }
 
-  /** The first leader epoch begins at the log start offset, also in Apache Kafka's logs. */
+  /**
+   * The first leader epoch begins at the log start offset, also in Apache Kafka's logs. Without
+   * their file, a manifest tells even if it has no flushed records.
+   */
   private long startByEpochs() {
+    LogManifest manifest = state.manifest();
+    if (written.entries().isEmpty() && !manifest.requiresNothing() && !manifest.isLost()) {
+      return Math.max(state.logStartOffset(), manifest.localStartOffset());
+    }
     return config.isTiered() || written.entries().isEmpty()
         ? Long.MAX_VALUE
         : Math.max(state.logStartOffset(), written.entries().get(0).startOffset());

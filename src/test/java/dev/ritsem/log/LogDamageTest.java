@@ -8,6 +8,7 @@ import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
@@ -106,6 +107,29 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().damage()).as("it is not forgotten").hasSize(1);
     repair();
     assertThat(disk.content(segment)).isEqualTo(twinDisk.content(segment));
+  }
+
+  @Test
+  void aMissingFirstSegmentIsNoticedWithAManifestFromBeforeTheFirstFlush() {
+    long endOffset = log.published().endOffsetOf(0);
+    LogManifest early =
+        new LogManifest(
+            0,
+            0,
+            0,
+            0,
+            List.of(new OffsetAndEpoch(0, 0)),
+            List.of(),
+            List.of(),
+            LogManifest.NO_REPLAY);
+    disk.killProcess();
+    disk.lose(segments().get(0));
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+
+    log = open(new OpenState(false, 0, 0, RECORDS).with(early, 2));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, endOffset));
   }
 
   @Test

@@ -116,16 +116,20 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
-  void aMarkAllowsNoGapsInLaterSegments() throws IOException {
+  void aMarkAllowsNoGapsInLaterSegments() {
     copy(0, 0, 5);
     log.roll();
-    Segment first = log.published().segments().get(0);
-    Segment second = log.published().segments().get(1);
+    copy(0, 7);
+    killAndOpen(8);
+    assertThat(log.published().segments().get(1).mayHaveGaps()).isTrue();
 
-    assertThat(GapMark.read(disk, DIRECTORY).covers(first)).isTrue();
-    assertThat(GapMark.read(disk, DIRECTORY).covers(second)).isFalse();
-    disk.corrupt(DIRECTORY.resolve("has-gaps"), 3);
-    assertThat(GapMark.read(disk, DIRECTORY).covers(second)).as("by a damaged mark").isTrue();
+    log.roll();
+    copy(0, 8);
+    killAndOpen(9);
+    assertThat(log.published().segments().get(2).mayHaveGaps()).isFalse();
+    assertThat(disk.files())
+        .filteredOn(file -> file.toString().endsWith(GapMark.SUFFIX))
+        .hasSize(1);
   }
 
   @Test
@@ -167,19 +171,18 @@ class RecoveryOfGapsTest extends LogFixture {
 
   @ParameterizedTest
   @CsvSource({"0, false", "1, true"})
-  void theLastSegmentOfKafkasCompactedLogMayHaveGaps(int records, boolean isMarked)
-      throws IOException {
+  void theLastSegmentOfKafkasCompactedLogMayHaveGaps(int records, boolean isMarked) {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
     fill(records);
 
     killAndReopen();
 
-    assertThat(GapMark.read(disk, DIRECTORY).exists()).isEqualTo(isMarked);
+    assertThat(hasMark()).isEqualTo(isMarked);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aClosedSegmentThatBecomesTheLastOneMayHaveGaps(boolean losesActive) throws IOException {
+  void aClosedSegmentThatBecomesTheLastOneMayHaveGaps(boolean losesActive) {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
     fill(2);
     log.roll();
@@ -191,13 +194,13 @@ class RecoveryOfGapsTest extends LogFixture {
 
     killAndOpen(3);
 
-    assertThat(GapMark.read(disk, DIRECTORY).exists()).isEqualTo(losesActive);
+    assertThat(hasMark()).isEqualTo(losesActive);
   }
 
   @ParameterizedTest
   @CsvSource({"compact, 1, true", "compact, 2, false", "delete, 1, false"})
   void aTruncationIntoAClosedSegmentOfACompactedLogAllowsGaps(
-      String policy, long offset, boolean isMarked) throws IOException {
+      String policy, long offset, boolean isMarked) {
     log.reconfigure(config.with(TopicSettings.CLEANUP_POLICY, List.of(policy)));
     copy(0, 0, 1);
     log.roll();
@@ -205,7 +208,7 @@ class RecoveryOfGapsTest extends LogFixture {
 
     log.truncateTo(offset);
 
-    assertThat(GapMark.read(disk, DIRECTORY).exists()).isEqualTo(isMarked);
+    assertThat(hasMark()).isEqualTo(isMarked);
     assertThat(log.integrity().takeAsideDirectories()).isEmpty();
   }
 
@@ -231,6 +234,10 @@ class RecoveryOfGapsTest extends LogFixture {
     verify();
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 11));
     return log.integrity().patches().get(0);
+  }
+
+  private boolean hasMark() {
+    return disk.files().stream().anyMatch(file -> file.toString().endsWith(GapMark.SUFFIX));
   }
 
   private void verify() {

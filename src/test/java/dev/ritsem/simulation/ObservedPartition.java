@@ -178,7 +178,8 @@ final class ObservedPartition {
   boolean hasLedUnseen(BrokerId broker, LogView view) {
     return !lossAccepted
         && view.highWatermark() > log.endOffset()
-        && isKnownToLead(broker, view.latestEpoch());
+        && isKnownToLead(broker, view.latestEpoch())
+        && ledEpochs.values().stream().allMatch(epoch -> epoch <= view.latestEpoch());
   }
 
   /** A fault is about to take bytes from a disk. */

@@ -161,7 +161,7 @@ class RecoveryOfGapsTest extends LogFixture {
     copy(0, 12);
     disk.corrupt(SEGMENT, disk.content(SEGMENT).length / 2 + RecordBatch.CRC_AT);
     if (!hasMark) {
-      disk.lose(DIRECTORY.resolve("has-gaps"));
+      disk.lose(LogFileNames.file(DIRECTORY, 0, GapMark.SUFFIX));
     }
 
     killAndOpen(13);

@@ -122,6 +122,7 @@ class SuspectLogElectionTest {
     "24, 222, 0, 0, true, true",
     "11, 23, 0, 0, true, true",
     "11, 222, 24, 0, true, true",
+    "11, 222, 0, 23, true, false",
     "11, 222, 0, 24, true, true",
     "11, 222, 0, 0, false, true"
   })

@@ -195,7 +195,7 @@ final class ClusterObserver {
       commit(partition, broker, led.view());
     }
     if (open != null) {
-      if (leads || partition.hasLedUnseen(broker, open.view())) {
+      if (leads || partition.hasLedUnseen(broker, open.view(), registration(partition))) {
         commit(partition, broker, open.view());
       }
       expire(partition);

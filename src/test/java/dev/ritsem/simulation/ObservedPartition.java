@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.SystemTopics;
@@ -175,11 +176,11 @@ final class ObservedPartition {
   }
 
   /** An idle leader can take its role, commit the appends that waited, and resign in one action. */
-  boolean hasLedUnseen(BrokerId broker, LogView view) {
+  boolean hasLedUnseen(BrokerId broker, LogView view, PartitionRegistration registration) {
     return !lossAccepted
+        && registration.recovery().uncleanEpoch() == 0
         && view.highWatermark() > log.endOffset()
-        && isKnownToLead(broker, view.latestEpoch())
-        && ledEpochs.values().stream().allMatch(epoch -> epoch <= view.latestEpoch());
+        && isKnownToLead(broker, view.latestEpoch());
   }
 
   /** A fault is about to take bytes from a disk. */

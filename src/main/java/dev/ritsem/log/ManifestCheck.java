@@ -126,17 +126,24 @@ final class ManifestCheck {
     }
   }
 
-  /**
-   * Whether the manifest and the file agree that the segment before an offset extends beyond it.
-   */
+  /** Whether the segment before an offset extends beyond it, and something confirms its end. */
   private boolean isMerged(long offset) throws IOException {
-    Map.Entry<Long, Segment> earlier = segments.lowerEntry(offset);
-    SealedSegment known = earlier == null ? null : sealed.get(earlier.getKey());
-    return earlier != null
-        && known != null
+    Map.Entry<Long, Segment> entry = segments.lowerEntry(offset);
+    if (entry == null) {
+      return false;
+    }
+    Segment earlier = entry.getValue();
+    if (manifest.isLost()) {
+      long end = contains(earlier, offset) ? endOfBatches(earlier) : -1;
+      return end > offset
+          && segments.containsKey(end)
+          && SegmentVerifier.damageOf(earlier, boundsOf(earlier, end)).isEmpty();
+    }
+    SealedSegment known = sealed.get(earlier.baseOffset());
+    return known != null
         && known.endOffset() > offset
-        && hasSealedSize(earlier.getValue())
-        && endOfBatches(earlier.getValue()) == known.endOffset();
+        && hasSealedSize(earlier)
+        && endOfBatches(earlier) == known.endOffset();
   }
 
   /** An interrupted retention leaves no gap, and readers must find the remote records of one. */
@@ -250,10 +257,7 @@ final class ManifestCheck {
   }
 
   private void verify(Segment segment, long endOffset) throws IOException {
-    SegmentBounds bounds =
-        SegmentBounds.complete(
-                segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())
-            .withBatchBytesMax(expected.batchBytesMax());
+    SegmentBounds bounds = boundsOf(segment, endOffset);
     List<Damage> damage = new ArrayList<>(SegmentVerifier.damageOf(segment, bounds));
     if (bounds.compacted() && endsEarly(segment, damage, endOffset)) {
       damage = new ArrayList<>(SegmentVerifier.damageOf(segment, bounds.withoutGaps()));
@@ -271,6 +275,12 @@ final class ManifestCheck {
       segment.sizeIsUnknown();
     }
     segment.health().verified(damage);
+  }
+
+  private SegmentBounds boundsOf(Segment segment, long endOffset) {
+    return SegmentBounds.complete(
+            segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())
+        .withBatchBytesMax(expected.batchBytesMax());
   }
 
   /**

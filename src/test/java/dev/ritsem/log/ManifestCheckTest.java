@@ -227,8 +227,9 @@ class ManifestCheckTest extends LogFixture {
         LogManifest.NO_REPLAY);
   }
 
-  @Test
-  void anOldCopyOfAMergedSegmentIsSetAside() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldCopyOfAMergedSegmentIsSetAside(boolean isManifestLost) throws IOException {
     byte[] first = disk.content(segment(0));
     byte[] second = disk.content(segment(2));
     byte[] merged =
@@ -236,8 +237,10 @@ class ManifestCheckTest extends LogFixture {
     disk.put(segment(0), merged);
 
     openWith(
-        manifest.withSegments(
-            List.of(new SealedSegment(0, 4, merged.length, 0), manifest.segments().get(2))));
+        isManifestLost
+            ? LogManifest.lost(0)
+            : manifest.withSegments(
+                List.of(new SealedSegment(0, 4, merged.length, 0), manifest.segments().get(2))));
 
     assertThat(log.published().segments()).map(Segment::baseOffset).containsExactly(0L, 4L, 6L);
     assertThat(log.integrity().takeAsideDirectories()).hasSize(1);

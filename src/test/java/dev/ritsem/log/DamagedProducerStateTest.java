@@ -1,0 +1,104 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.WireException;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** What a log knows of its producers and transactions across damage. */
+class DamagedProducerStateTest extends TwinLogFixture {
+  @Test
+  void aLostTransactionIndexIsRebuiltAlthoughItsChecksumIsUnreadable() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    endTransaction(ControlRecordType.ABORT);
+    log.roll();
+
+    restart(
+        () -> {
+          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TRANSACTION_INDEX));
+          disk.put(DIRECTORY.resolve(IndexChecksums.FILE_NAME), new byte[3]);
+        });
+
+    assertThat(log.view().abortedTransactions(RECORDS, RECORDS + 2)).hasSize(1);
+  }
+
+  @Test
+  void aTransactionWhoseMarkerMayBeDamagedStaysUndecided() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.ABORT);
+    log.appendAsLeader(TestBatches.transactional(7, 0, 1, NOW_MS, 1), 2);
+    endTransaction(ControlRecordType.COMMIT);
+
+    crashWithFlippedBit(marker);
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS);
+    restart(() -> {});
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aBatchThatMayBeAmongTheDamagedOnesIsNotAppendedAgain() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+
+    crashWithFlippedBit(0);
+
+    assertThatThrownBy(() -> log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2))
+        .isInstanceOfSatisfying(
+            WireException.class, error -> assertThat(error.error().retriable()).isTrue());
+    clock.advanceMs(1);
+    log.appendAsLeader(TestBatches.idempotent(8, 0, 0, clock.nowMs(), 1), 2);
+  }
+
+  @Test
+  void aProducerContinuesWhenItsDamagedBatchIsDeleted() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    int second = log.published().activeBytes();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 1, NOW_MS, 1), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    crashWithFlippedBit(second);
+
+    log.deleteRecordsBefore(RECORDS + 2);
+
+    assertThat(log.producers()).as("an unknown producer may begin with any sequence").isEmpty();
+  }
+
+  @Test
+  void aDamagedSequenceOfAFlushedBatchDoesNotBecomeTheProducersState() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    log.flush();
+    disk.killProcess();
+    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.BASE_SEQUENCE_AT + 3);
+
+    log = open(new OpenState(false, RECORDS + 1, 0, RECORDS + 1));
+
+    assertThat(log.producers()).isEmpty();
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  private void endTransaction(ControlRecordType outcome) {
+    log.appendAsLeader(
+        TestBatches.validated(
+            BatchBuilder.endTransaction(outcome, 0, 7, (short) 0, NOW_MS), NOW_MS),
+        2);
+  }
+
+  private void crashWithFlippedBit(int batchOfActiveSegment) throws IOException {
+    long end = log.view().logEndOffset();
+    disk.killProcess();
+    disk.corrupt(
+        segments().get(segments().size() - 1), batchOfActiveSegment + RecordBatch.HEADER_BYTES + 3);
+    log = open(new OpenState(false, 0, 0, end));
+  }
+}

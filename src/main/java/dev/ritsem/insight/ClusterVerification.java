@@ -193,6 +193,7 @@ public final class ClusterVerification {
         statuses.values().stream()
             .flatMap(status -> status.comparisons().stream())
             .filter(one -> !one.differing().isEmpty())
+            .distinct()
             .sorted(Comparator.comparing(Comparison::partition))
             .toList(),
         partitions(state).filter(one -> suspects.contains(one.id())).map(Located::name).toList(),

@@ -215,8 +215,8 @@ final class DamageProblems {
               Health.count(reasons.size(), "partition")
                   + " whose replicas could not be compared: they may differ unnoticed",
               reasons.entrySet().stream().map(one -> one.getKey() + ": " + one.getValue()).toList(),
-              "Run 'ritsem verify TOPIC', and check the server logs of the replicas. If the scrubber"
-                  + " is too slow, raise ritsem.scrub.bytes.per.second. The nodes keep retrying"));
+              "Run 'ritsem verify TOPIC', and check the server logs of the replicas. The nodes keep"
+                  + " retrying"));
     }
   }
 

@@ -2,7 +2,6 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.digest.DigestScope;
 import dev.ritsem.log.digest.LogDigest;
-import dev.ritsem.model.OffsetRange;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,10 +19,10 @@ public final class LogDigests {
   private final AtomicInteger readings = new AtomicInteger();
 
   /**
-   * The high watermark when the last compaction began; a truncation may have lowered it since. The
-   * writer's own.
+   * The high watermark when the last compaction began; a truncation may have lowered it since.
+   * Changed by the writer.
    */
-  private long compactedAt;
+  private volatile long compactedAt;
 
   private volatile @Nullable LogDigest latest;
 
@@ -47,29 +46,36 @@ public final class LogDigests {
    * @return empty if the log is suspect, lacks some of the offsets, or was compacted beyond them
    */
   public Optional<DigestReading> begin(DigestScope scope, boolean readsAllKeys) {
-    PublishedView view = log.published();
-    OffsetRange offsets = scope.offsets();
     if (log.integrity().isSuspect()
-        || offsets.from() < view.localLogStartOffset()
-        || offsets.to() > view.logEndOffset()
-        || offsets.to() < Math.min(compactedAt, view.highWatermark())) {
+        || scope.offsets().to() > log.published().logEndOffset()
+        || hasMovedPast(scope)) {
       return Optional.empty();
     }
     readings.incrementAndGet();
     return Optional.of(new DigestReading(log, scope, readsAllKeys));
   }
 
-  /** About where the newest bytes of the log begin. Any thread; reads nothing. */
-  public long startOfNewest(long bytes) {
+  /** Whether retention or compaction has removed what a scope covers. Any thread. */
+  public boolean hasMovedPast(DigestScope scope) {
+    PublishedView view = log.published();
+    return scope.offsets().from() < view.localLogStartOffset()
+        || (scope.includesState()
+            && scope.offsets().to() < Math.min(compactedAt, view.highWatermark()));
+  }
+
+  /** About where the last bytes before an offset begin. Any thread; reads nothing. */
+  public long startOfLast(long bytes, long beforeOffset) {
     PublishedView view = log.published();
     long left = bytes;
-    for (int index = view.segmentCount() - 1; index >= 0; index--) {
-      if (view.bytesOf(index) > left) {
-        long end = view.endOffsetOf(index);
-        long offsets = end - view.segments().get(index).baseOffset();
-        return Math.max(view.localLogStartOffset(), end - offsets * left / view.bytesOf(index));
+    for (int index = view.floor(beforeOffset); index >= 0; index--) {
+      long base = view.segments().get(index).baseOffset();
+      long end = Math.min(beforeOffset, view.endOffsetOf(index));
+      long size =
+          end <= base ? 0 : view.bytesOf(index) * (end - base) / (view.endOffsetOf(index) - base);
+      if (size > left) {
+        return Math.max(view.localLogStartOffset(), end - (end - base) * left / size);
       }
-      left -= view.bytesOf(index);
+      left -= size;
     }
     return view.localLogStartOffset();
   }

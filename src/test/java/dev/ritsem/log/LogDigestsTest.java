@@ -117,8 +117,9 @@ class LogDigestsTest {
   void theNewestBytesMayBeginInAnySegment() {
     long size = log.view().sizeInBytes();
 
-    assertThat(log.digests().startOfNewest(size / 2)).isEqualTo(RECORDS / 2);
-    assertThat(log.digests().startOfNewest(2 * size)).isZero();
+    assertThat(log.digests().startOfLast(size / 2, RECORDS)).isEqualTo(RECORDS / 2);
+    assertThat(log.digests().startOfLast(2 * size, RECORDS)).isZero();
+    assertThat(log.digests().startOfLast(size / 4, 29)).isEqualTo(29 - RECORDS / 4);
   }
 
   private Log filled(String directory, int segmentBytes) {

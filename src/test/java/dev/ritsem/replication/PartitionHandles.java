@@ -9,4 +9,9 @@ public final class PartitionHandles {
   public static void opened(PartitionHandle replica, Log log) {
     replica.opened(log);
   }
+
+  /** The comparer of the broker that has a replica. */
+  public static ReplicaComparer comparerOf(PartitionHandle replica) {
+    return replica.comparer();
+  }
 }

@@ -5,7 +5,7 @@ import dev.ritsem.model.OffsetRange;
 /**
  * What a digest covers. Only digests of the same scope can be compared.
  *
- * @param offsets committed ones; they end between two batches
+ * @param offsets committed ones. If the state is included, they end between two batches
  * @param compactedBefore batches before this offset may be compacted differently on each replica,
  *     so only the key-value state of their records counts; {@link #COMPACTED} for a compacted topic
  * @param ignoresKeyless whether the state leaves out the records without a key, because compaction

@@ -33,6 +33,13 @@ public record LogDigest(
   public static final LogDigest IDLE =
       offer(OffsetRange.startingAt(Long.MAX_VALUE), NOT_COPIED, /* compacts= */ false);
 
+  /**
+   * In place of a digest: the replica reads too slowly, so that retention, compaction or a timeout
+   * came first.
+   */
+  public static final LogDigest TOO_LATE =
+      offer(OffsetRange.startingAt(0), NOT_COPIED, /* compacts= */ false);
+
   /** The answer to {@link DigestScope#NOTHING}. */
   public static LogDigest offer(OffsetRange offsets, long copiedFrom, boolean compacts) {
     return new LogDigest(

@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.Log;
-import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
@@ -28,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Requests the comparisons for which nobody waits, one at a time, as the {@link ComparisonSchedule}
  * decides: after a scrub, after a crash, and to confirm the records that a replica has copied. A
- * partition waits until all its replicas are in sync.
+ * partition waits until all its replicas are in sync. An operator's comparison passes through this
+ * actor, because it settles what the broker owes.
  */
 final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons.Command> {
   private static final Logger logger = LoggerFactory.getLogger(BackgroundComparisons.class);
@@ -41,10 +41,25 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
    */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
+  /**
+   * Only the whole of a compacted log confirms its end. The delay lets one comparison cover several
+   * steps of a rolling restart.
+   */
+  private static final Duration WHOLE_LOG_DELAY = Duration.ofMinutes(5);
+
   sealed interface Command {}
 
   /** The scrubber has verified this broker's replica. */
   record Scrubbed(TopicIdPartition id) implements Command, DeadLetterSuppression {}
+
+  /**
+   * An operator wants all records compared. One broker is responsible for that. Another one
+   * compares only if it needs the result itself, for its copies or for an overdue comparison.
+   */
+  record Requested(ReplicaComparisons.Request request) implements Command, DeadLetterSuppression {}
+
+  private record Verified(ReplicaComparisons.Request request, Result result)
+      implements Command, DeadLetterSuppression {}
 
   private record ScanDue() implements Command {}
 
@@ -86,6 +101,8 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Scrubbed.class, this::onScrubbed)
+        .onMessage(Requested.class, this::onRequested)
+        .onMessage(Verified.class, this::onVerified)
         .onMessage(ScanDue.class, message -> onScanDue())
         .onMessage(Compared.class, this::onCompared)
         .onMessage(PauseEnded.class, message -> onPauseEnded())
@@ -95,19 +112,43 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {
     PartitionHandle replica = parts.replica(scrubbed.id());
     Log log = replica == null ? null : replica.log();
-    if (parts.comparesAll(scrubbed.id()) || (log != null && awaitsScrub(log))) {
+    if (parts.comparesAll(scrubbed.id()) || (log != null && hasCopiedCompactedEnd(log))) {
       schedule.add(scrubbed.id(), 0, parts.clock().nowMs());
     }
     return startNext();
   }
 
-  /**
-   * Only the whole of a compacted log confirms its end. That is too much to read at each restart.
-   */
-  private static boolean awaitsScrub(Log log) {
+  private static boolean hasCopiedCompactedEnd(Log log) {
     return log.config().compacts()
         && log.copyMark().exists()
         && log.copyMark().from() > log.view().logStartOffset();
+  }
+
+  private Behavior<Command> onRequested(Requested requested) {
+    ReplicaComparisons.Request request = requested.request();
+    TopicIdPartition id = request.id();
+    boolean needsResult = hasCopies(id) || schedule.isOverdue(id, parts.clock().nowMs());
+    if (parts.comparesAll(id) || (needsResult && isReplicated(id) && isInSync(id))) {
+      getContext()
+          .pipeToSelf(
+              compare(id, request.occasion(), request.portion()),
+              (result, fault) -> new Verified(request, result));
+    } else {
+      request.reply().complete(Result.EQUAL);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onVerified(Verified verified) {
+    TopicIdPartition id = verified.request().id();
+    ComparisonCore.Conclude covered = verified.result().covered();
+    if (covered != null && verified.result().areAllEqual()) {
+      schedule.removeIf(id::equals);
+      confirm(id, new OffsetRange(0, covered.offsets().to()));
+      reportOverdue();
+    }
+    verified.request().reply().complete(verified.result());
+    return this;
   }
 
   private Behavior<Command> onScanDue() {
@@ -119,18 +160,25 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
       } else if (log != null && log.copyMark().exists() && isOnlyReplica(replica.id())) {
         // The only replica has nothing to differ from.
         confirm(replica.id(), OffsetRange.startingAt(0));
-      } else if (log != null && log.copyMark().exists() && !awaitsScrub(log)) {
-        schedule.add(replica.id(), log.copyMark().from(), nowMs);
+      } else if (log != null && log.copyMark().exists()) {
+        long delayMs = hasCopiedCompactedEnd(log) ? WHOLE_LOG_DELAY.toMillis() : 0;
+        schedule.add(replica.id(), log.copyMark().from(), nowMs + delayMs);
       }
     }
     schedule.removeIf(id -> !isReplicated(id));
     schedule.excuse(id -> !isInSync(id), nowMs);
-    parts
-        .registry()
-        .repairMetrics()
-        .setUncompared(
-            schedule.overdue(parts.settings().get().get(LogSettings.SCRUB_INTERVAL_MS), nowMs));
+    reportOverdue();
     return startNext();
+  }
+
+  private void reportOverdue() {
+    parts.registry().repairMetrics().setUncompared(schedule.overdue(parts.clock().nowMs()));
+  }
+
+  private boolean hasCopies(TopicIdPartition id) {
+    PartitionHandle replica = parts.replica(id);
+    Log log = replica == null ? null : replica.log();
+    return log != null && log.copyMark().exists();
   }
 
   private boolean isReplicated(TopicIdPartition id) {
@@ -153,15 +201,29 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   }
 
   private Behavior<Command> startNext() {
-    Turn turn = busy ? null : schedule.next(this::isInSync, parts.clock().nowMs());
+    Turn turn = busy ? null : nextTurn();
     if (turn != null) {
       busy = true;
-      CompletableFuture<Result> reply = new CompletableFuture<>();
-      comparisons.tell(
-          new ReplicaComparisons.Request(turn.id(), Occasion.SCRUB, turn.portion(), reply));
-      getContext().pipeToSelf(reply, (result, fault) -> new Compared(turn, result));
+      getContext()
+          .pipeToSelf(
+              compare(turn.id(), Occasion.SCRUB, turn.portion()),
+              (result, fault) -> new Compared(turn, result));
     }
     return this;
+  }
+
+  /** Copies come first, because they have no vote until they are confirmed. */
+  private @Nullable Turn nextTurn() {
+    long nowMs = parts.clock().nowMs();
+    Turn ofCopies = schedule.next(id -> hasCopies(id) && isInSync(id), nowMs);
+    return ofCopies != null ? ofCopies : schedule.next(this::isInSync, nowMs);
+  }
+
+  private CompletionStage<Result> compare(
+      TopicIdPartition id, Occasion occasion, ComparisonCore.@Nullable Portion portion) {
+    CompletableFuture<Result> reply = new CompletableFuture<>();
+    comparisons.tell(new ReplicaComparisons.Request(id, occasion, portion, reply));
+    return reply;
   }
 
   private Behavior<Command> onCompared(Compared compared) {
@@ -169,7 +231,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
     ComparisonCore.Conclude covered = compared.result().covered();
     long nowMs = parts.clock().nowMs();
     if (covered != null && compared.result().areAllEqual()) {
-      confirm(turn.id(), schedule.succeeded(turn, covered.offsets().to(), covered.keys(), nowMs));
+      confirm(turn.id(), schedule.succeeded(turn, covered.offsets().to(), covered.rest(), nowMs));
     } else {
       String reason =
           Objects.requireNonNullElse(compared.result().failure(), "the replicas differ");
@@ -186,8 +248,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   /** If the mark remains, the next scan finds it again. */
   private void confirm(TopicIdPartition id, @Nullable OffsetRange equal) {
     PartitionHandle replica = parts.replica(id);
-    Log open = replica == null ? null : replica.log();
-    if (equal != null && replica != null && open != null && open.copyMark().exists()) {
+    if (equal != null && replica != null && hasCopies(id)) {
       CompletionStage<?> unused =
           replica.runOnLog(
               "the confirmation of copied records", log -> log.copyMark().confirm(equal));

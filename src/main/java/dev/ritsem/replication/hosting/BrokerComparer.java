@@ -57,9 +57,9 @@ final class BrokerComparer implements ReplicaComparer {
     comparisons.tell(new ReplicaComparisons.Check(id));
   }
 
-  /** See {@link ReplicaComparisons.Request}. */
+  /** See {@link BackgroundComparisons.Requested}. */
   void compare(ReplicaComparisons.Request request) {
-    comparisons.tell(request);
+    background.tell(new BackgroundComparisons.Requested(request));
   }
 
   /** The scrubber has verified a replica. */

@@ -14,7 +14,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The decisions of one comparison of replicas. In each round the replicas offer the offsets that
@@ -37,12 +39,12 @@ final class ComparisonCore {
   /**
    * The part of a log that is to be compared.
    *
-   * @param fromOffset is ignored where compaction is possible, because a tombstone or a marker
-   *     shows only in its effect on earlier records
+   * @param offsets are ignored where compaction is possible, because a tombstone or a marker shows
+   *     only in its effect on earlier records
    */
-  record Portion(long fromOffset, KeyHashRange keys) {
+  record Portion(OffsetRange offsets, KeyHashRange keys) {
     static Portion all(long salt) {
-      return new Portion(0, KeyHashRange.all(salt));
+      return new Portion(OffsetRange.startingAt(0), KeyHashRange.all(salt));
     }
   }
 
@@ -55,8 +57,12 @@ final class ComparisonCore {
   /** Ask these replicas for their digests. */
   record Read(DigestScope scope, List<BrokerId> replicas) implements Next {}
 
-  /** The comparison has a result, although some replicas may be missing from it. */
-  record Conclude(OffsetRange offsets, KeyHashRange keys, List<ReplicaDigest> digests)
+  /**
+   * The comparison has a result, although some replicas may be missing from it.
+   *
+   * @param rest what a scrub has left of its portion for later turns; null if nothing
+   */
+  record Conclude(OffsetRange offsets, @Nullable Portion rest, List<ReplicaDigest> digests)
       implements Next {}
 
   /** The comparison has no result. */
@@ -70,6 +76,7 @@ final class ComparisonCore {
     CONFIRM
   }
 
+  private final LongUnaryOperator startOfTurn;
   private Occasion occasion;
   private Portion portion;
   private Stage stage = Stage.SEARCH;
@@ -88,7 +95,12 @@ final class ComparisonCore {
 
   private long equalFrom = LogDigest.NOT_COPIED;
 
-  ComparisonCore(Occasion occasion, Portion portion) {
+  /**
+   * @param startOfTurn where a turn of a scrub begins that ends at the given offset. The turns go
+   *     from the newest records to the oldest, so that only the last one races with retention
+   */
+  ComparisonCore(Occasion occasion, Portion portion, LongUnaryOperator startOfTurn) {
+    this.startOfTurn = startOfTurn;
     this.occasion = occasion;
     this.portion = portion;
   }
@@ -151,12 +163,24 @@ final class ComparisonCore {
       }
       stage = Stage.CONFIRM;
     }
-    long wanted = portion.fromOffset() < compactedBefore ? 0 : Math.min(portion.fromOffset(), to);
-    return new OffsetRange(Math.max(from, wanted), to);
+    OffsetRange wanted = portion.offsets();
+    if (wanted.from() < compactedBefore) {
+      return new OffsetRange(from, to);
+    }
+    long end = Math.max(from, Math.min(wanted.to(), to));
+    long start = Math.max(from, Math.min(wanted.from(), end));
+    return occasion == Occasion.SCRUB
+        ? new OffsetRange(Math.max(start, Math.min(startOfTurn.applyAsLong(end), end - 1)), end)
+        : new OffsetRange(start, end);
   }
 
   /** The replicas have computed their digests; those that could not are left out. */
   Next computed(BrokerId leader, Read read, SortedMap<BrokerId, LogDigest> digests) {
+    if (digests.containsValue(LogDigest.TOO_LATE)) {
+      // No failure: a later turn compares those of the records that still exist then.
+      long end = read.scope().offsets().to();
+      return conclude(new OffsetRange(end, end), offers);
+    }
     if (digests.size() < read.replicas().size() && readings < READINGS_MAX / 2) {
       return new Repeat(/* pauses= */ true);
     }
@@ -164,7 +188,7 @@ final class ComparisonCore {
       return new GiveUp("the leader could not read its log");
     }
     long keysEnd = digests.values().stream().mapToLong(LogDigest::keysEnd).min().orElseThrow();
-    portion = new Portion(portion.fromOffset(), portion.keys().endingAt(keysEnd));
+    portion = new Portion(portion.offsets(), portion.keys().endingAt(keysEnd));
     boolean areEqual =
         digests.values().stream().mapToLong(LogDigest::value).distinct().count() == 1;
     if (keysEnd < highest(digests, LogDigest::keysEnd)
@@ -206,7 +230,7 @@ final class ComparisonCore {
     long unprovenBefore = equalAtEnd.containsAll(digests.keySet()) ? equalFrom : offsets.to();
     return new Conclude(
         offsets,
-        portion.keys(),
+        restAfter(offsets),
         digests.entrySet().stream()
             .map(
                 one ->
@@ -216,6 +240,15 @@ final class ComparisonCore {
                         Objects.requireNonNull(offers.get(one.getKey())).copiedFrom()
                             < unprovenBefore))
             .toList());
+  }
+
+  private @Nullable Portion restAfter(OffsetRange compared) {
+    long wanted = portion.offsets().from();
+    if (compared.from() > Math.max(wanted, highest(offers, offer -> offer.offsets().from()))) {
+      return new Portion(new OffsetRange(wanted, compared.from()), portion.keys());
+    }
+    KeyHashRange keys = portion.keys().next();
+    return keys == null ? null : new Portion(OffsetRange.startingAt(wanted), keys);
   }
 
   private static long highest(Map<BrokerId, LogDigest> digests, ToLongFunction<LogDigest> field) {

@@ -7,18 +7,18 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.hosting.ComparisonCore.Portion;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparisons that a broker owes, at most one per partition. The partitions take turns. A
- * compacted log with many keys needs a turn for each range of keys, and then rests for as long as
- * the turn took, so that it can be compacted. Pure and single-threaded.
+ * The comparisons that a broker owes, at most one per partition. The partitions take turns. A large
+ * log needs a turn for each range of offsets or, if it is compacted, of keys. It then rests for as
+ * long as the turn took, so that it can be compacted. Pure and single-threaded.
  */
 final class ComparisonSchedule {
   /**
@@ -27,9 +27,6 @@ final class ComparisonSchedule {
   static final int FAILURES_MAX = 3;
 
   static final Duration FAILING_MAX = Duration.ofHours(1);
-
-  /** It is also overdue if it has not got its turn for seven days and seven scrub intervals. */
-  static final Duration WAITING_MAX = Duration.ofDays(7);
 
   private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofHours(1));
 
@@ -40,26 +37,22 @@ final class ComparisonSchedule {
   private static final class Owed {
     Portion next;
 
-    /** The lowest offset at which one of its turns has ended. */
+    /** The lowest end of the log that one of its turns has seen. */
     long comparedTo = Long.MAX_VALUE;
 
     long notBeforeMs;
-
-    /** When it last made progress, or could not run. */
-    long waitingSinceMs;
 
     int failures;
     long failingSinceMs;
     String failure = "";
 
-    Owed(Portion next, long nowMs) {
+    Owed(Portion next, long notBeforeMs) {
       this.next = next;
-      restart(nowMs);
+      restart(notBeforeMs);
     }
 
-    void restart(long nowMs) {
-      notBeforeMs = nowMs;
-      waitingSinceMs = nowMs;
+    void restart(long atMs) {
+      notBeforeMs = atMs;
       failures = 0;
     }
   }
@@ -74,18 +67,19 @@ final class ComparisonSchedule {
   }
 
   /** Adds a comparison of the records from an offset on, unless one that includes them is owed. */
-  void add(TopicIdPartition id, long fromOffset, long nowMs) {
+  void add(TopicIdPartition id, long fromOffset, long notBeforeMs) {
     Owed known = owed.get(id);
     if (known == null) {
-      owed.put(id, new Owed(from(fromOffset), nowMs));
-    } else if (fromOffset < known.next.fromOffset()) {
+      owed.put(id, new Owed(from(fromOffset), notBeforeMs));
+    } else if (fromOffset < known.next.offsets().from()) {
       known.next = from(fromOffset);
       known.comparedTo = Long.MAX_VALUE;
+      known.notBeforeMs = Math.min(known.notBeforeMs, notBeforeMs);
     }
   }
 
   private Portion from(long offset) {
-    return new Portion(offset, KeyHashRange.all(salts.getAsLong()));
+    return new Portion(OffsetRange.startingAt(offset), KeyHashRange.all(salts.getAsLong()));
   }
 
   void removeIf(Predicate<TopicIdPartition> isObsolete) {
@@ -98,7 +92,7 @@ final class ComparisonSchedule {
   void excuse(Predicate<TopicIdPartition> cannotRun, long nowMs) {
     owed.forEach(
         (id, one) -> {
-          if (cannotRun.test(id)) {
+          if (one.failures > 0 && cannotRun.test(id)) {
             one.restart(nowMs);
           }
         });
@@ -116,24 +110,29 @@ final class ComparisonSchedule {
   /**
    * A turn has found all replicas equal.
    *
-   * @param keys those that it has covered
-   * @return the offsets at which the replicas are equal, if the comparison is complete; else null
+   * @param rest what it has left for later turns; null if the comparison is complete
+   * @return the offsets at which the turns so far have found all records equal; null if there are
+   *     none
    */
-  @Nullable OffsetRange succeeded(Turn turn, long toOffset, KeyHashRange keys, long nowMs) {
+  @Nullable OffsetRange succeeded(Turn turn, long toOffset, @Nullable Portion rest, long nowMs) {
     Owed one = moveToEnd(turn);
     if (one == null) {
       return null;
     }
-    one.comparedTo = Math.min(one.comparedTo, toOffset);
-    long fromOffset = turn.portion().fromOffset();
-    KeyHashRange remaining = keys.next();
-    if (remaining == null) {
-      owed.remove(turn.id());
-      return new OffsetRange(Math.min(fromOffset, one.comparedTo), one.comparedTo);
+    if (turn.portion().offsets().isOpenEnded()) {
+      one.comparedTo = Math.min(one.comparedTo, toOffset);
     }
-    one.next = new Portion(fromOffset, remaining);
+    if (rest == null) {
+      owed.remove(turn.id());
+      return new OffsetRange(
+          Math.min(turn.portion().offsets().from(), one.comparedTo), one.comparedTo);
+    }
+    one.next = rest;
     one.restart(nowMs + (nowMs - turn.startMs()));
-    return null;
+    boolean hasAllKeys = rest.keys().equals(KeyHashRange.all(rest.keys().salt()));
+    return hasAllKeys && rest.offsets().to() < one.comparedTo
+        ? new OffsetRange(rest.offsets().to(), one.comparedTo)
+        : null;
   }
 
   /** A turn has not shown that all replicas are equal, so it is repeated. */
@@ -157,21 +156,24 @@ final class ComparisonSchedule {
     return one;
   }
 
-  /** The partitions that could not be compared for long, each with the reason. */
-  List<Uncompared> overdue(long scrubIntervalMs, long nowMs) {
-    List<Uncompared> overdue = new ArrayList<>();
-    owed.forEach(
-        (id, one) -> {
-          long waitingMs = nowMs - one.waitingSinceMs;
-          if (one.failures >= FAILURES_MAX
-              && nowMs - one.failingSinceMs >= FAILING_MAX.toMillis()) {
-            overdue.add(new Uncompared(id.topic(), id.partition(), one.failure));
-          } else if (waitingMs >= WAITING_MAX.toMillis()
-              && waitingMs / WAITING_MAX.toDays() >= scrubIntervalMs) {
-            overdue.add(
-                new Uncompared(id.topic(), id.partition(), "the scrubber reads too slowly"));
-          }
-        });
-    return overdue;
+  /**
+   * The partitions whose comparison keeps failing, each with the reason. One that only waits for
+   * its turn is not among them: like the scrubber, a broker with much data takes longer.
+   */
+  List<Uncompared> overdue(long nowMs) {
+    return owed.keySet().stream()
+        .filter(id -> isOverdue(id, nowMs))
+        .map(
+            id ->
+                new Uncompared(
+                    id.topic(), id.partition(), Objects.requireNonNull(owed.get(id)).failure))
+        .toList();
+  }
+
+  boolean isOverdue(TopicIdPartition id, long nowMs) {
+    Owed one = owed.get(id);
+    return one != null
+        && one.failures >= FAILURES_MAX
+        && nowMs - one.failingSinceMs >= FAILING_MAX.toMillis();
   }
 }

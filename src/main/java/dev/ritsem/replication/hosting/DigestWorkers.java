@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,10 @@ import org.slf4j.LoggerFactory;
  * Computes the digests that this broker and others request of its replicas, a few at a time for
  * each {@link Occasion}. Each broker has at most one request per partition, which bounds the
  * queues.
+ *
+ * <p>A log is not compacted once its reading has begun. The slow readings of a scrub therefore
+ * begin only when they leave the queue. All others begin at once, so that no compaction makes them
+ * fail.
  */
 final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   private static final Logger logger = LoggerFactory.getLogger(DigestWorkers.class);
@@ -119,16 +125,23 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
       job.reply().complete(Optional.empty());
     } else if (scope.equals(DigestScope.NOTHING)) {
       job.reply().complete(offer(replica, job.request().occasion()));
+    } else if (job.request().occasion() == Occasion.SCRUB) {
+      enqueue(job, replica, () -> begin(job, replica));
     } else {
-      boolean readsAllKeys = job.request().occasion() != Occasion.SCRUB;
       getContext()
           .pipeToSelf(
-              replica.runOnLog("a digest", log -> log.digests().begin(scope, readsAllKeys)),
-              (begun, fault) ->
-                  new Begun(
-                      job, replica, begun == null ? null : begun.flatMap(one -> one).orElse(null)));
+              begin(job, replica),
+              (begun, fault) -> new Begun(job, replica, begun == null ? null : begun.orElse(null)));
     }
     return this;
+  }
+
+  private static CompletionStage<Optional<DigestReading>> begin(
+      Compute job, PartitionHandle replica) {
+    boolean readsAllKeys = job.request().occasion() != Occasion.SCRUB;
+    return replica
+        .runOnLog("a digest", log -> log.digests().begin(job.request().scope(), readsAllKeys))
+        .thenApply(begun -> begun.flatMap(reading -> reading));
   }
 
   /**
@@ -149,7 +162,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     long end = Math.max(view.highWatermark(), status.epochStart());
     long start =
         occasion == Occasion.REJOIN
-            ? log.digests().startOfNewest(REJOIN_BYTES)
+            ? log.digests().startOfLast(REJOIN_BYTES, view.logEndOffset())
             : view.localLogStartOffset();
     return Optional.of(
         LogDigest.offer(
@@ -171,11 +184,19 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     DigestReading reading = begun.reading();
     if (reading == null) {
       job.reply().complete(Optional.empty());
-      return this;
+    } else {
+      enqueue(job, begun.replica(), () -> CompletableFuture.completedStage(Optional.of(reading)));
     }
+    return this;
+  }
+
+  private void enqueue(
+      Compute job,
+      PartitionHandle replica,
+      Supplier<CompletionStage<Optional<DigestReading>>> reading) {
     Queue queue = queues.computeIfAbsent(job.request().occasion(), this::newQueue);
-    queue.waiting.add(() -> start(queue, job, begun.replica(), reading));
-    return startWaiting(job.request().occasion(), queue);
+    queue.waiting.add(() -> await(job, queue.workers.start(replica, reading.get())));
+    startWaiting(job.request().occasion(), queue);
   }
 
   private Queue newQueue(Occasion occasion) {
@@ -190,17 +211,14 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
                     : Double.MAX_VALUE));
   }
 
-  private Behavior<Command> startWaiting(Occasion occasion, Queue queue) {
+  private static void startWaiting(Occasion occasion, Queue queue) {
     while (queue.running < occasion.runningMax() && !queue.waiting.isEmpty()) {
       queue.running++;
       queue.waiting.remove().run();
     }
-    return this;
   }
 
-  private void start(Queue queue, Compute job, PartitionHandle replica, DigestReading reading) {
-    LogWorkers.Started<DigestReading> work =
-        queue.workers.start(replica, CompletableFuture.completedStage(Optional.of(reading)));
+  private void await(Compute job, LogWorkers.Started<DigestReading> work) {
     CompletableFuture<Void> unused = job.reply().thenRun(work::cancel);
     getContext()
         .pipeToSelf(
@@ -215,10 +233,23 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     if (ended.fault() != null) {
       logger.warn("{}: cannot compute a digest", job.id().topicPartition(), ended.fault());
     }
-    job.reply().complete(Optional.ofNullable(ended.digest()));
+    job.reply()
+        .complete(Optional.ofNullable(isTooLate(ended) ? LogDigest.TOO_LATE : ended.digest()));
     onComputed.accept(job.id());
     Queue queue = Objects.requireNonNull(queues.get(job.request().occasion()));
     queue.running--;
-    return startWaiting(job.request().occasion(), queue);
+    startWaiting(job.request().occasion(), queue);
+    return this;
+  }
+
+  private boolean isTooLate(Ended ended) {
+    DigestRequest request = ended.job().request();
+    PartitionHandle replica = parts.replica(ended.job().id());
+    Log log = replica == null ? null : replica.log();
+    return request.occasion() == Occasion.SCRUB
+        && ended.digest() == null
+        && ended.fault() == null
+        && log != null
+        && log.digests().hasMovedPast(request.scope());
   }
 }

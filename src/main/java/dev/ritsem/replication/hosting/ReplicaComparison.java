@@ -55,7 +55,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   private record Answered(Round round, ComparisonCore.@Nullable Read read)
       implements Command, DeadLetterSuppression {}
 
-  private record TimedOut() implements Command {}
+  private record TimedOut(Optional<LogDigest> answer) implements Command {}
 
   private record Reported(
       ComparedDigests digests, @Nullable PartitionRegistration after, @Nullable Throwable fault)
@@ -136,7 +136,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     return newReceiveBuilder()
         .onMessage(RoundDue.class, message -> onRoundDue())
         .onMessage(Answered.class, this::onAnswered)
-        .onMessage(TimedOut.class, message -> onTimedOut())
+        .onMessage(TimedOut.class, this::onTimedOut)
         .onMessage(Reported.class, this::onReported)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
@@ -181,7 +181,11 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
         id -> requests.put(id, digestOf(id, round.partition().leaderEpoch(), request)));
     Duration readingTimeout =
         core.occasion() == Occasion.REJOIN ? RejoinGate.WAIT_MAX : READING_TIMEOUT;
-    timers.startSingleTimer(new TimedOut(), read == null ? OFFER_TIMEOUT : readingTimeout);
+    boolean isThrottled = read != null && core.occasion() == Occasion.SCRUB;
+    timers.startSingleTimer(
+        TimedOut.class,
+        new TimedOut(isThrottled ? Optional.of(LogDigest.TOO_LATE) : Optional.empty()),
+        read == null ? OFFER_TIMEOUT : readingTimeout);
     getContext()
         .pipeToSelf(
             CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
@@ -204,8 +208,8 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
             Optional.empty());
   }
 
-  private Behavior<Command> onTimedOut() {
-    requests.values().forEach(request -> request.complete(Optional.empty()));
+  private Behavior<Command> onTimedOut(TimedOut timedOut) {
+    requests.values().forEach(request -> request.complete(timedOut.answer()));
     return this;
   }
 
@@ -323,6 +327,6 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       replica.checkFollowers();
     }
     result.complete(outcome);
-    return onTimedOut();
+    return onTimedOut(new TimedOut(Optional.empty()));
   }
 }

@@ -8,6 +8,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.topic.ContentDifference;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.Backoff;
@@ -40,6 +42,9 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
   private static final Logger logger = LoggerFactory.getLogger(ReplicaComparisons.class);
   private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofMinutes(30));
 
+  /** How long a turn of a scrub reads a log without compaction. */
+  private static final long TURN_SECONDS = 10;
+
   sealed interface Command {}
 
   /** A partition may need a comparison. */
@@ -48,8 +53,8 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
   /**
    * Compare the replicas of a partition.
    *
-   * @param portion null for all records, unless another broker is responsible for that. Only {@link
-   *     BackgroundComparisons} names one, and it has one request at a time
+   * @param portion null for all records. Only {@link BackgroundComparisons} names one, and it has
+   *     one such request at a time
    */
   record Request(
       TopicIdPartition id,
@@ -146,10 +151,6 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
   }
 
   private Behavior<Command> onRequest(Request request) {
-    if (request.portion() == null && !parts.comparesAll(request.id())) {
-      request.reply().complete(Result.EQUAL);
-      return this;
-    }
     enqueue(request.id(), request.occasion()).add(request);
     return startWaiting();
   }
@@ -210,12 +211,23 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
     Portion portion = requests.isEmpty() ? null : requests.get(0).portion();
     ComparisonCore core =
         new ComparisonCore(
-            occasion, portion == null ? Portion.all(parts.salts().getAsLong()) : portion);
+            occasion,
+            portion == null ? Portion.all(parts.salts().getAsLong()) : portion,
+            end -> startOfTurn(replica, end));
     CompletableFuture<Result> result = new CompletableFuture<>();
     ActorRef<ReplicaComparison.Command> actor =
         getContext().spawnAnonymous(ReplicaComparison.create(parts, local, replica, core, result));
     running.put(id, new Running(occasion, actor, requests));
     getContext().pipeToSelf(result, (found, fault) -> new Ended(id, found));
+  }
+
+  /** On any thread. */
+  private long startOfTurn(PartitionHandle replica, long endOffset) {
+    Log log = replica.log();
+    long rate = parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND);
+    return log == null
+        ? 0
+        : log.digests().startOfLast(Math.min(rate, Integer.MAX_VALUE) * TURN_SECONDS, endOffset);
   }
 
   private Behavior<Command> onEnded(Ended ended) {

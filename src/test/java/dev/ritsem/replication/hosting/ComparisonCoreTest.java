@@ -34,7 +34,7 @@ class ComparisonCoreTest {
   private static final KeyHashRange KEYS = KeyHashRange.all(42);
 
   private LogDigest followersOffer = offerOfCopy(LogDigest.NOT_COPIED, /* compacts= */ false);
-  private ComparisonCore core = new ComparisonCore(Occasion.REJOIN, new Portion(0, KEYS));
+  private ComparisonCore core = core(Occasion.REJOIN, OffsetRange.startingAt(0));
 
   @Test
   void theScopeEndsAtTheHighestHighWatermark() {
@@ -109,7 +109,7 @@ class ComparisonCoreTest {
 
   @Test
   void aScrubAgreesOnTheKeysThatFitAndADifferenceExtendsItToAll() {
-    core = new ComparisonCore(Occasion.SCRUB, new Portion(0, KEYS));
+    core = core(Occasion.SCRUB, OffsetRange.startingAt(0));
     LogDigest some = new LogDigest(COMMON, LogDigest.NOT_COPIED, 500, true, 0, 8);
     LogDigest others = new LogDigest(COMMON, LogDigest.NOT_COPIED, 500, true, 0, 9);
     assertThat(round(some)).isEqualTo(new Repeat(false));
@@ -139,7 +139,7 @@ class ComparisonCoreTest {
   @Test
   void theEndOfACompactedLogConfirmsNoCopy() {
     followersOffer = offerOfCopy(60, /* compacts= */ true);
-    core = new ComparisonCore(Occasion.SCRUB, new Portion(60, KEYS));
+    core = core(Occasion.SCRUB, OffsetRange.startingAt(60));
     assertThat(read().scope().offsets()).isEqualTo(COMMON);
     round(digest(8, 0));
 
@@ -150,7 +150,7 @@ class ComparisonCoreTest {
 
   @Test
   void aScrubWaitsAWhileForASuspectLeader() {
-    core = new ComparisonCore(Occasion.SCRUB, new Portion(0, KEYS));
+    core = core(Occasion.SCRUB, OffsetRange.startingAt(0));
     SortedMap<BrokerId, LogDigest> offers = new TreeMap<>(Map.of(FOLLOWER, followersOffer));
     for (int i = 0; i < ComparisonCore.RETRIES_MAX; i++) {
       assertThat(core.offered(LEADER, BOTH, offers)).isEqualTo(new Repeat(true));
@@ -181,7 +181,7 @@ class ComparisonCoreTest {
   @Test
   void theOffsetsAfterAnEarlierCompactionCanBeComparedAlone() {
     followersOffer = offerOfCopy(60, /* compacts= */ false);
-    core = new ComparisonCore(Occasion.REJOIN, new Portion(60, KEYS));
+    core = core(Occasion.REJOIN, OffsetRange.startingAt(60));
     round(digest(8, 60));
     assertThat(read().scope().offsets()).as("the portion").isEqualTo(new OffsetRange(60, 100));
 
@@ -199,6 +199,49 @@ class ComparisonCoreTest {
 
     round(compacted);
     assertThat(core.hasSeenDifference()).isTrue();
+  }
+
+  @Test
+  void aScrubGoesFromTheNewestOffsetsToTheOldestThatStillExist() {
+    core = core(Occasion.SCRUB, OffsetRange.startingAt(0));
+    Conclude first = (Conclude) round(digest(7, 0));
+    assertThat(first.offsets()).isEqualTo(new OffsetRange(50, 100));
+    assertThat(first.rest()).isEqualTo(new Portion(new OffsetRange(0, 50), KEYS));
+
+    core = core(Occasion.SCRUB, new OffsetRange(0, 50));
+    Conclude last = (Conclude) round(digest(7, 0));
+    assertThat(last.offsets()).isEqualTo(new OffsetRange(20, 50));
+    assertThat(last.rest()).isNull();
+  }
+
+  @Test
+  void aDifferenceInOneTurnIsConfirmedOverAllOffsets() {
+    core = core(Occasion.SCRUB, new OffsetRange(0, 90));
+    round(digest(8, 0));
+
+    assertThat(read().scope().offsets()).isEqualTo(COMMON);
+  }
+
+  @Test
+  void aReadingThatComesTooLateNeitherFailsNorCountsAsDone() {
+    core = core(Occasion.SCRUB, OffsetRange.startingAt(0));
+
+    Conclude postponed = (Conclude) round(LogDigest.TOO_LATE);
+
+    assertThat(postponed.digests()).extracting(ReplicaDigest::value).containsExactly(0L, 0L);
+    assertThat(postponed.rest()).isEqualTo(new Portion(new OffsetRange(0, 100), KEYS));
+  }
+
+  @Test
+  void offsetsThatRetentionHasRemovedCountAsDone() {
+    core = core(Occasion.SCRUB, new OffsetRange(0, 15));
+
+    assertThat(((Conclude) offer()).rest()).isNull();
+  }
+
+  /** A turn has 50 offsets. */
+  private static ComparisonCore core(Occasion occasion, OffsetRange offsets) {
+    return new ComparisonCore(occasion, new Portion(offsets, KEYS), end -> end - 50);
   }
 
   private static LogDigest offerOfCopy(long copiedFrom, boolean compacts) {

@@ -7,6 +7,7 @@ import dev.ritsem.log.digest.KeyHashRange;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.hosting.ComparisonCore.Portion;
 import dev.ritsem.replication.hosting.ComparisonSchedule.Turn;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,19 +28,22 @@ class ComparisonScheduleTest {
     schedule.add(LARGE, 0, 0);
     schedule.add(SMALL, 0, 0);
     Turn first = next(0);
-    KeyHashRange half = first.portion().keys().endingAt(KeyHashRange.END / 2);
+    Portion half =
+        new Portion(
+            first.portion().offsets(),
+            new KeyHashRange(
+                first.portion().keys().salt(), KeyHashRange.END / 2, KeyHashRange.END));
 
     assertThat(schedule.succeeded(first, 100, half, 1_000)).isNull();
     schedule.add(LARGE, 0, 1_000);
 
     Turn other = next(1_000);
     assertThat(other.id()).isEqualTo(SMALL);
-    assertThat(schedule.succeeded(other, 5, other.portion().keys(), 1_001)).isNotNull();
+    assertThat(schedule.succeeded(other, 5, null, 1_001)).isNotNull();
     assertThat(schedule.next(id -> true, 1_999)).isNull();
     Turn second = next(2_000);
-    assertThat(second.portion().keys()).isEqualTo(half.next());
-    assertThat(schedule.succeeded(second, 200, second.portion().keys(), 3_000))
-        .isEqualTo(new OffsetRange(0, 100));
+    assertThat(second.portion()).isEqualTo(half);
+    assertThat(schedule.succeeded(second, 200, null, 3_000)).isEqualTo(new OffsetRange(0, 100));
     assertThat(schedule.next(id -> true, DAY_MS)).isNull();
   }
 
@@ -49,8 +53,8 @@ class ComparisonScheduleTest {
     Turn end = next(0);
     schedule.add(SMALL, 0, 0);
 
-    assertThat(schedule.succeeded(end, 100, end.portion().keys(), 1)).isNull();
-    assertThat(next(1).portion().fromOffset()).isZero();
+    assertThat(schedule.succeeded(end, 100, null, 1)).isNull();
+    assertThat(next(1).portion().offsets().from()).isZero();
   }
 
   @Test
@@ -60,21 +64,41 @@ class ComparisonScheduleTest {
       schedule.failed(next(i * 60_000L), "a reason", i * 60_000L);
     }
 
-    assertThat(schedule.overdue(DAY_MS, HOUR_MS - 1)).isEmpty();
-    assertThat(schedule.overdue(DAY_MS, HOUR_MS))
-        .containsExactly(new Uncompared("t", 1, "a reason"));
+    assertThat(schedule.overdue(HOUR_MS - 1)).isEmpty();
+    assertThat(schedule.overdue(HOUR_MS)).containsExactly(new Uncompared("t", 1, "a reason"));
 
     schedule.excuse(SMALL::equals, HOUR_MS);
-    assertThat(schedule.overdue(DAY_MS, 2 * HOUR_MS)).isEmpty();
+    assertThat(schedule.overdue(2 * HOUR_MS)).isEmpty();
   }
 
   @Test
-  void aPartitionThatNeverGetsItsTurnIsOverdue() {
+  void aPartitionThatOnlyWaitsForItsTurnIsNotOverdue() {
     schedule.add(SMALL, 0, 0);
 
-    assertThat(schedule.overdue(1_000, 7 * DAY_MS - 1)).isEmpty();
-    assertThat(schedule.overdue(2 * DAY_MS, 7 * DAY_MS)).isEmpty();
-    assertThat(schedule.overdue(DAY_MS, 7 * DAY_MS)).hasSize(1);
+    assertThat(schedule.overdue(365 * DAY_MS)).isEmpty();
+  }
+
+  @Test
+  void theTurnsOverOffsetsAddUp() {
+    schedule.add(LARGE, 0, 0);
+    Turn newest = next(0);
+    Portion older = new Portion(new OffsetRange(0, 60), newest.portion().keys());
+
+    assertThat(schedule.succeeded(newest, 100, older, 0)).isEqualTo(new OffsetRange(60, 100));
+    assertThat(schedule.succeeded(next(0), 60, null, 0)).isEqualTo(new OffsetRange(0, 100));
+  }
+
+  @Test
+  void aDelayEndsOnlyForAMoreUrgentComparison() {
+    schedule.add(SMALL, 50, HOUR_MS);
+    schedule.add(SMALL, 50, DAY_MS);
+    schedule.excuse(SMALL::equals, 0);
+    assertThat(schedule.next(id -> true, HOUR_MS - 1)).isNull();
+    assertThat(schedule.next(id -> true, HOUR_MS)).isNotNull();
+
+    schedule.add(SMALL, 0, 1);
+
+    assertThat(schedule.next(id -> true, 1)).isNotNull();
   }
 
   private Turn next(long nowMs) {

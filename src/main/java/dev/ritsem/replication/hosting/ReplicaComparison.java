@@ -266,6 +266,13 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     if (digests.areEqual() && !isAwaited) {
       return finish(digests, partition);
     }
+    PartitionRegistration now = parts.registration(replica.id());
+    if (digests.areEqual()
+        && now != null
+        && !now.removingReplicas().equals(partition.removingReplicas())) {
+      // The replicas that are to remain now may have been read long ago.
+      return finish(Result.failed("the reassignment was changed meanwhile"));
+    }
     if (!digests.areEqual()) {
       logger.error(
           "{}: the replicas have different records within offsets {}: {}. Run 'ritsem health'",

@@ -110,12 +110,15 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   }
 
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {
-    PartitionHandle replica = parts.replica(scrubbed.id());
-    Log log = replica == null ? null : replica.log();
-    if (parts.comparesAll(scrubbed.id()) || (log != null && hasCopiedCompactedEnd(log))) {
+    if (parts.comparesAll(scrubbed.id()) || (hasCopies(scrubbed.id()) && compacts(scrubbed.id()))) {
       schedule.add(scrubbed.id(), 0, parts.clock().nowMs());
     }
     return startNext();
+  }
+
+  private boolean compacts(TopicIdPartition id) {
+    PartitionHandle replica = parts.replica(id);
+    return replica != null && replica.status().config().compacts();
   }
 
   private static boolean hasCopiedCompactedEnd(Log log) {

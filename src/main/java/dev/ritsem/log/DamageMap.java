@@ -48,6 +48,13 @@ final class DamageMap {
     return intact.isEmpty() ? segmentBase : intact.get(intact.size() - 1).nextOffset();
   }
 
+  /** Whether the intact batches use up the offsets of a closed segment before its bytes. */
+  boolean endsEarly() {
+    return nextOffset() == bounds.endOffset()
+        && !intact.isEmpty()
+        && intact.get(intact.size() - 1).endPosition() < bounds.sizeInBytes();
+  }
+
   /** Whether a damaged range has a valid batch that may be flushed or committed. */
   boolean mayHideKeptBatch(Damage damage) {
     return found.stream()

@@ -100,6 +100,10 @@ final class SegmentRecovery {
     try {
       OldMessageFormats.refuse(file, segment.baseOffset());
       DamageMap map = DamageMap.of(file, segment.baseOffset(), bounds(bytes));
+      if (compacted && map.endsEarly()) {
+        // The last batch may have been misdirected, and its gap may hide lost records.
+        map = DamageMap.of(file, segment.baseOffset(), bounds(bytes).withoutGaps());
+      }
       for (Damage damage : map.damage()) {
         if (!stays(damage, map, file)) {
           size = damage.position();

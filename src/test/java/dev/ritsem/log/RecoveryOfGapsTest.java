@@ -102,6 +102,20 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void theLastBatchAtTheStartOfAClosedSegmentDoesNotPassForAGapAfterACrash() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    copy(0, 0, 5);
+    log.roll();
+    copy(0, 6);
+    byte[] bytes = disk.content(SEGMENT);
+    disk.put(SEGMENT, Arrays.copyOfRange(bytes, bytes.length / 2, bytes.length * 3 / 2));
+
+    killAndOpen(7);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 6));
+  }
+
+  @Test
   void aScrubSetsAsideASegmentThatHasAppearedInAGap() throws IOException {
     copy(0, 0, 10);
     Path returned = LogFileNames.file(DIRECTORY, 5, LogFileNames.LOG);

@@ -151,7 +151,7 @@ public final class DerivedFiles {
    */
   int verify(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
-    segment.verifyIndexes();
+    int damagedIndexes = segment.verifyIndexes();
     boolean lacksSnapshot =
         index > 0 ? !isIntact(view, segment.baseOffset()) : restoreFirstSnapshot(view.history());
     if (segment.health().isRemoved()) {
@@ -160,8 +160,7 @@ public final class DerivedFiles {
     if (lacksSnapshot || (segment.hasForeignIndexes() && index < view.segmentCount() - 1)) {
       distrust(segment);
     }
-    return (int) segment.indexFiles().stream().filter(file -> file.damage() != null).count()
-        + (lacksSnapshot ? 1 : 0);
+    return damagedIndexes + (lacksSnapshot ? 1 : 0);
   }
 
   /** Has the foreign indexes and the damaged snapshot of a segment rebuilt. Any thread. */

@@ -258,13 +258,16 @@ final class Segment {
     return indexFiles().stream().anyMatch(IndexFile::isForeign);
   }
 
-  /** Reads the index files completely, and notes their damage. Blocks. */
-  void verifyIndexes() throws IOException {
-    offsetIndex.file().verify();
-    timeIndex.file().verify();
-    if (transactionIndex.isPresent()) {
-      transactionIndex.file().verify();
+  /** Reads the index files completely, notes their damage, and counts the damaged ones. Blocks. */
+  int verifyIndexes() throws IOException {
+    int damaged = 0;
+    for (IndexFile index : indexFiles()) {
+      boolean exists = index != transactionIndex.file() || transactionIndex.isPresent();
+      if (index.damage() != null || (exists && index.verify())) {
+        damaged++;
+      }
     }
+    return damaged;
   }
 
   TransactionIndex transactionIndex() {

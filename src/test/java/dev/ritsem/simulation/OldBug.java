@@ -413,7 +413,7 @@ enum OldBug {
             "public boolean isPresent() {",
             "public TransactionIndex unverified() { return present && file.damage() == null ? new TransactionIndex(file.unverified(), true) : this; } public boolean isPresent() {");
     static final SourceEdit INDEXES_NOT_SCRUBBED =
-        new SourceEdit("log.DerivedFiles", "segment.verifyIndexes();", "");
+        new SourceEdit("log.DerivedFiles", "segment.verifyIndexes();", "0;");
 
     static SourceEdit notScrubbed(String topic) {
       return new SourceEdit(

@@ -155,25 +155,28 @@ public final class IndexFile {
   /**
    * Reads the whole file, and marks the index as damaged unless the file has exactly the entries
    * that were written to it. Blocks, mostly without a lock that the writer needs.
+   *
+   * @return whether the index was damaged; it may be rebuilt by now
    */
-  public void verify() throws IOException {
+  public boolean verify() throws IOException {
     IndexEntries written;
     synchronized (this) {
       write();
       written = published;
     }
     if (written == null) {
-      Integer unused = search(IndexEntries::count);
+      Integer count = search(IndexEntries::count);
       unload();
-      return;
+      return count == null;
     }
     try {
       IndexEntries found = readAll();
       if (found.checksum() != written.checksum() && !isAppendedTo(written, found)) {
         throw new CorruptFileException(path(), "checksum mismatch");
       }
+      return false;
     } catch (CorruptFileException e) {
-      blame(written, e);
+      return blame(written, e);
     }
   }
 
@@ -183,12 +186,18 @@ public final class IndexFile {
         && found.truncatedTo(written.count()).checksum() == written.checksum();
   }
 
-  /** An older snapshot does not match a file that was truncated or rebuilt since. */
-  private void blame(IndexEntries used, CorruptFileException mismatch) {
+  /**
+   * An older snapshot does not match a file that was truncated or rebuilt since.
+   *
+   * @return whether the file is to blame
+   */
+  private boolean blame(IndexEntries used, CorruptFileException mismatch) {
     IndexEntries current = published;
-    if (current == null || used.isContinuedBy(current)) {
+    boolean isDamaged = current == null || used.isContinuedBy(current);
+    if (isDamaged) {
       markDamaged(mismatch.reason());
     }
+    return isDamaged;
   }
 
   /**

@@ -7,7 +7,7 @@ import dev.ritsem.replication.peer.PendingFollowerFetch.Kind;
 import dev.ritsem.replication.peer.PendingFollowerFetch.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,7 +48,9 @@ public final class FollowerFetchSession {
   private final Keepalive keepalive;
 
   /** Every partition with a request that was neither refused nor withdrawn. */
-  private final Map<PendingFollowerFetch.Key, PendingFollowerFetch> fetches = new HashMap<>();
+
+  /** In the order of arrival, because the hash of a key differs from JVM to JVM. */
+  private final Map<PendingFollowerFetch.Key, PendingFollowerFetch> fetches = new LinkedHashMap<>();
 
   /**
    * Partitions to send next, longest waiting first: each READY one once, and some that were

@@ -93,7 +93,7 @@ class LogDamageTest extends TwinLogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 3));
   }
 
-  /** The lookup passes over older batches, which nobody has verified. */
+  /** The lookup passes over older batches without verifying them. */
   @Test
   void aDamagedBaseOffsetIsNotServedInPlaceOfAFreshBatch() throws IOException {
     log.roll();

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests the comparisons for which nobody waits, one at a time, as the {@link ComparisonSchedule}
- * decides: after a scrub, after a crash, and to confirm the records that a replica has copied. A
- * partition waits until all its replicas are in sync. An operator's comparison passes through this
- * actor, because it settles what the broker owes.
+ * Requests the background comparisons, one at a time, as the {@link ComparisonSchedule} decides:
+ * after a scrub, after a crash, and to confirm the records that a replica has copied. A partition
+ * waits until all its replicas are in sync. An operator's comparison passes through this actor,
+ * because it settles what the broker owes.
  */
 final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons.Command> {
   private static final Logger logger = LoggerFactory.getLogger(BackgroundComparisons.class);

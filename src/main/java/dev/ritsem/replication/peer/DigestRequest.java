@@ -11,7 +11,7 @@ public record DigestRequest(Occasion occasion, DigestScope scope) {
     /** An operator, a reassignment or a repair waits for the result. */
     VERIFICATION(2),
     /**
-     * Nobody waits, so the logs are read at the rate of the scrubber. A digest covers only the keys
+     * In the background: logs are read at the rate of the scrubber. A digest covers only the keys
      * that fit into memory at once, because the log is not compacted while it is read.
      */
     SCRUB(1);

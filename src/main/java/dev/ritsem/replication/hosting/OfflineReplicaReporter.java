@@ -21,6 +21,7 @@ import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -43,16 +44,10 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
 
   sealed interface Command {}
 
-  /**
-   * From the supervisor, whenever one of them has changed: the replicas and the newest image.
-   *
-   * @param returned replicas that were offline and are not any more
-   */
-  record Offline(Set<TopicIdPartition> replicas, Set<TopicIdPartition> returned, ClusterImage image)
-      implements Command {
+  /** From the supervisor, whenever one of them has changed: the replicas and the newest image. */
+  record Offline(Set<TopicIdPartition> replicas, ClusterImage image) implements Command {
     Offline {
       replicas = Set.copyOf(replicas);
-      returned = Set.copyOf(returned);
     }
   }
 
@@ -64,7 +59,13 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
   private final BrokerId self;
   private final LongSupplier brokerEpoch;
   private final TimerScheduler<Command> timers;
-  private Offline known = new Offline(Set.of(), Set.of(), ClusterImage.EMPTY);
+  private Offline known = new Offline(Set.of(), ClusterImage.EMPTY);
+
+  /**
+   * The replicas that were offline and are not any more. They stay until their topic is deleted,
+   * because a report can arrive late, even after the replica was removed and added again.
+   */
+  private final Set<TopicIdPartition> returned = new HashSet<>();
 
   /** A report is in flight or will be repeated. */
   private boolean reporting;
@@ -103,6 +104,9 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
   }
 
   private Behavior<Command> onOffline(Offline offline) {
+    TopicsImage topics = TopicsImage.of(offline.image());
+    returned.addAll(known.replicas());
+    returned.removeIf(id -> offline.replicas().contains(id) || topics.find(id.topicId()) == null);
     known = offline;
     report();
     return this;
@@ -115,11 +119,11 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
       return;
     }
     List<PartitionRef> failed = replicasThatAre(false, known.replicas());
-    List<PartitionRef> returned = replicasThatAre(true, known.returned());
+    List<PartitionRef> online = replicasThatAre(true, returned);
     if (!failed.isEmpty()) {
       report(new ReportOfflineReplicas(self, epoch, failed));
-    } else if (!returned.isEmpty()) {
-      report(new ReportOnlineReplicas(self, epoch, returned));
+    } else if (!online.isEmpty()) {
+      report(new ReportOnlineReplicas(self, epoch, online));
     }
   }
 

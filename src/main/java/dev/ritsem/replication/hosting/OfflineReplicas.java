@@ -40,8 +40,8 @@ final class OfflineReplicas {
   /** Replicas that are being opened again. For other brokers they are still offline. */
   private final Set<TopicIdPartition> returning = new HashSet<>();
 
-  /** Replicas that are in use again, of which the controller may not know it. */
-  private final Set<TopicIdPartition> returned = new HashSet<>();
+  /** Whether the reporter needs each image, because a replica has been offline. */
+  private boolean hasReported;
 
   /** The last logged failure of each offline replica; a retry that fails alike is not logged. */
   private final Map<TopicIdPartition, String> explained = new HashMap<>();
@@ -65,14 +65,14 @@ final class OfflineReplicas {
   void add(Collection<TopicIdPartition> failed) {
     offline.addAll(failed);
     returning.removeAll(failed);
-    returned.removeAll(failed);
     report();
   }
 
   private void report() {
     Set<TopicIdPartition> unusable = new HashSet<>(offline);
     unusable.addAll(returning);
-    reporter.tell(new OfflineReplicaReporter.Offline(unusable, returned, image));
+    reporter.tell(new OfflineReplicaReporter.Offline(unusable, image));
+    hasReported = true;
   }
 
   /** A failed replica is being opened again, and can get a role. */
@@ -84,7 +84,6 @@ final class OfflineReplicas {
   /** A replica has its role. */
   void settled(TopicIdPartition id) {
     if (returning.remove(id)) {
-      returned.add(id);
       explained.remove(id);
       report();
     }
@@ -95,12 +94,11 @@ final class OfflineReplicas {
     explained.remove(id);
     offline.remove(id);
     returning.remove(id);
-    returned.remove(id);
   }
 
   void follow(ClusterImage newest) {
     image = newest;
-    if (!offline.isEmpty() || !returning.isEmpty() || !returned.isEmpty()) {
+    if (hasReported) {
       report();
     }
   }

@@ -10,8 +10,10 @@ import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.metadata.topic.PartitionRef;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
@@ -22,6 +24,7 @@ import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.TestActors;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -61,7 +64,7 @@ class OfflineReplicaReporterTest {
             "reporter",
             Props.empty());
 
-    reporter.tell(new OfflineReplicaReporter.Offline(offline, Set.of(), image()));
+    reporter.tell(new OfflineReplicaReporter.Offline(offline, image()));
 
     Patience.await(
         "it is reported", () -> partition().isReportedOffline(SELF, BrokersImage.of(image())));
@@ -71,14 +74,25 @@ class OfflineReplicaReporterTest {
       core.start(1, new Endpoint("PLAINTEXT", "PLAINTEXT", "", 9091));
     }
     assertThat(partition().isReportedOffline(SELF, BrokersImage.of(image()))).isFalse();
-    reporter.tell(new OfflineReplicaReporter.Offline(offline, Set.of(), image()));
+    reporter.tell(new OfflineReplicaReporter.Offline(offline, image()));
     Patience.await(
         "it is reported for the new registration too",
         () -> partition().isReportedOffline(SELF, BrokersImage.of(image())));
 
-    reporter.tell(new OfflineReplicaReporter.Offline(Set.of(), offline, image()));
+    reporter.tell(new OfflineReplicaReporter.Offline(Set.of(), image()));
     Patience.await(
         "it is online again", () -> !partition().isReportedOffline(SELF, BrokersImage.of(image())));
+
+    synchronized (core) {
+      long epoch = Objects.requireNonNull(BrokersImage.of(image()).find(SELF)).epoch();
+      core.ask(new ReportOfflineReplicas(SELF, epoch, List.of(new PartitionRef(topic.id(), 0))))
+          .toCompletableFuture()
+          .join();
+    }
+    reporter.tell(new OfflineReplicaReporter.Offline(Set.of(), image()));
+    Patience.await(
+        "a late report is withdrawn",
+        () -> !partition().isReportedOffline(SELF, BrokersImage.of(image())));
   }
 
   /** The actor's thread changes it. */

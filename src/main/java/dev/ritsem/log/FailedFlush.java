@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.FileFaults;
 import java.io.IOException;
@@ -40,8 +41,11 @@ final class FailedFlush {
     }
   }
 
-  /** Writes and flushes the segments from the recovery point on, if the file exists. Blocks. */
-  static void repair(Disk disk, Path directory, PartitionFiles files, long recoveryPoint)
+  /**
+   * If the file exists, writes and flushes the segments from the recovery point on, and those that
+   * a repair may have changed. Blocks.
+   */
+  static void repair(Disk disk, Path directory, PartitionFiles files, OpenState state)
       throws IOException {
     if (files.namesEndingIn(FILE_NAME).isEmpty()) {
       return;
@@ -49,10 +53,14 @@ final class FailedFlush {
     LOG.warn(
         "{}: a flush may have failed; writing the records from offset {} on again",
         directory,
-        recoveryPoint);
-    long firstBase = Objects.requireNonNullElse(files.logs().floorKey(recoveryPoint), 0L);
-    for (Disk.Entry segment : files.logs().tailMap(firstBase).values()) {
-      rewrite(disk, segment.path());
+        state.recoveryPoint());
+    long firstBase = Objects.requireNonNullElse(files.logs().floorKey(state.recoveryPoint()), 0L);
+    for (long baseOffset : files.logs().keySet()) {
+      if (baseOffset >= firstBase
+          || !files.hasIndexes(baseOffset)
+          || state.manifest().damagedSegments().contains(baseOffset)) {
+        rewrite(disk, LogFileNames.file(directory, baseOffset, LogFileNames.LOG));
+      }
     }
     Removal.delete(disk, directory.resolve(FILE_NAME));
   }

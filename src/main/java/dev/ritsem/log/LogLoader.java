@@ -98,7 +98,7 @@ final class LogLoader {
 
   private LoadedLog loadFiles() throws IOException {
     PartitionFiles files = PartitionFiles.sweep(disk, directory, setAside);
-    FailedFlush.repair(disk, directory, files, state.recoveryPoint());
+    FailedFlush.repair(disk, directory, files, state);
     ManifestMark mark =
         ManifestMark.read(disk, directory, topicId, files.namesEndingIn(ManifestMark.SUFFIX));
     state = mark.check(state);

@@ -323,6 +323,7 @@ public final class SegmentPatch {
         segment.setChecksum(Segment.UNKNOWN_CHECKSUM);
       }
     } catch (IOException e) {
+      FailedFlush.noteIfPossible(disk, log.directory(), e);
       throw new LogIoException("repair", records, e);
     }
   }

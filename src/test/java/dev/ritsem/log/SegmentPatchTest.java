@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
@@ -58,6 +59,19 @@ class SegmentPatchTest extends LogFixture {
     assertThat(patch.sizeInBytes()).isEqualTo(2 * BATCH_BYTES);
     assertThat(patch.mayBeCompactedLess()).isFalse();
     assertThat(patch.fits()).isTrue();
+  }
+
+  @Test
+  void aRepairWhoseFlushFailsIsWrittenAgain() throws IOException {
+    byte[] intact = segmentBytes();
+    SegmentPatch patch = damage(2);
+    add(patch, batch(2));
+    disk.failNextFlush(SEGMENT::equals);
+    assertThatThrownBy(() -> apply(patch)).isInstanceOf(LogIoException.class);
+
+    killAndReopen();
+
+    assertThat(disk.durableCopy().content(SEGMENT)).isEqualTo(intact);
   }
 
   @ParameterizedTest

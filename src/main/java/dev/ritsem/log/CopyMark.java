@@ -15,7 +15,8 @@ import java.util.TreeSet;
  * The empty file {@code OFFSET.copied}, which says that the log has copied records from that offset
  * on, and that they were not compared with all replicas since. A record that a follower receives
  * long after it was written comes from the leader's disk, with whatever has happened to it there.
- * So the copy is no second witness for it. Changed by the log's writer.
+ * So the copy is no second witness for it. The {@link LogManifest} repeats the offset, in case the
+ * file is lost. Changed by the log's writer.
  */
 public final class CopyMark {
   static final String SUFFIX = ".copied";
@@ -27,7 +28,7 @@ public final class CopyMark {
   /** The offsets in the names of the files. */
   private final NavigableSet<Long> files = new TreeSet<>();
 
-  /** The lowest of them. */
+  /** The lowest of them, or that of the manifest. */
   private volatile long from;
 
   /** No record from this offset on is a copy. */
@@ -38,8 +39,9 @@ public final class CopyMark {
     this.disk = disk;
     this.directory = directory;
     loaded.copyMarkNames().forEach(name -> LogFileNames.offset(name, SUFFIX).ifPresent(files::add));
-    this.from = files.isEmpty() ? LogDigest.NOT_COPIED : files.first();
-    this.to = files.isEmpty() ? 0 : loaded.logEndOffset();
+    long journaled = loaded.state().manifest().copiedFrom();
+    this.from = files.isEmpty() ? journaled : Math.min(journaled, files.first());
+    this.to = exists() ? loaded.logEndOffset() : 0;
   }
 
   /** The first copied offset, or {@link LogDigest#NOT_COPIED}. Any thread. */

@@ -20,6 +20,7 @@ record LoadedLog(
     ProducerStates producers,
     LeaderEpochs epochs,
     long logStartOffset,
+    long highWatermark,
     long logEndOffset,
     long recoveryPoint,
     long closedUpTo,

@@ -141,7 +141,7 @@ public final class Log implements Checkpointed {
         new LogTruncation(this, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
-    this.highWatermark = Math.min(Math.max(state.highWatermark(), logStartOffset), logEndOffset);
+    this.highWatermark = loaded.highWatermark();
     this.changedSinceOpen = !state.cleanShutdown();
     this.endAtIdleCheck = -1;
     producers.logStartsAt(logStartOffset);

@@ -352,7 +352,9 @@ public final class LogIntegrity {
         view.epochs().startsBefore(view.logEndOffset()),
         sealed,
         damaged,
-        replayFrom);
+        replayFrom,
+        log.copyMark().from(),
+        /* generation= */ 0);
   }
 
   /** The leader epoch of the last record. The manifest changes with it. */

@@ -218,6 +218,7 @@ final class LogLoader {
         producers,
         known,
         logStartOffset,
+        Math.min(Math.max(committedOffset(mark), logStartOffset), logEndOffset),
         logEndOffset,
         Math.min(state.recoveryPoint(), logEndOffset),
         closedUpTo(),
@@ -229,6 +230,21 @@ final class LogLoader {
         files.namesEndingIn(CopyMark.SUFFIX),
         mark,
         state);
+  }
+
+  /**
+   * An old copy of the directory can end with records that a later leader epoch has replaced, so a
+   * checkpoint beyond its end says nothing about them. The manifest exposes such records, unless
+   * compaction had removed the first ones of that epoch.
+   */
+  private long committedOffset(ManifestMark mark) {
+    LogManifest manifest = state.manifest();
+    boolean mayBeReplaced =
+        state.highWatermark() > logEndOffset
+            && mayHaveGaps()
+            && mark.isOlderThan(manifest)
+            && LeaderEpochs.ofStarts(manifest.epochs()).latest() > epochs.epochAt(logEndOffset - 1);
+    return mayBeReplaced ? 0 : state.highWatermark();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.model.OffsetAndEpoch;
 import java.util.List;
 
@@ -21,6 +22,7 @@ import java.util.List;
  * @param replayFrom the base offset of a damaged segment across which the state of producers and
  *     transactions was computed, so that it must be computed again after the repair; or {@link
  *     #NO_REPLAY}
+ * @param copiedFrom see {@link CopyMark#from}
  * @param generation grows with each change of the other fields; see {@link ManifestMark}
  */
 public record LogManifest(
@@ -32,6 +34,7 @@ public record LogManifest(
     List<SealedSegment> segments,
     List<Long> damagedSegments,
     long replayFrom,
+    long copiedFrom,
     long generation) {
 
   public static final long NO_REPLAY = Long.MAX_VALUE;
@@ -50,7 +53,7 @@ public record LogManifest(
     damagedSegments = List.copyOf(damagedSegments);
   }
 
-  /** A manifest of generation 0. */
+  /** A manifest of generation 0, without copied records. */
   public LogManifest(
       long logStartOffset,
       long localStartOffset,
@@ -69,6 +72,7 @@ public record LogManifest(
         segments,
         damagedSegments,
         replayFrom,
+        LogDigest.NOT_COPIED,
         0);
   }
 
@@ -82,6 +86,11 @@ public record LogManifest(
   long epochsEnd() {
     return Math.max(
         flushedOffset, epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).offset() + 1);
+  }
+
+  /** Where the segments begin that are not sealed yet. */
+  long sealedEnd() {
+    return segments.isEmpty() ? localStartOffset : segments.get(segments.size() - 1).endOffset();
   }
 
   /**
@@ -107,29 +116,25 @@ public record LogManifest(
   }
 
   public LogManifest withSegments(List<SealedSegment> other) {
-    return new LogManifest(
-        logStartOffset,
-        localStartOffset,
-        flushedOffset,
-        requiredEnd,
-        epochs,
-        other,
-        damagedSegments,
-        replayFrom,
-        generation);
+    return with(other, generation);
   }
 
   public LogManifest withGeneration(long other) {
+    return with(segments, other);
+  }
+
+  private LogManifest with(List<SealedSegment> otherSegments, long otherGeneration) {
     return new LogManifest(
         logStartOffset,
         localStartOffset,
         flushedOffset,
         requiredEnd,
         epochs,
-        segments,
+        otherSegments,
         damagedSegments,
         replayFrom,
-        other);
+        copiedFrom,
+        otherGeneration);
   }
 
   /**

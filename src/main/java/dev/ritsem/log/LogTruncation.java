@@ -55,10 +55,12 @@ final class LogTruncation {
       // is unknown. So a tiered log starts over as a new replica.
       restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);
     } else {
-      // Nothing tells which records lie in damaged bytes, and whether those behind were committed.
-      boolean isDamaged =
-          chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
-      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isDamaged));
+      // A short or damaged log may not know which of its records were committed.
+      boolean isUnsure =
+          log.integrity().isShort()
+              || chain.list().stream()
+                  .anyMatch(segment -> segment.health().damageFrom(offset) != null);
+      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isUnsure));
     }
   }
 

@@ -115,15 +115,27 @@ final class ManifestCheck {
         && manifest.flushedOffset() > manifest.localStartOffset();
   }
 
-  /** Takes old copies of segments out of the log that compaction or retention has deleted. */
+  /** Takes old copies of segments out of the log that it has deleted since. */
   private void setReturnedAside() throws IOException {
-    for (Segment segment : List.copyOf(segments.headMap(segments.lastKey()).values())) {
-      if (isMerged(segment.baseOffset()) || isOffloadedBeforeGap(segment)) {
-        segments.remove(segment.baseOffset());
-        setAside.addSegment(segment.file().path(), segment.baseOffset());
+    for (Segment segment : List.copyOf(segments.values())) {
+      long baseOffset = segment.baseOffset();
+      if (isTruncated(baseOffset)
+          || (baseOffset < segments.lastKey()
+              && (isMerged(baseOffset) || isOffloadedBeforeGap(segment)))) {
+        segments.remove(baseOffset);
+        setAside.addSegment(segment.file().path(), baseOffset);
         segment.deleteIndexes();
       }
     }
+  }
+
+  /** Whether the segment before an offset was still the active one when the log had passed it. */
+  private boolean isTruncated(long offset) throws IOException {
+    Map.Entry<Long, Segment> earlier = segments.lowerEntry(offset);
+    return earlier != null
+        && offset > manifest.sealedEnd()
+        && offset < manifest.flushedOffset()
+        && contains(earlier.getValue(), offset);
   }
 
   /** Whether the segment before an offset extends beyond it, and something confirms its end. */
@@ -157,13 +169,11 @@ final class ManifestCheck {
   }
 
   private void addMissing() throws IOException {
-    long nextOffset = manifest.localStartOffset();
     for (SealedSegment segment : manifest.segments()) {
       addIfMissing(segment.baseOffset(), segment.sizeInBytes());
-      nextOffset = segment.endOffset();
     }
-    if (nextOffset < manifest.flushedOffset()) {
-      addIfMissing(nextOffset, UNKNOWN_BYTES);
+    if (manifest.sealedEnd() < manifest.flushedOffset()) {
+      addIfMissing(manifest.sealedEnd(), UNKNOWN_BYTES);
     }
   }
 

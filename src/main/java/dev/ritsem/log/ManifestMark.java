@@ -81,6 +81,11 @@ final class ManifestMark {
     return ids.size() == 1 ? Optional.of(TopicId.parse(ids.get(0))) : Optional.empty();
   }
 
+  /** Whether the directory may be a copy from before a manifest was journaled. */
+  boolean isOlderThan(LogManifest journaled) {
+    return generation < journaled.generation();
+  }
+
   /** The state without what an outdated journal has contributed to it. */
   OpenState check(OpenState state) {
     LogManifest journaled = state.manifest();

@@ -41,7 +41,8 @@ final class ManifestReports {
   void sendIfOutdated(Log log) {
     if (log.integrity().sealedUpTo() != sealedUpTo
         || log.integrity().lastEpoch() != lastEpoch
-        || log.logStartOffset() != sent.logStartOffset()) {
+        || log.logStartOffset() != sent.logStartOffset()
+        || log.copyMark().from() < sent.copiedFrom()) {
       sendIfChanged(log);
     }
   }

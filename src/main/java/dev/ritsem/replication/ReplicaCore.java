@@ -7,8 +7,6 @@ import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
-import dev.ritsem.replication.ReplicaEvent.LogStartMoved;
-import dev.ritsem.replication.ReplicaEvent.Truncated;
 import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
@@ -128,13 +126,6 @@ final class ReplicaCore {
           new Offline(LeaderEpoch.NONE),
           Math.max(0, state.partitionEpoch()),
           LogManifest.lost(state.logStartOffset()));
-    }
-    if (event instanceof LogStartMoved moved) {
-      return new ReplicaState(state.role(), state.partitionEpoch(), moved.logStartOffset());
-    }
-    if (event instanceof Truncated truncated) {
-      long logStartOffset = Math.min(state.logStartOffset(), truncated.endOffset());
-      return new ReplicaState(state.role(), state.partitionEpoch(), logStartOffset);
     }
     // Deleted. The role stays: after a restart an old image may assign it again.
     return new ReplicaState(

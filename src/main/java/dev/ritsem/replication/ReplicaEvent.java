@@ -43,12 +43,6 @@ sealed interface ReplicaEvent {
   /** Never written: a replay has it in place of events that the journal has lost. */
   record EventsLost() implements ReplicaEvent {}
 
-  /** From earlier versions: the records before the offset were deleted. */
-  record LogStartMoved(long logStartOffset) implements ReplicaEvent {}
-
-  /** From earlier versions: the log was truncated, and ended at the offset. */
-  record Truncated(long endOffset) implements ReplicaEvent {}
-
   /** The replica was deleted, with its topic or by a reassignment. */
   record Deleted() implements ReplicaEvent {}
 }

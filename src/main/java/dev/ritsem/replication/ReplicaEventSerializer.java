@@ -17,8 +17,6 @@ import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
 import dev.ritsem.replication.ReplicaEvent.Deleted;
-import dev.ritsem.replication.ReplicaEvent.LogStartMoved;
-import dev.ritsem.replication.ReplicaEvent.Truncated;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
 import dev.ritsem.replication.ReplicaState.Offline;
@@ -41,18 +39,15 @@ import java.util.stream.LongStream;
  *  became-leader-1    [leader epoch, partition epoch, [ISR member, …]]
  *  became-follower-1  [leader epoch, partition epoch, leader]
  *  became-offline-1   [leader epoch, partition epoch]
- *  log-start-moved-1  [log start offset]
- *  truncated-1        [end offset]
  *  deleted-1          []
  *  state-1            [partition epoch, log start offset, leader epoch, role, …]
  *                     role: 0 offline; 1 follower, leader; 2 leader, [ISR member, …]
- *  state-3            [as state-1 …, manifest]; for a manifest that requires records
- *  log-changed-2      [manifest, [removed base offset, …]]
- *  log-rebuilt-2      [manifest]
+ *  state-4            [as state-1 …, manifest]; for a manifest that requires records
+ *  log-changed-3      [manifest, [removed base offset, …]]
+ *  log-rebuilt-3      [manifest]
  *  manifest:          log start offset, local start offset, flushed offset, required end, replay from,
  *                     [epoch, first offset, …], [base offset, end offset, bytes, checksum, …],
- *                     [base offset of a damaged segment, …], generation
- *  state-2, log-changed-1 and log-rebuilt-1 have a manifest without the generation
+ *                     [base offset of a damaged segment, …], copied from, generation
  * </pre>
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest {
@@ -62,16 +57,11 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
   private static final String LEADER = "became-leader-1";
   private static final String FOLLOWER = "became-follower-1";
   private static final String OFFLINE = "became-offline-1";
-  private static final String LOG_START = "log-start-moved-1";
-  private static final String TRUNCATED = "truncated-1";
   private static final String DELETED = "deleted-1";
   private static final String STATE = "state-1";
-  private static final String STATE_WITH_LOG = "state-3";
-  private static final String LOG_CHANGED = "log-changed-2";
-  private static final String LOG_REBUILT = "log-rebuilt-2";
-  private static final String OLD_STATE_WITH_LOG = "state-2";
-  private static final String OLD_LOG_CHANGED = "log-changed-1";
-  private static final String OLD_LOG_REBUILT = "log-rebuilt-1";
+  private static final String STATE_WITH_LOG = "state-4";
+  private static final String LOG_CHANGED = "log-changed-3";
+  private static final String LOG_REBUILT = "log-rebuilt-3";
   private static final int EPOCH_FIELDS = 2;
   private static final int SEGMENT_FIELDS = 4;
 
@@ -112,10 +102,6 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       return FOLLOWER;
     } else if (object instanceof BecameOffline) {
       return OFFLINE;
-    } else if (object instanceof LogStartMoved) {
-      return LOG_START;
-    } else if (object instanceof Truncated) {
-      return TRUNCATED;
     } else if (object instanceof Deleted) {
       return DELETED;
     } else if (object instanceof ReplicaEvent.LogChanged) {
@@ -169,10 +155,6 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
     } else if (object instanceof BecameOffline event) {
       out.writeNumber(event.leaderEpoch().value());
       out.writeNumber(event.partitionEpoch());
-    } else if (object instanceof LogStartMoved event) {
-      out.writeNumber(event.logStartOffset());
-    } else if (object instanceof Truncated event) {
-      out.writeNumber(event.endOffset());
     } else if (object instanceof ReplicaState state) {
       writeState(state, out);
       if (requiresRecords(state)) {
@@ -208,11 +190,11 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
                         one.baseOffset(), one.endOffset(), one.sizeInBytes(), one.checksum())),
         out);
     writeLongs(manifest.damagedSegments().stream().mapToLong(Long::longValue), out);
+    out.writeNumber(manifest.copiedFrom());
     out.writeNumber(manifest.generation());
   }
 
-  private static LogManifest readManifest(String format, JsonParser in) throws IOException {
-    boolean hasGeneration = List.of(STATE_WITH_LOG, LOG_CHANGED, LOG_REBUILT).contains(format);
+  private static LogManifest readManifest(JsonParser in) throws IOException {
     long logStartOffset = readLong(in);
     long localStartOffset = readLong(in);
     long flushedOffset = readLong(in);
@@ -228,7 +210,8 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
             in, SEGMENT_FIELDS, row -> new SealedSegment(row[0], row[1], (int) row[2], row[3])),
         readRows(in, 1, row -> row[0]),
         replayFrom,
-        hasGeneration ? readLong(in) : 0);
+        /* copiedFrom= */ readLong(in),
+        /* generation= */ readLong(in));
   }
 
   private static void writeLongs(LongStream values, JsonGenerator out) throws IOException {
@@ -276,17 +259,15 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       case LEADER -> new BecameLeader(readEpoch(in), readInt(in), readBrokers(in));
       case FOLLOWER -> new BecameFollower(readEpoch(in), readInt(in), new BrokerId(readInt(in)));
       case OFFLINE -> new BecameOffline(readEpoch(in), readInt(in));
-      case LOG_START -> new LogStartMoved(readLong(in));
-      case TRUNCATED -> new Truncated(readLong(in));
       case DELETED -> new Deleted();
       case STATE -> readState(in);
-      case STATE_WITH_LOG, OLD_STATE_WITH_LOG -> {
+      case STATE_WITH_LOG -> {
         ReplicaState state = readState(in);
-        yield new ReplicaState(state.role(), state.partitionEpoch(), readManifest(manifest, in));
+        yield new ReplicaState(state.role(), state.partitionEpoch(), readManifest(in));
       }
-      case LOG_REBUILT, OLD_LOG_REBUILT -> new ReplicaEvent.LogRebuilt(readManifest(manifest, in));
-      case LOG_CHANGED, OLD_LOG_CHANGED ->
-          new ReplicaEvent.LogChanged(readManifest(manifest, in), readRows(in, 1, row -> row[0]));
+      case LOG_REBUILT -> new ReplicaEvent.LogRebuilt(readManifest(in));
+      case LOG_CHANGED ->
+          new ReplicaEvent.LogChanged(readManifest(in), readRows(in, 1, row -> row[0]));
       default -> throw new NotSerializableException("unknown manifest " + manifest);
     };
   }

@@ -11,8 +11,6 @@ import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
-import dev.ritsem.replication.ReplicaEvent.LogStartMoved;
-import dev.ritsem.replication.ReplicaEvent.Truncated;
 import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
@@ -139,15 +137,6 @@ class ReplicaCoreTest {
     ReplicaState deleted = core.replay(state(role, 5), new ReplicaEvent.Deleted());
 
     assertThat(core.follow(deleted, assignment(role, 5, PARTITION_EPOCH))).isEmpty();
-  }
-
-  @Test
-  void eventsOfEarlierVersionsSetTheLogStartOffset() {
-    ReplicaState moved = core.replay(ReplicaState.INITIAL, new LogStartMoved(100));
-    assertThat(moved.logStartOffset()).isEqualTo(100);
-
-    assertThat(core.replay(moved, new Truncated(120)).logStartOffset()).isEqualTo(100);
-    assertThat(core.replay(moved, new Truncated(40)).logStartOffset()).isEqualTo(40);
   }
 
   @Test

@@ -12,8 +12,6 @@ import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
 import dev.ritsem.replication.ReplicaEvent.Deleted;
-import dev.ritsem.replication.ReplicaEvent.LogStartMoved;
-import dev.ritsem.replication.ReplicaEvent.Truncated;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
 import dev.ritsem.replication.ReplicaState.Offline;
@@ -41,10 +39,10 @@ class ReplicaEventSerializerTest {
           List.of(new SealedSegment(2, 10, 500, 3)),
           List.of(2L),
           2,
+          4,
           5);
-  private static final String OLD_MANIFEST_HEX =
-      "0102140002" + "9f0701ff" + "9f020a1901f403ff" + "9f02ff";
-  private static final String MANIFEST_HEX = OLD_MANIFEST_HEX + "05";
+  private static final String MANIFEST_HEX =
+      "0102140002" + "9f0701ff" + "9f020a1901f403ff" + "9f02ff" + "0405";
 
   private final ReplicaEventSerializer serializer = new ReplicaEventSerializer();
 
@@ -54,18 +52,16 @@ class ReplicaEventSerializerTest {
         Arguments.of(
             new BecameFollower(EPOCH, 9, new BrokerId(2)), "became-follower-1", "9f070902ff"),
         Arguments.of(new BecameOffline(EPOCH, 9), "became-offline-1", "9f0709ff"),
-        Arguments.of(new LogStartMoved(1L << 40), "log-start-moved-1", "9f1b0000010000000000ff"),
-        Arguments.of(new Truncated(500), "truncated-1", "9f1901f4ff"),
         Arguments.of(
             new ReplicaEvent.LogChanged(MANIFEST, List.of(4L)),
-            "log-changed-2",
+            "log-changed-3",
             "9f" + MANIFEST_HEX + "9f04ffff"),
         Arguments.of(
             new ReplicaState(new Offline(EPOCH), 9, MANIFEST),
-            "state-3",
+            "state-4",
             "9f09010700" + MANIFEST_HEX + "ff"),
         Arguments.of(
-            new ReplicaEvent.LogRebuilt(MANIFEST), "log-rebuilt-2", "9f" + MANIFEST_HEX + "ff"),
+            new ReplicaEvent.LogRebuilt(MANIFEST), "log-rebuilt-3", "9f" + MANIFEST_HEX + "ff"),
         Arguments.of(new Deleted(), "deleted-1", "9fff"),
         Arguments.of(ReplicaState.INITIAL, "state-1", "9f20002000ff"),
         Arguments.of(new ReplicaState(new Offline(EPOCH), 9, 3), "state-1", "9f0903" + "0700ff"),
@@ -106,23 +102,8 @@ class ReplicaEventSerializerTest {
   @Test
   void aManifestOfALaterVersionIsRefused() {
     assertThatThrownBy(
-            () -> serializer.fromBinary(new byte[] {(byte) 0x9f, (byte) 0xff}, "state-2"))
+            () -> serializer.fromBinary(new byte[] {(byte) 0x9f, (byte) 0xff}, "state-5"))
         .isInstanceOf(NotSerializableException.class)
-        .hasMessageContaining("state-2");
-  }
-
-  @Test
-  void manifestsWithoutAGenerationStayReadable() throws Exception {
-    LogManifest old = MANIFEST.withGeneration(0);
-    assertThat(read("9f" + OLD_MANIFEST_HEX + "9f04ffff", "log-changed-1"))
-        .isEqualTo(new ReplicaEvent.LogChanged(old, List.of(4L)));
-    assertThat(read("9f" + OLD_MANIFEST_HEX + "ff", "log-rebuilt-1"))
-        .isEqualTo(new ReplicaEvent.LogRebuilt(old));
-    assertThat(read("9f09010700" + OLD_MANIFEST_HEX + "ff", "state-2"))
-        .isEqualTo(new ReplicaState(new Offline(EPOCH), 9, old));
-  }
-
-  private Object read(String hex, String manifest) throws NotSerializableException {
-    return serializer.fromBinary(HexFormat.of().parseHex(hex), manifest);
+        .hasMessageContaining("state-5");
   }
 }

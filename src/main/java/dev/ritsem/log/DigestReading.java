@@ -109,6 +109,10 @@ public final class DigestReading implements LogWork {
         calculation.add(batch);
       }
     }
+    if (segment.file().sizeOnDisk() < end) {
+      // The file was removed while it was open, so the next start will not find these batches.
+      return damaged(segment);
+    }
     int bytes = position - start;
     if (position >= end) {
       nextOffset = view.endOffsetOf(index++);

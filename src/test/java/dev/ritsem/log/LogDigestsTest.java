@@ -114,6 +114,13 @@ class LogDigestsTest {
   }
 
   @Test
+  void aRemovedFileGivesNoDigestAlthoughItIsStillOpen() {
+    disk.lose(log.published().segments().get(log.published().segmentCount() - 1).file().path());
+
+    assertThat(run(begin(log, state(RECORDS)).orElseThrow())).isEqualTo(LogWork.End.OVERTAKEN);
+  }
+
+  @Test
   void theNewestBytesMayBeginInAnySegment() {
     long size = log.view().sizeInBytes();
 

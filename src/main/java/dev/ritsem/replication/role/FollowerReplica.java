@@ -43,8 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowerReplica implements ReplicaRole {
   private static final Logger logger = LoggerFactory.getLogger(FollowerReplica.class);
 
-  /** Pause after a refused request or damaged records; doubled each time up to the maximum. */
-  /** After fetch requests that the leader has refused. */
+  /** The pause after a refused request or damaged records. */
   public static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(20), Duration.ofMillis(500));
 
   private final Log log;
@@ -296,7 +295,9 @@ public final class FollowerReplica implements ReplicaRole {
   }
 
   private void followOffsets(long highWatermark, long logStartOffset) {
-    log.advanceHighWatermark(highWatermark);
+    // Records that await their flush must not look lost after a power loss.
+    log.advanceHighWatermark(
+        tooManyUnflushed() ? Math.min(highWatermark, log.recoveryPoint()) : highWatermark);
     LogView view = log.view();
     if (logStartOffset > view.logStartOffset()) {
       log.deleteRecordsBefore(Math.min(logStartOffset, view.highWatermark()));

@@ -308,6 +308,23 @@ class FollowerReplicaTest {
     assertThat(Objects.requireNonNull(toLeader.take()).fetchOffset()).isEqualTo(1);
   }
 
+  @Test
+  void withFlushMessagesAPowerLossTakesNothingBelowTheHighWatermark() {
+    LogConfig flushing = CONFIG.with(TopicSettings.FLUSH_MESSAGES, 1L);
+    FollowerLink toLeader = new FollowerLink();
+    FollowerReplica durable = follow(follower, EPOCH, flushing, MUCH, owner, toLeader);
+    lead(3, "a");
+    leader.advanceHighWatermark(1);
+
+    fetchOnce(follower, durable, toLeader, leader);
+    assertThat(follower.highWatermark()).isZero();
+
+    follower.flush();
+    durable.flushed();
+    fetchOnce(follower, durable, toLeader, leader);
+    assertThat(follower.highWatermark()).isOne();
+  }
+
   /** Logs of several leaders, each with its own records: all followers end with the same log. */
   @Test
   void afterAnyHistoryAFollowerHasItsLeadersLog() {

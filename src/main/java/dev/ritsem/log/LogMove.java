@@ -66,6 +66,9 @@ public final class LogMove implements LogWork {
 
     /** Removes a directory with the next deleted ones. */
     void removeLater(Path directory);
+
+    /** Makes a directory a stray partition, and returns its new path. */
+    Path setAside(TopicIdPartition id, Path files);
   }
 
   private final Disk disk;
@@ -86,6 +89,8 @@ public final class LogMove implements LogWork {
 
   /** The copied bytes of the key index, by file name. A name never gets other content. */
   private final Map<String, Long> copiedRuns = new HashMap<>();
+
+  private boolean isInPlace;
 
   /** Begins to move an open log. */
   public LogMove(Disk disk, Log log, Place from, Place to) {
@@ -183,13 +188,22 @@ public final class LogMove implements LogWork {
     to.removeLater(copy);
   }
 
+  /** Ends a move whose original has vanished. Returns the stray directory with the copy. */
+  public Path setCopyAside() {
+    return to.setAside(log.id(), copy);
+  }
+
+  /** Whether the copy is complete and has the partition's name. */
+  public boolean isInPlace() {
+    return isInPlace;
+  }
+
   /**
    * Makes the copy the log. The log must be closed in order.
    *
-   * @return the state with which it is opened there
    * @throws LogIoException if a disk fails. {@link #keepOne} finds out which copy is left
    */
-  public OpenState complete() {
+  public void complete() {
     TopicIdPartition id = log.id();
     Path source = log.directory();
     try {
@@ -200,6 +214,7 @@ public final class LogMove implements LogWork {
       Path target = to.pathOf(id.topicPartition());
       to.prepare(id.topicPartition());
       Removal.rename(disk, copy, target);
+      isInPlace = true;
       disk.forceDirectory(to.path());
       from.delete(id);
       disk.forceDirectory(from.path());
@@ -207,6 +222,10 @@ public final class LogMove implements LogWork {
     } catch (IOException e) {
       throw new LogIoException("move " + source + " to", to.path(), e);
     }
+  }
+
+  /** The state with which the moved log is opened. */
+  public OpenState state() {
     LogView view = log.view();
     return new OpenState(true, view.logEndOffset(), view.logStartOffset(), view.highWatermark());
   }
@@ -234,8 +253,9 @@ public final class LogMove implements LogWork {
       for (Place other : others) {
         if (disk.exists(other.pathOf(id.topicPartition()).resolve(MARK))) {
           other.delete(id);
-          disk.forceDirectory(other.path());
         }
+        // Also if the copy is gone: it must not return after a power loss.
+        disk.forceDirectory(other.path());
       }
       Removal.delete(disk, mark);
     } catch (IOException e) {

@@ -182,7 +182,8 @@ class LogMoveTest {
     List<String> expected = read(log);
     log.close();
 
-    OpenState state = move.complete();
+    move.complete();
+    OpenState state = move.state();
 
     Log moved = Log.open(disk, both.get(1).pathOf(ID.topicPartition()), ID, CONFIG, clock, state);
     assertThat(read(moved)).isEqualTo(expected).hasSize(41).endsWith("last");

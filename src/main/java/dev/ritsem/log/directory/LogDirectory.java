@@ -371,9 +371,14 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
    * @return its new path
    */
   public Path setAside(TopicIdPartition id) {
-    Path renamed = strays.setAside(id);
+    Path renamed = setAside(id, path.resolve(id.topicPartition().toString()));
     forget(id.topicPartition());
     return renamed;
+  }
+
+  @Override
+  public Path setAside(TopicIdPartition id, Path files) {
+    return strays.setAside(id, files);
   }
 
   /** Treats the records that a truncation has set aside as a stray partition. */

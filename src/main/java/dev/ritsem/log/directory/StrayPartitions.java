@@ -72,8 +72,7 @@ public final class StrayPartitions {
    * @param id with the topic id that the files name
    * @return the new path
    */
-  Path setAside(TopicIdPartition id) {
-    Path from = logDirectory.resolve(id.topicPartition().toString());
+  Path setAside(TopicIdPartition id, Path from) {
     Path to =
         logDirectory.resolve(LogFileNames.strayDirectory(id, Long.toHexString(clock.nowMs())));
     try {

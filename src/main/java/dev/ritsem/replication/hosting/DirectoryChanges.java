@@ -171,12 +171,15 @@ final class DirectoryChanges {
     CopyReady copy = result.copy();
     TopicIdPartition id = copy.partition().id();
     switching.remove(id.topicPartition());
-    if (result.fault() != null) {
+    if (result.fault() != null && copy.files().isInPlace()) {
+      // The disk does not even tell whether the original is left.
       offline.add(List.of(id));
       offline.explain(copy.partition(), "the move to another directory failed", result.fault());
       return null;
     }
-    if (result.moved()) {
+    if (result.fault() != null) {
+      logger.warn("{}: cannot be moved to {}", id, copy.to().path(), result.fault());
+    } else if (result.moved()) {
       placement.moved(id, copy.to());
       logger.info("{}: moved to {}", id, copy.to().path());
     }

@@ -450,11 +450,7 @@ final class ReplicaDirectory implements LogHome {
   boolean completeMove(LogMove move, ReplicaDirectory to) {
     TopicIdPartition id = move.log().id();
     try {
-      to.reopening.put(id, move.complete());
-      found.remove(id.topicPartition());
-      // What lay there at the start is gone, and the moved log must not be set aside in its place.
-      to.found.remove(id.topicPartition());
-      return true;
+      move.complete();
     } catch (LogIoException e) {
       if (isThere(directory.pathOf(id.topicPartition()))) {
         logger.warn(
@@ -462,8 +458,17 @@ final class ReplicaDirectory implements LogHome {
         move.abandon();
         return false;
       }
-      throw e;
+      if (!move.isInPlace()) {
+        logger.error("{}: vanished during its move; the copy is in {}", id, move.setCopyAside(), e);
+        return false;
+      }
+      logger.warn("{}: the move to {} is completed when the log is opened", id, to.path(), e);
     }
+    to.reopening.put(id, move.state());
+    found.remove(id.topicPartition());
+    // What lay there at the start is gone, and the moved log must not be set aside in its place.
+    to.found.remove(id.topicPartition());
+    return true;
   }
 
   /** Files belong to this replica for sure once its log is open. They stay if its actor fails. */

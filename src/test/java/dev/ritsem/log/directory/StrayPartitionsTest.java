@@ -37,7 +37,7 @@ class StrayPartitionsTest {
   void aStrayIsRemovedWhenItsRetentionHasPassed(long retentionMs, boolean restart)
       throws IOException {
     StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
-    Path stray = strays.setAside(ID);
+    Path stray = strays.setAside(ID, DATA.resolve("orders-0"));
     if (restart) {
       strays = new StrayPartitions(disk, DATA, clock);
     }
@@ -65,7 +65,7 @@ class StrayPartitionsTest {
   @Test
   void aRemovalThatFailsIsReportedAndRepeated() throws IOException {
     StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
-    Path stray = strays.setAside(ID);
+    Path stray = strays.setAside(ID, DATA.resolve("orders-0"));
     disk.beforeChange(
         () -> {
           throw new LogIoException("remove", stray, new IOException("Input/output error"));

@@ -169,6 +169,42 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void theCopyOfALogThatVanishesDuringItsMoveIsSetAside() {
+    ReplicaDirectory from = home("/other");
+    ReplicaDirectory home = home();
+    Log log = open(from, NEW);
+    log.appendAsLeader(Batches.of("new"), 0);
+    LogMove move = from.beginMove(log, home);
+    move.step();
+    log.close();
+    disk.loseDirectory(log.directory());
+
+    assertThat(from.completeMove(move, home)).isFalse();
+
+    home.removeDeleted(List.of(), -1);
+    assertThat(disk.filesBelow(home.path())).anyMatch(file -> file.toString().contains("-stray/0"));
+  }
+
+  @Test
+  void aMoveCountsOnceTheOriginalIsGone() {
+    ReplicaDirectory from = home("/other");
+    ReplicaDirectory home = home();
+    Log log = open(from, NEW);
+    log.appendAsLeader(Batches.of("new"), 0);
+    LogMove move = from.beginMove(log, home);
+    log.close();
+    disk.beforeChange(() -> disk.refuseForce(!disk.exists(log.directory())));
+    disk.beforeForce(() -> disk.refuseForce(!disk.exists(log.directory())));
+
+    assertThat(from.completeMove(move, home)).isTrue();
+
+    disk.beforeChange(() -> {});
+    disk.beforeForce(() -> {});
+    disk.refuseForce(false);
+    assertThat(open(home, NEW).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
   void aCopyThatCannotBeCompletedIsRemoved() throws IOException {
     FaultyDisk full = new FaultyDisk(disk);
     ReplicaDirectory home = home("/data");

@@ -5,6 +5,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.TopicIdPartition;
@@ -32,6 +34,7 @@ final class OfflineReplicas {
   private static final Logger logger = LoggerFactory.getLogger(OfflineReplicas.class);
 
   private final ActorContext<ReplicaSupervisor.Command> supervisor;
+  private final BrokerId self;
   private final Executor blockingIo;
   private final ActorRef<OfflineReplicaReporter.Command> reporter;
   private final DirectoryProbes probes = new DirectoryProbes(this::probe);
@@ -50,15 +53,29 @@ final class OfflineReplicas {
 
   OfflineReplicas(
       ActorContext<ReplicaSupervisor.Command> supervisor,
+      BrokerId self,
       Executor blockingIo,
       ActorRef<OfflineReplicaReporter.Command> reporter) {
     this.supervisor = supervisor;
+    this.self = self;
     this.blockingIo = blockingIo;
     this.reporter = reporter;
   }
 
   boolean contains(TopicIdPartition id) {
     return offline.contains(id);
+  }
+
+  /**
+   * Whether a failed replica still leads in this broker's image. Its report may already have made
+   * another replica the leader, so it must not resume.
+   */
+  boolean awaitsSuccessor(TopicIdPartition id) {
+    PartitionRegistration partition = SelfHealing.Parts.registration(image, id, self);
+    return offline.contains(id)
+        && partition != null
+        && partition.isLedBy(self)
+        && partition.replicas().size() > 1;
   }
 
   /** Reports replicas as offline, for any reason. */

@@ -10,6 +10,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,13 +73,27 @@ final class Reopenings {
     return waiting.get(replica.id()) == replica;
   }
 
-  /** The replicas to close now. They are opened again once they have {@link #stopped}. */
-  List<PartitionHandle> begin() {
-    List<PartitionHandle> due =
-        waiting.values().stream().filter(replica -> !hasFailedDisk(replica)).toList();
-    logger.info("Reopening {} failed replicas", due.size());
+  /**
+   * The replicas to close now. They are opened again once they have {@link #stopped}.
+   *
+   * @param stillLeads those that must wait for another pause
+   */
+  List<PartitionHandle> begin(Predicate<TopicIdPartition> stillLeads) {
+    Map<Boolean, List<PartitionHandle>> byLeadership =
+        waiting.values().stream()
+            .filter(replica -> !hasFailedDisk(replica))
+            .collect(Collectors.partitioningBy(replica -> stillLeads.test(replica.id())));
+    List<PartitionHandle> due = Objects.requireNonNull(byLeadership.get(false));
+    List<PartitionHandle> leaders = Objects.requireNonNull(byLeadership.get(true));
+    if (!due.isEmpty()) {
+      logger.info("Reopening {} failed replicas", due.size());
+    }
+    if (!leaders.isEmpty()) {
+      logger.info("Waiting for the controller to replace {} failed leaders", leaders.size());
+    }
     waiting.clear();
     attempts++;
+    leaders.forEach(this::add);
     return due;
   }
 

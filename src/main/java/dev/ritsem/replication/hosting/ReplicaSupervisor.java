@@ -209,6 +209,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.offline =
         new OfflineReplicas(
             context,
+            parts.self(),
             parts.blockingIo(),
             context.spawn(
                 OfflineReplicaReporter.create(
@@ -377,7 +378,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private Behavior<Command> onReopeningDue() {
     ActorRef<PartitionActor.Closed> closed =
         getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
-    for (PartitionHandle partition : reopenings.begin()) {
+    for (PartitionHandle partition : reopenings.begin(offline::awaitsSuccessor)) {
       HostedReplica replica = replicas.find(partition.id());
       if (replica != null && replica.partition() == partition) {
         reopenings.closes(partition);

@@ -6,10 +6,14 @@ import static dev.ritsem.replication.hosting.RecoveringCluster.files;
 import static dev.ritsem.replication.hosting.RecoveringCluster.remove;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.role.AppendOutcomes;
+import dev.ritsem.replication.role.Batches;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,6 +86,24 @@ class RecoveryWithoutRestartTest {
       suffer(loss, replicas, replicas.cluster.homeOf(ONE));
       replicas.appendUnlessRefused();
 
+      replicas.awaitHealthy(0);
+    }
+  }
+
+  @Test
+  void aFailedLeaderDoesNotResumeBeforeItHasSeenTheElection() throws IOException {
+    try (RecoveringCluster replicas = new RecoveringCluster(home);
+        CapturedLog log = new CapturedLog(Reopenings.class.getName(), Level.INFO)) {
+      replicas.cluster.isolate(ONE);
+
+      suffer(Loss.ACTIVE_SEGMENT, replicas, replicas.cluster.homeOf(ONE));
+      replicas.cluster.partition(ONE).append(Batches.allReplicas("lost"), new AppendOutcomes());
+      Patience.await("its pause has ended", () -> !log.lines().isEmpty());
+
+      assertThat(log.everything()).contains("Waiting for the controller");
+      assertThat(replicas.cluster.partition(ONE).view().offlineReason())
+          .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+      replicas.cluster.reconnect(ONE);
       replicas.awaitHealthy(0);
     }
   }

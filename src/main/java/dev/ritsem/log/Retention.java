@@ -156,10 +156,9 @@ final class Retention {
   private long newestMs(int index) throws IOException {
     Segment segment = view.segments().get(index);
     try {
-      // The index of a damaged segment may have been rebuilt without its newest records.
       return segment.health().damage().isEmpty()
           ? indexedNewestMs(index)
-          : Math.max(indexedNewestMs(index), segment.lastModifiedMs());
+          : Math.max(indexedNewestMs(index), lastWriteMs(index));
     } catch (IOException e) {
       if (FileFaults.isPassing(e)) {
         throw e;
@@ -170,6 +169,17 @@ final class Retention {
       }
       return nowMs;
     }
+  }
+
+  /**
+   * The index of a damaged segment may have been rebuilt without its newest records. If those are
+   * missing, the file may be an old copy, and only the next one is sure to be newer.
+   */
+  private long lastWriteMs(int index) throws IOException {
+    Segment segment = view.segments().get(index);
+    boolean lacksEnd = segment.health().damageFrom(view.endOffsetOf(index) - 1) != null;
+    return Math.max(
+        segment.lastModifiedMs(), lacksEnd ? view.segments().get(index + 1).lastModifiedMs() : 0);
   }
 
   private long indexedNewestMs(int index) throws IOException {

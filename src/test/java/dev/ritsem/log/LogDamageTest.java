@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
@@ -65,6 +66,30 @@ class LogDamageTest extends TwinLogFixture {
     run(log.integrity().verification(/* suspectOnly= */ false));
 
     assertThat(damagedOffsets()).isEqualTo(2);
+  }
+
+  @Test
+  void anOldCopyOfASegmentDoesNotMakeItsNewerRecordsExpire() throws IOException {
+    config = config.with(TopicSettings.RETENTION_MS, 10_000L);
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
+    Path file = segments().get(segments().size() - 1);
+    byte[] backup = disk.content(file);
+    clock.advanceMs(20_000);
+    log.appendAsLeader(TestBatches.of(clock.nowMs(), "new"), 2);
+    log.roll();
+    log.appendAsLeader(TestBatches.of(clock.nowMs(), "active"), 2);
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    restart(
+        () -> {
+          disk.put(file, backup);
+          disk.setLastModifiedMs(file, NOW_MS);
+          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TIME_INDEX));
+        });
+
+    log.applyRetention();
+
+    assertThat(log.logStartOffset()).isEqualTo(RECORDS);
   }
 
   @Test

@@ -243,6 +243,11 @@ public final class LogIntegrity {
     return new DamageDiscard(disk, log).of(lost);
   }
 
+  /** See {@link LogManifest#replayFrom}. */
+  long replayFrom() {
+    return replayFrom;
+  }
+
   synchronized void replayedAcross(long damagedSegment) {
     replayFrom = Math.min(replayFrom, damagedSegment);
   }

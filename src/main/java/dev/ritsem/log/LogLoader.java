@@ -168,6 +168,11 @@ final class LogLoader {
     long baseOffset = later.get(0).baseOffset();
 
     removeSnapshots(files, new HashSet<>(files.snapshots().headSet(baseOffset, true)));
+    if (from < baseOffset && !state.manifest().isLost()) {
+      // The damaged segment is deleted, so the first snapshot cannot be corrected.
+      snapshots.remove(baseOffset);
+      files.snapshots().remove(baseOffset);
+    }
     for (Segment segment : later) {
       segment.transactionIndex().reset();
     }

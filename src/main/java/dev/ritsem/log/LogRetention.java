@@ -35,7 +35,7 @@ final class LogRetention {
     }
     expiredAwaitFlush =
         (allExpired || expiredAwaitFlush) && flusher.closedUpTo() < chain.active().baseOffset();
-    int expired = rules(nowMs).expiredSegments(log.derivedFiles()::distrust);
+    int expired = beforeAwaitedRepair(rules(nowMs).expiredSegments(log.derivedFiles()::distrust));
     if (expired > 0) {
       release(chain.list().get(expired).baseOffset());
       expired = Math.min(expired, log.published().floor(log.integrity().journaledLocalStart()));
@@ -44,6 +44,22 @@ final class LogRetention {
       return 0;
     }
     removeFirst(expired, nowMs);
+    return expired;
+  }
+
+  /**
+   * The records of a tiered log outlive their segment. If the state of the producers was computed
+   * across its damage, it stays until the repair has corrected that.
+   */
+  private int beforeAwaitedRepair(int expired) {
+    for (int index = 0; index < expired && log.config().isTiered(); index++) {
+      Segment segment = chain.list().get(index);
+      if (segment.baseOffset() >= log.integrity().replayFrom()
+          && segment.health().damageFrom(log.logStartOffset()) != null
+          && !log.config().isCopyDisabled()) {
+        return index;
+      }
+    }
     return expired;
   }
 

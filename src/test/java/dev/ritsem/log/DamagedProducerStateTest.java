@@ -45,6 +45,27 @@ class DamagedProducerStateTest extends TwinLogFixture {
   }
 
   @Test
+  void aTransactionEndsWhenItsRecordsAndItsDamagedMarkerAreDeleted() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    log.roll();
+    endTransaction(ControlRecordType.COMMIT);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    crashWithFlippedBit(0);
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "kept"), 2);
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    log.flush();
+
+    log.deleteRecordsBefore(RECORDS + 3);
+    log.applyRetention();
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
+    restart(() -> {});
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
+  }
+
+  @Test
   void aBatchThatMayBeAmongTheDamagedOnesIsNotAppendedAgain() throws IOException {
     log.roll();
     log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);

@@ -98,6 +98,23 @@ class LogTieringTest extends LogFixture {
   }
 
   @Test
+  void aSegmentStaysUntilTheProducersAreReplayedWithoutItsDamage() throws IOException {
+    fill(100);
+    log.flush();
+    List<ClosedSegment> closed = log.tiering().closedSegments(0);
+    disk.killProcess();
+    disk.corrupt(log.published().segments().get(1).file().path(), 64);
+    log = open(new OpenState(false, 0, 0, 100));
+    log.serveRemote(remote);
+    log.flush();
+    clock.advanceMs(10_000);
+    disk.setLastModifiedMs(log.published().segments().get(1).file().path(), NOW_MS);
+    remote.endOffset = closed.get(2).endOffset();
+
+    assertThat(log.applyRetention()).isOne();
+  }
+
+  @Test
   void onlyCopiedSegmentsExpireLocally() {
     fill(100);
     log.flush();

@@ -107,9 +107,15 @@ public final class ProducerStates {
   public void logStartsAt(long logStartOffset) {
     hasDeletedRecords = logStartOffset > 0;
     if (damagedFrom >= 0 && damagedFrom < logStartOffset) {
-      producers
-          .values()
-          .removeIf(one -> one.lastOffset() < damagedFrom && !one.hasOpenTransaction());
+      for (ProducerState producer : List.copyOf(producers.values())) {
+        if (producer.lastOffset() < damagedFrom) {
+          if (producer.hasOpenTransaction()) {
+            // Its records are deleted, and its marker may have been among the damaged batches.
+            forgetTransaction(producer.producerId());
+          }
+          producers.remove(producer.producerId());
+        }
+      }
       forgetDamage();
     }
   }

@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordsSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -300,6 +301,31 @@ public final class LogIntegrity {
   /** The directories in which records were set aside since the last call. */
   public List<Path> takeAsideDirectories() {
     return setAside.takeNewDirectories();
+  }
+
+  /**
+   * Reads for the repair of another replica: from the log, or else like {@link #readSetAside}.
+   * Blocks.
+   */
+  public ByteBuffer readForRepair(long offset, int maxBytes) {
+    PublishedView view = log.published();
+    if (offset < view.localLogStartOffset()
+        || offset >= view.logEndOffset()
+        || damage().stream().anyMatch(range -> range.from() <= offset && offset < range.to())) {
+      return readSetAside(offset, maxBytes);
+    }
+    if (view.mayBlock(offset)) {
+      view.readAhead(offset, maxBytes);
+    }
+    RecordsSlice records =
+        view.read(offset, maxBytes, true, view.logEndOffset(), /* isForRepair= */ true).records();
+    try {
+      return records.toByteBuffer();
+    } catch (IOException e) {
+      throw new LogIoException("read", log.directory(), e);
+    } finally {
+      records.release();
+    }
   }
 
   /**

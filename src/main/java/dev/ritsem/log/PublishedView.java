@@ -120,6 +120,14 @@ record PublishedView(
 
   @Override
   public LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset) {
+    return read(offset, maxBytes, atLeastOneBatch, upToOffset, /* isForRepair= */ false);
+  }
+
+  /**
+   * @param isForRepair whether to return batches with doubtful offsets, which a patch checks itself
+   */
+  LogRead read(
+      long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset, boolean isForRepair) {
     if (offset < logStartOffset || offset > logEndOffset) {
       throw outOfRange(offset);
     }
@@ -133,6 +141,9 @@ record PublishedView(
 
     for (int index = floor(offset); index < segments.size(); index++) {
       Segment segment = segments.get(index);
+      if (!isForRepair && segment.health().hasDoubtfulOffsets(logStartOffset)) {
+        throw damaged(segment.baseOffset(), endOffsetOf(index));
+      }
       try {
         LogRead found = readSegment(index, offset, maxBytes, atLeastOneBatch, end);
         if (found != null) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of a log: a .log file with its three indexes, named after its first offset. Only the log's
@@ -51,6 +52,9 @@ final class Segment {
 
   /** See {@link SealedSegment#checksum}. */
   private volatile long checksum = UNKNOWN_CHECKSUM;
+
+  /** Null until a reader needs them. */
+  private volatile @Nullable HeaderChecksums headerChecksums;
 
   private Segment(
       Disk disk,
@@ -188,6 +192,19 @@ final class Segment {
   /** Whether this segment is known to have another checksum at this size. */
   boolean contradicts(long computed, int bytes) {
     return isSealedAt(bytes) && checksum != UNKNOWN_CHECKSUM && computed != checksum;
+  }
+
+  /** False if the checksum contradicts the headers between two positions. Blocks. */
+  boolean mayHaveHeaders(DiskFile open, int from, int to) throws IOException {
+    if (!health.isSealed() || checksum == UNKNOWN_CHECKSUM) {
+      return true;
+    }
+    HeaderChecksums known = headerChecksums;
+    if (known == null) {
+      known = new HeaderChecksums(sizeInBytes, checksum);
+      headerChecksums = known;
+    }
+    return known.confirm(open, from, to);
   }
 
   /** False if the segment is known to have been neither compacted nor copied with gaps. */

@@ -10,6 +10,7 @@ final class SegmentHealth {
   private volatile boolean sealed;
   private volatile boolean removed;
   private volatile boolean lacksSnapshot;
+  private volatile boolean hasDoubtfulOffsets;
   private volatile Runnable listener = () -> {};
 
   /** Sets who is told about each suspicion and each change of the damage, on any thread. */
@@ -53,6 +54,16 @@ final class SegmentHealth {
     if (changes) {
       listener.run();
     }
+  }
+
+  /** Some header is damaged, so any batch between two gaps may have a wrong offset. */
+  void doubtOffsets() {
+    hasDoubtfulOffsets = true;
+  }
+
+  /** Whether offsets are in doubt, and a repair is due that settles them. */
+  boolean hasDoubtfulOffsets(long logStartOffset) {
+    return hasDoubtfulOffsets && damageFrom(logStartOffset) != null;
   }
 
   /** The segment is the first one, and no file has the state of the producers before it. */

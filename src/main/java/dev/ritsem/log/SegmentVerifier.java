@@ -29,6 +29,8 @@ final class SegmentVerifier {
   /** Whether offsets are missing before the last batch, so that its base offset may be wrong. */
   private boolean isAfterGap;
 
+  private int gaps;
+
   SegmentVerifier(Segment segment, SegmentBounds bounds) {
     this.segment = segment;
     this.bounds = bounds;
@@ -139,6 +141,18 @@ final class SegmentVerifier {
     return !intact ? -1 : isDone() ? bounds.endOffset() : confirmed;
   }
 
+  /**
+   * Whether the offsets of the window that was just verified are right. Only a batch between two
+   * gaps can have moved, but damage may hide one of them. May read all headers of the segment.
+   */
+  boolean confirmsOffsets(DiskFile file, int from) throws IOException {
+    boolean endsWithGap = isDone() && nextOffset < bounds.endOffset();
+    boolean mayHaveMoved =
+        bounds.compacted()
+            && (gaps > (endsWithGap ? 0 : 1) || !segment.health().damage().isEmpty());
+    return !mayHaveMoved || segment.mayHaveHeaders(file, from, position);
+  }
+
   /** Whether all batches up to a position are intact. */
   private boolean acceptUpTo(BatchScanner batches, long until) throws IOException {
     while (position < until) {
@@ -150,6 +164,7 @@ final class SegmentVerifier {
       }
       RecordBatch batch = batches.batch();
       isAfterGap = batch.baseOffset() > nextOffset;
+      gaps += isAfterGap ? 1 : 0;
       checksum = Segment.checksumAfter(checksum, batch);
       position = batches.endPosition();
       nextOffset = batch.nextOffset();

@@ -17,6 +17,9 @@ final class VerifiedPrefetch {
   private final Segment segment;
   private boolean foundBatch;
 
+  /** Whether the caller can wait until all headers of the segment are read. */
+  private boolean mayReadAllHeaders;
+
   VerifiedPrefetch(PublishedView view, int index) {
     this.view = view;
     this.index = index;
@@ -30,6 +33,7 @@ final class VerifiedPrefetch {
    * @return the offset after the verified records; the given one if there are none
    */
   long from(long offset, int bytes) throws IOException {
+    mayReadAllHeaders = true;
     long end = verifyWindow(offset, bytes);
     if (end < 0 && !segment.health().isRemoved()) {
       locateDamage(offset, bytes);
@@ -112,6 +116,11 @@ final class VerifiedPrefetch {
       }
     }
     long until = (found == SegmentLookup.NOT_FOUND ? limit : found) + (long) bytes;
-    return start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
+    long end = start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
+    if (end >= 0 && mayReadAllHeaders && !window.confirmsOffsets(file, start)) {
+      segment.health().doubtOffsets();
+      return segment.health().damage().isEmpty() ? -1 : end;
+    }
+    return end;
   }
 }

@@ -1,7 +1,6 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogView;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.record.MemoryRecordsSlice;
@@ -10,8 +9,6 @@ import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.FollowerFetchTarget;
 import dev.ritsem.replication.peer.FollowerId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -87,27 +84,7 @@ final class RepairReads implements FollowerFetchTarget {
 
   private ByteBuffer read(long from, int maxBytes) {
     Log log = partition.log();
-    if (log == null) {
-      return ByteBuffer.allocate(0);
-    }
-    LogView view = log.view();
-    if (from < view.localLogStartOffset()
-        || from >= view.logEndOffset()
-        || log.integrity().damage().stream()
-            .anyMatch(range -> range.from() <= from && from < range.to())) {
-      return log.integrity().readSetAside(from, maxBytes);
-    }
-    if (view.mayBlock(from)) {
-      view.readAhead(from, maxBytes);
-    }
-    RecordsSlice records = view.read(from, maxBytes, true, view.logEndOffset()).records();
-    try {
-      return records.toByteBuffer();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      records.release();
-    }
+    return log == null ? ByteBuffer.allocate(0) : log.integrity().readForRepair(from, maxBytes);
   }
 
   @Override

@@ -1,0 +1,89 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A compacted segment of 8 MB, with a batch at every tenth offset. */
+class OffsetsBetweenGapsTest extends CompactedLogFixture {
+  private static final Path SEGMENT = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+  private static final int BATCHES = 80;
+  private static final int LAST = BATCHES - 1;
+
+  private int batchBytes;
+
+  @BeforeEach
+  void copyACompactedSegment() {
+    configure(
+        config
+            .with(TopicSettings.SEGMENT_BYTES, 1 << 24)
+            .with(TopicSettings.INDEX_INTERVAL_BYTES, 1 << 24));
+    for (int i = 0; i < BATCHES; i++) {
+      ByteBuffer batch = TestBatches.of(NOW_MS, "x".repeat(100_000)).buffer();
+      batchBytes = batch.remaining();
+      log.appendAsFollower(
+          batch.putLong(0, 10L * i).putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, 0));
+    }
+    closeSegment();
+    clock.advanceMs(2_000);
+  }
+
+  @Test
+  void aBatchThatHasMovedWithinAGapIsNotServed() throws IOException {
+    move(1);
+
+    assertThatThrownBy(() -> read(1)).hasMessageContaining("damaged");
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 10 * LAST + 1));
+  }
+
+  @Test
+  void otherDamageDoesNotHideTheMove() throws IOException {
+    move(1);
+    disk.corrupt(SEGMENT, 3 * batchBytes - 1);
+
+    assertThatThrownBy(() -> read(1)).hasMessageContaining("damaged");
+    assertThat(log.integrity().readForRepair(0, 1).remaining()).isEqualTo(batchBytes);
+  }
+
+  @Test
+  void damagedValuesLeaveTheOtherBatchesReadable() throws IOException {
+    disk.corrupt(SEGMENT, 3 * batchBytes - 1);
+
+    assertThat(read(1)).containsExactly(10L);
+  }
+
+  @Test
+  void laterReadsCheckOnlyTheirPartOfTheSegment() throws IOException {
+    assertThat(read(1)).containsExactly(10L);
+    move(LAST - 1);
+    clock.advanceMs(60_000);
+
+    assertThat(read(1)).containsExactly(10L);
+    assertThatThrownBy(() -> read(10 * LAST - 15)).hasMessageContaining("damaged");
+  }
+
+  private void move(int batch) throws IOException {
+    disk.put(
+        SEGMENT,
+        ByteBuffer.wrap(disk.content(SEGMENT))
+            .putLong(batch * batchBytes, 10L * batch + 1)
+            .array());
+  }
+
+  private List<Long> read(long offset) {
+    log.view().readAhead(offset, 1);
+    return records(log.view().read(offset, 1, true, Long.MAX_VALUE).records()).stream()
+        .map(record -> record.offset())
+        .toList();
+  }
+}

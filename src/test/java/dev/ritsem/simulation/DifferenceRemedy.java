@@ -7,6 +7,7 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.simulation.invariant.ScannedReplica;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,10 +48,35 @@ final class DifferenceRemedy {
         || (now.replicas().size() >= VOTERS_MIN && !hasCopies(cluster, partition))) {
       return;
     }
-    now.isr().stream()
-        .filter(broker -> isIntact(partition, partition.sight(broker).files()))
+    List<BrokerId> intact =
+        now.replicas().stream()
+            .filter(broker -> isIntact(partition, partition.sight(broker).files()))
+            .toList();
+    intact.stream()
+        .filter(now.isr()::contains)
         .findFirst()
-        .ifPresent(intact -> decideFor(cluster, partition, intact));
+        .ifPresentOrElse(
+            inSync -> decideFor(cluster, partition, inSync),
+            () -> removeOtherLogs(cluster, partition, intact));
+  }
+
+  /** No election chooses a replica that is out of sync, unless the others have lost their logs. */
+  private static void removeOtherLogs(
+      Cluster cluster, ObservedPartition partition, List<BrokerId> intact) {
+    List<BrokerId> others = new ArrayList<>(cluster.observer().registration(partition).replicas());
+    if (others.removeAll(intact)
+        && others.stream().allMatch(broker -> !partition.files(broker).uncommitted().isEmpty())) {
+      others.forEach(cluster::kill);
+      for (BrokerId broker : others) {
+        SimulatedDisk disk = cluster.machine(broker).disk();
+        cluster
+            .trace()
+            .fault("the operator removes %s of broker %s".formatted(partition.log(), broker));
+        partition.harm(broker);
+        partition.scanner(broker).directories(disk).forEach(disk::loseDirectory);
+      }
+      others.forEach(cluster::start);
+    }
   }
 
   private static boolean isIntact(ObservedPartition partition, ScannedReplica files) {

@@ -5,8 +5,11 @@ import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -43,10 +46,14 @@ final class LogDirectoryRemedies {
     }
   }
 
-  /** From now on confirms that an empty directory is new, whenever a partition waits for that. */
+  /**
+   * From now on confirms that an empty directory is new, whenever a partition waits for that, and
+   * chooses between two logs of one replica.
+   */
   static void watch(Cluster cluster) {
     if (Exclusion.LOG_DIRECTORY.applies()) {
       cluster.brokers().forEach(broker -> confirmNewDirectories(cluster, broker));
+      cluster.observer().partitions().forEach(partition -> removeOlderLogs(cluster, partition));
       cluster.scheduler().afterMs(LOOK_MS, () -> watch(cluster));
     }
   }
@@ -63,6 +70,35 @@ final class LogDirectoryRemedies {
       marks.forEach(disk::lose);
       cluster.stop(broker, () -> cluster.start(broker));
     }
+  }
+
+  /** A backup of a log directory brings back a replica that has moved to another one since. */
+  private static void removeOlderLogs(Cluster cluster, ObservedPartition partition) {
+    PartitionRegistration registration = cluster.observer().registration(partition);
+    for (BrokerId broker : registration.replicas()) {
+      SimulatedDisk disk = cluster.machine(broker).disk();
+      List<Path> logs = partition.scanner(broker).directories(disk);
+      if (logs.size() > 1
+          && cluster.isRunning(broker)
+          && registration.isReportedOffline(broker, BrokersImage.of(cluster.observer().image()))) {
+        Path older = Collections.min(logs, Comparator.comparingLong(log -> endOffset(disk, log)));
+        cluster.trace().fault("the operator removes %s of broker %s".formatted(older, broker));
+        cluster.kill(broker);
+        partition.harm(broker);
+        disk.loseDirectory(older);
+        cluster.start(broker);
+      }
+    }
+  }
+
+  private static long endOffset(SimulatedDisk disk, Path log) {
+    return disk.filesBelow(log).stream()
+        .filter(SegmentScanner::isSegment)
+        .flatMap(
+            file -> SegmentScanner.batchesIn(SegmentScanner.content(disk, file)).values().stream())
+        .mapToLong(StoredBatch::nextOffset)
+        .max()
+        .orElse(0);
   }
 
   /** Whether the broker's replica is offline, and the last one in sync. */

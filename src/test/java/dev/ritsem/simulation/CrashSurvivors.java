@@ -15,7 +15,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /** The committed records that one replica is certain to keep if it crashes now. */
 final class CrashSurvivors {
@@ -40,11 +39,13 @@ final class CrashSurvivors {
     BitSet missing = log.requiredFrom(Math.max(kept, log.deletableBefore()));
     missing.andNot(files.intact());
     for (Garbage garbage : files.garbage()) {
-      StoredBatch next = batchAfterRot(garbage);
-      if (next != null) {
+      ByteBuffer bytes = ByteBuffer.wrap(SegmentScanner.content(disk, garbage.file()));
+      int position = positionAfterRot(bytes, garbage);
+      StoredBatch next = position < 0 ? null : StoredBatch.at(bytes, position);
+      if (next != null && isOffsetConfirmed(bytes, garbage, position)) {
         missing.clear((int) garbage.afterOffset(), (int) next.baseOffset());
-      } else if (garbage.afterOffset() >= kept) {
-        missing.set((int) garbage.afterOffset());
+      } else if (garbage.afterOffset() >= kept || (next != null && next.baseOffset() >= kept)) {
+        missing.set((int) Math.max(garbage.afterOffset(), kept));
       }
     }
     int cut = missing.nextSetBit(0);
@@ -57,31 +58,26 @@ final class CrashSurvivors {
   }
 
   /**
-   * The committed batch that follows garbage in its file; null if there is none, or if the garbage
-   * has a sector of zeros or looks like a torn batch, because an interrupted write can leave these.
-   * Nor does a batch count whose offset nothing confirms.
+   * The position of the committed batch that follows garbage in its file; -1 if there is none, or
+   * if the garbage has a sector of zeros or looks like a torn batch, because an interrupted write
+   * can leave these.
    */
-  private @Nullable StoredBatch batchAfterRot(Garbage garbage) {
-    ByteBuffer bytes = ByteBuffer.wrap(SegmentScanner.content(disk, garbage.file()));
+  private int positionAfterRot(ByteBuffer bytes, Garbage garbage) {
     for (int position = garbage.position(); position < bytes.limit(); position++) {
       StoredBatch batch = StoredBatch.at(bytes, position);
       if (batch != null && !scanner.forgeries().contains(garbage.file(), position, batch)) {
-        return log.contains(batch)
-                && batch.baseOffset() >= garbage.afterOffset()
-                && isOffsetConfirmed(bytes, garbage, position)
-            ? batch
-            : null;
+        return log.contains(batch) && batch.baseOffset() >= garbage.afterOffset() ? position : -1;
       }
       if (looksTorn(bytes, position, garbage.afterOffset())) {
-        return null;
+        return -1;
       }
       int sectorEnd = Math.min(bytes.limit(), (position / SECTOR_BYTES + 1) * SECTOR_BYTES);
       if ((position == garbage.position() || position % SECTOR_BYTES == 0)
           && hasOnlyZeros(bytes, position, sectorEnd)) {
-        return null;
+        return -1;
       }
     }
-    return null;
+    return -1;
   }
 
   /**

@@ -215,13 +215,17 @@ final class FaultBudget {
 
   /**
    * The controller may fence any member of the ISR next, and forgets it if as many others remain as
-   * min.insync.replicas asks for.
+   * min.insync.replicas asks for. The victim may still join, by a proposal that is on its way.
    */
   private boolean isEndAwaitedWithout(ObservedPartition partition, BrokerId victim) {
     PartitionRegistration registration = observer.registration(partition);
     Predicate<BrokerId> keepsEnd =
         broker -> !broker.equals(victim) && survivors(partition, broker).knowsEnd();
-    return registration.isr().stream().filter(keepsEnd.negate()).count() < minInSync(partition)
+    return Stream.concat(registration.isr().stream(), Stream.of(victim))
+                .distinct()
+                .filter(keepsEnd.negate())
+                .count()
+            < minInSync(partition)
         && Stream.of(
                 registration.isr(),
                 registration.eligibleLeaders(),

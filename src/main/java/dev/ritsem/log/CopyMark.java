@@ -8,6 +8,8 @@ import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -28,7 +30,7 @@ public final class CopyMark {
   /** The offsets in the names of the files. */
   private final NavigableSet<Long> files = new TreeSet<>();
 
-  /** The lowest of them, or that of the manifest. */
+  /** The lowest of them. */
   private volatile long from;
 
   /** No record from this offset on is a copy. */
@@ -39,9 +41,20 @@ public final class CopyMark {
     this.disk = disk;
     this.directory = directory;
     loaded.copyMarkNames().forEach(name -> LogFileNames.offset(name, SUFFIX).ifPresent(files::add));
-    long journaled = loaded.state().manifest().copiedFrom();
-    this.from = files.isEmpty() ? journaled : Math.min(journaled, files.first());
-    this.to = exists() ? loaded.logEndOffset() : 0;
+    this.from = files.isEmpty() ? LogDigest.NOT_COPIED : files.first();
+    this.to = files.isEmpty() ? 0 : loaded.logEndOffset();
+  }
+
+  /** Returns the names of a directory's marks, after it has created that of the manifest. */
+  static List<String> restore(Disk disk, Path directory, PartitionFiles found, LogManifest manifest)
+      throws IOException {
+    List<String> names = new ArrayList<>(found.namesEndingIn(SUFFIX));
+    String journaled = LogFileNames.of(manifest.copiedFrom(), SUFFIX);
+    if (manifest.copiedFrom() != LogDigest.NOT_COPIED && !names.contains(journaled)) {
+      disk.open(directory.resolve(journaled)).close();
+      names.add(journaled);
+    }
+    return names;
   }
 
   /** The first copied offset, or {@link LogDigest#NOT_COPIED}. Any thread. */

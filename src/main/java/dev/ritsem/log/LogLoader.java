@@ -216,6 +216,7 @@ final class LogLoader {
       AtomicFile.replaceDurably(
           disk, directory.resolve(LogFileNames.LEADER_EPOCHS), LeaderEpochFile.text(known));
     }
+    List<String> copyMarks = CopyMark.restore(disk, directory, files, state.manifest());
     Segment active = segments.get(segments.size() - 1);
     return new LoadedLog(
         segments,
@@ -232,7 +233,7 @@ final class LogLoader {
         setAside,
         new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)),
         gaps,
-        files.namesEndingIn(CopyMark.SUFFIX),
+        copyMarks,
         mark,
         state);
   }

@@ -129,6 +129,7 @@ class RestoredFilesTest extends LogFixture {
     log = open(OpenState.UNKNOWN.with(manifest, 1));
 
     assertThat(log.copyMark().from()).isEqualTo(1);
+    assertThat(disk.files()).contains(LogFileNames.file(DIRECTORY, 1, CopyMark.SUFFIX));
     assertThat(log.copyMark().confirm(new OffsetRange(1, 3))).isFalse();
     assertThat(log.copyMark().confirm(new OffsetRange(1, 4))).isTrue();
     manifest = journal();

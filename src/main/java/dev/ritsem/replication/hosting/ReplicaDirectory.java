@@ -359,7 +359,7 @@ final class ReplicaDirectory implements LogHome {
     log.integrity().journaled(decided.log());
     adoptSetAside(log);
 
-    if (failedLog != null && log.view().logEndOffset() < failedLog.view().logEndOffset()) {
+    if (failedLog != null && log.view().logEndOffset() < confirmedEnd(failedLog)) {
       // The leader may have committed records that this replica had confirmed and has now lost.
       log.integrity().doubtEnd();
     }
@@ -382,6 +382,11 @@ final class ReplicaDirectory implements LogHome {
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  /** The offset up to which a replica may have told its leader that it has the records. */
+  private static long confirmedEnd(Log log) {
+    return log.config().flushMessages() == 1 ? log.recoveryPoint() : log.view().logEndOffset();
   }
 
   private void forgetEarlierLog(TopicIdPartition id) {

@@ -9,6 +9,7 @@ import dev.ritsem.log.LogMove;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.directory.PartitionDirectory;
 import dev.ritsem.log.directory.TestLogDirectories;
@@ -44,6 +45,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node makes of partitions that lie in its log directory when it starts. */
@@ -237,6 +239,21 @@ class ReplicaDirectoryTest {
     Log log = open(home, OLD, new ReplicaState(FOLLOWER.role(), 3, earlier));
 
     assertThat(log.integrity().isShort()).isEqualTo(!arrives);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void aFailedLogMissesOnlyRecordsThatItMayHaveConfirmed(long flushMessages, boolean isShort) {
+    ReplicaDirectory home = home();
+    PartitionHandle replica = handle(home, OLD);
+    Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
+    PartitionHandles.opened(replica, failed);
+    failed.reconfigure(failed.config().with(TopicSettings.FLUSH_MESSAGES, flushMessages));
+    failed.appendAsLeader(Batches.of("unflushed"), 3);
+    disk.put(failed.directory().resolve("00000000000000000000.log"), new byte[0]);
+    home.recoverNext(replica);
+
+    assertThat(open(home, OLD, FOLLOWER).integrity().isShort()).isEqualTo(isShort);
   }
 
   @Test

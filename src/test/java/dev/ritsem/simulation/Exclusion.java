@@ -32,21 +32,26 @@ enum Exclusion {
   VERIFIED_OBJECTS("Offloaded records are as durable as the storage backend"),
   /**
    * Records that a broker has just written or verified are damaged only in ways that a client
-   * detects, and consumers may receive them.
+   * detects, and consumers may receive them. No segment gets another log's first batch under the
+   * right offset and leader epoch.
    */
-  PAGE_CACHE("Memory errors are not detected"),
+  PAGE_CACHE("Consumers can receive some corruption before it is found"),
   /**
    * A broker is restarted after its disk was full, and stopped before a log directory is lost. A
    * voter's files have no unreadable sectors or failed flushes.
    */
   FAILED_DIRECTORY("A full, failed or replaced disk needs a restart"),
-  /** The operator helps a broker that cannot tell whether it has the right log directories. */
+  /**
+   * The operator helps a broker that cannot tell whether it has the right log directories, or which
+   * of two logs is the current one.
+   */
   LOG_DIRECTORY("A node does not repair the identity of a log directory"),
   /** A voter returns to an old copy of its state only if the other voters can tell. */
   UNWITNESSED_BACKUP("A restored voter needs a witness"),
   /**
    * Copies on the replicas that a reassignment adds do not count, nor do those that it removes once
-   * the final comparison has begun. No replica is removed while an object is damaged.
+   * the final comparison has begun. No replica is removed while an object is damaged. The copy of a
+   * replica that moves to another log directory is damaged only if another replica is intact.
    */
   REASSIGNED_COPIES("A reassignment verifies the remaining replicas only once");
 

@@ -8,6 +8,7 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -88,6 +89,7 @@ final class FaultBudget {
   private boolean allows(ObservedPartition partition, DamageTrial damage) {
     BrokerId victim = damage.victim().id();
     return leavesCopies(partition, victim, damage.after())
+        && !(Exclusion.REASSIGNED_COPIES.applies() && hitsOnlyCopyOnItsWay(partition, damage))
         && !(partition.losesActiveSegment(damage) && isUnlinkedElsewhere(partition, victim))
         && !(Exclusion.COMPACTED_RANGES.applies() && hitsLastWholeCopy(partition, damage))
         && !(Exclusion.UNCOMMITTED_RECORDS.applies() && hitsUncommitted(partition, damage))
@@ -101,7 +103,8 @@ final class FaultBudget {
       unlinked.put(partition.id(), Life.of(damage.victim()));
     }
     if (partition.scanner(victim).segments(damage.before()).stream().anyMatch(damage::changes)
-        || partition.losesActiveSegment(damage)) {
+        || partition.losesActiveSegment(damage)
+        || hitsCopyOnItsWay(partition, damage)) {
       partition.harm(victim);
       observer.report(partition.id(), Invariant::segmentsAltered);
     }
@@ -110,6 +113,22 @@ final class FaultBudget {
       observer.report(
           partition.id(), (invariant, log) -> invariant.damagedInPageCache(log, offsets));
     }
+  }
+
+  /** Such a copy replaces the replica when its move to another log directory completes. */
+  private static boolean hitsCopyOnItsWay(ObservedPartition partition, DamageTrial damage) {
+    String directory = "/" + partition.id().topicPartition() + ".";
+    return damage.changed().stream()
+        .filter(SegmentScanner::isSegment)
+        .map(Path::toString)
+        .anyMatch(file -> file.contains(directory) && file.contains("-future/"));
+  }
+
+  private boolean hitsOnlyCopyOnItsWay(ObservedPartition partition, DamageTrial damage) {
+    BrokerId victim = damage.victim().id();
+    return hitsCopyOnItsWay(partition, damage)
+        && !hasWholeCopy(
+            partition, holders(partition).stream().filter(id -> !id.equals(victim)).toList());
   }
 
   /** Two replicas with removed files would confirm records of which no disk has a copy. */

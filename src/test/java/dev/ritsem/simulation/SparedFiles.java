@@ -1,7 +1,11 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The {@linkplain Exclusion exclusions} that depend on which files a fault changes. */
 final class SparedFiles {
@@ -13,6 +17,7 @@ final class SparedFiles {
 
   boolean excludes(DamageTrial damage) {
     return (Exclusion.FAILED_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
+        || (Exclusion.PAGE_CACHE.applies() && forgesFirstBatch(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage));
   }
 
@@ -25,6 +30,28 @@ final class SparedFiles {
         && cluster.scenario().logDirectories().stream()
             .map(directory -> directory.resolve(LogDirectoryRemedies.META_PROPERTIES))
             .anyMatch(damage::unlinks);
+  }
+
+  /**
+   * Whether a segment gets the first batch of another log, with the right offset and leader epoch.
+   * Only a comparison with the other replicas is sure to find that.
+   */
+  private static boolean forgesFirstBatch(DamageTrial damage) {
+    Path file = damage.changed().get(0);
+    if (damage.fault() != Fault.MISDIRECTED_WRITE || !SegmentScanner.isSegment(file)) {
+      return false;
+    }
+    StoredBatch original = firstBatch(damage.before(), file);
+    StoredBatch forged = firstBatch(damage.after(), file);
+    return original != null
+        && forged != null
+        && forged.crc() != original.crc()
+        && forged.baseOffset() == original.baseOffset()
+        && forged.leaderEpoch() == original.leaderEpoch();
+  }
+
+  private static @Nullable StoredBatch firstBatch(SimulatedDisk disk, Path file) {
+    return StoredBatch.at(ByteBuffer.wrap(SegmentScanner.content(disk, file)), 0);
   }
 
   /** Without its manifest a compacted log cannot tell missing segments from Apache Kafka's gaps. */

@@ -51,6 +51,7 @@ final class SetAsideFiles {
           String name = String.format(Locale.ROOT, "%06d.%s", ++serial, file.getFileName());
           target = directory.resolve(name);
         } while (disk.exists(target));
+        AtomicFile.force(disk, file);
         Removal.rename(disk, file, target);
       }
     }

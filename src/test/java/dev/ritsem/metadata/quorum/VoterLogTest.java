@@ -55,6 +55,21 @@ class VoterLogTest {
   }
 
   @Test
+  void entriesThatAreSetAsideSurviveAPowerLoss() throws IOException {
+    VoterLog log = open();
+    append(log, 1, 1, 1);
+    log.force();
+    append(log, 1, 2, 3);
+    disk.killProcess();
+    disk.corrupt(DIRECTORY.resolve(new VoterSegment.Name(0, 1).toString()), 30);
+
+    openForRepair();
+
+    Path aside = disk.filesBelow(DIRECTORY.resolve(SetAsideFiles.DIRECTORY_NAME)).get(0);
+    assertThat(disk.durableCopy().content(aside)).isEqualTo(disk.content(aside));
+  }
+
+  @Test
   void truncatedEntriesDoNotReappear() throws IOException {
     VoterLog log = open();
     append(log, 1, 1, 30);

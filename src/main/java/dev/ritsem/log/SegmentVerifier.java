@@ -77,7 +77,8 @@ final class SegmentVerifier {
       }
       damagedFrom(nextOffset, position);
     }
-    if (isDone() && damage.isEmpty() && segment.contradicts(checksum, position)) {
+    boolean hasReadAll = isDone() && damage.stream().allMatch(one -> one.position() >= position);
+    if (hasReadAll && segment.contradicts(checksum, position)) {
       damagedFrom(segment.baseOffset(), 0);
     }
     return position - start;

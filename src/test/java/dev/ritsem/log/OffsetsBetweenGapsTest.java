@@ -10,6 +10,7 @@ import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,16 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
 
     assertThat(read(1)).containsExactly(10L);
     assertThatThrownBy(() -> read(10 * LAST - 15)).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void appendedBytesDoNotHideAMoveFromTheScrubber() throws IOException {
+    move(1);
+    disk.put(SEGMENT, Arrays.copyOf(disk.content(SEGMENT), BATCHES * batchBytes + 1));
+
+    TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 10 * LAST + 1));
   }
 
   private void move(int batch) throws IOException {

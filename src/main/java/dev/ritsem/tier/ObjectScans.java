@@ -27,6 +27,7 @@ final class ObjectScans {
   private static final Logger logger = LoggerFactory.getLogger(ObjectScans.class);
 
   private static final int RECENT_MAX = 64;
+  private static final int DELETED_MAX = 1_024;
 
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
@@ -37,6 +38,9 @@ final class ObjectScans {
 
   /** The objects that readers cannot read by their index. */
   private final LruCache<RemoteLogSegmentId, ScannedObject> recent = new LruCache<>(RECENT_MAX);
+
+  /** The last objects that this node has deleted, which a running scan may still ask for. */
+  private final LruCache<RemoteLogSegmentId, Boolean> deleted = new LruCache<>(DELETED_MAX);
 
   /** The damaged offsets of the objects whose last scan has found any. */
   private final Map<TopicIdPartition, Map<RemoteLogSegmentId, List<OffsetRange>>> damage =
@@ -81,6 +85,11 @@ final class ObjectScans {
   void verify(RemoteLogSegmentMetadata segment) throws IOException, RemoteStorageException {
     ScannedObject scanned = scan(segment);
     remember(segment, scanned, /* forReaders= */ !scanned.damaged().isEmpty());
+  }
+
+  /** Must be called before an object is deleted. */
+  void expectMissing(RemoteLogSegmentMetadata segment) {
+    deleted.put(segment.remoteLogSegmentId(), true);
   }
 
   /** Notes that an object was just scanned. */
@@ -159,6 +168,9 @@ final class ObjectScans {
   private synchronized void remember(
       RemoteLogSegmentMetadata segment, ScannedObject scanned, boolean forReaders) {
     RemoteLogSegmentId id = segment.remoteLogSegmentId();
+    if (deleted.find(id) != null) {
+      return;
+    }
     scanned(segment);
     recent.remove(id);
     if (forReaders) {

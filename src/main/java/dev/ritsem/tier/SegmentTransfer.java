@@ -236,6 +236,7 @@ final class SegmentTransfer {
       throws RemoteStorageException, IOException, InterruptedException {
     String topic = segment.topicIdPartition().topic();
     metrics.count(topic, Event.DELETE_REQUESTS, 1);
+    scans.expectMissing(segment);
     try {
       if (segment.state() != RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
         await(

@@ -57,16 +57,16 @@ class VoterLogTest {
   @Test
   void entriesThatAreSetAsideSurviveAPowerLoss() throws IOException {
     VoterLog log = open();
-    append(log, 1, 1, 1);
-    log.force();
-    append(log, 1, 2, 3);
+    append(log, 1, 1, 30);
     disk.killProcess();
     disk.corrupt(DIRECTORY.resolve(new VoterSegment.Name(0, 1).toString()), 30);
 
     openForRepair();
 
-    Path aside = disk.filesBelow(DIRECTORY.resolve(SetAsideFiles.DIRECTORY_NAME)).get(0);
-    assertThat(disk.durableCopy().content(aside)).isEqualTo(disk.content(aside));
+    assertThat(disk.filesBelow(DIRECTORY.resolve(SetAsideFiles.DIRECTORY_NAME)))
+        .hasSizeGreaterThan(1)
+        .allSatisfy(
+            file -> assertThat(disk.durableCopy().content(file)).isEqualTo(disk.content(file)));
   }
 
   @Test

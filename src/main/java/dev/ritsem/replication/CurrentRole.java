@@ -21,6 +21,7 @@ import dev.ritsem.replication.role.LeaderReplica;
 import dev.ritsem.replication.role.ReplicaRole;
 import dev.ritsem.replication.role.VerificationGuards;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,13 +122,12 @@ final class CurrentRole implements ReplicaRole.Owner {
     }
     leave();
     IdleReplica rested = before.idle();
-    IsrHandover earlier = partition.takeIsrHandover();
     LeaderReplica leader =
         new LeaderReplica(
             log,
             partition.refusedBatches(),
             rested == null ? new VerificationGuards() : rested.guards(),
-            earlier == null ? committed : earlier.newest(committed),
+            takeHandover(committed, rested),
             before.config(),
             parts.node(),
             this);
@@ -137,13 +137,10 @@ final class CurrentRole implements ReplicaRole.Owner {
         keyTasks == null
             ? null
             : new KeyedLeader(log, leader, keyTasks, parts.keyMemory(), parts.node().clock());
-    if (earlier != null && earlier.proposal() != null) {
-      leader.takeOver(earlier.proposal());
-    }
     if (rested == null) {
       partition.fetchTarget().leadershipBegins();
     } else {
-      continueAfter(rested, leader);
+      partition.fetchTarget().leadershipContinues();
     }
     publish(log, leader, committed);
     leader.begin();
@@ -206,12 +203,14 @@ final class CurrentRole implements ReplicaRole.Owner {
     return true;
   }
 
-  private void continueAfter(IdleReplica rested, LeaderReplica leader) {
-    IsrProposal open = rested.duty() instanceof IdleLeader before ? before.proposal() : null;
-    if (open != null) {
-      leader.takeOver(open);
-    }
-    partition.fetchTarget().leadershipContinues();
+  /** What the last leader role of this replica, idle or not, knew beyond the image. */
+  private IsrHandover takeHandover(LeaderAndIsr assigned, @Nullable IdleReplica rested) {
+    IsrHandover earlier =
+        Objects.requireNonNullElse(partition.takeIsrHandover(), IsrHandover.of(assigned));
+    IsrProposal whileIdle =
+        rested != null && rested.duty() instanceof IdleLeader idle ? idle.proposal() : null;
+    return new IsrHandover(
+        earlier.newest(assigned), whileIdle == null ? earlier.proposal() : whileIdle);
   }
 
   /**

@@ -212,6 +212,8 @@ class PartitionActorTest extends PartitionActorFixture {
                 new IsrMember(OTHER, Leaders.BROKER_EPOCH)));
     before.keep(new IsrHandover(alone, proposal));
     open(before, alone);
+    before.append(Batches.leaderOnly("unreplicated"), answers);
+    assertThat(answers.next().isStored()).isTrue();
     TestProbe<PartitionActor.Closed> closed = actors.probe(PartitionActor.Closed.class);
     owner(before).tell(new PartitionCommand.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed.ref()));
     closed.receiveMessage();

@@ -1,6 +1,10 @@
 package dev.ritsem.replication.role;
 
+import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.model.BrokerId;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +15,22 @@ import org.jspecify.annotations.Nullable;
  * @param proposal in flight; null if there is none
  */
 public record IsrHandover(LeaderAndIsr committed, @Nullable IsrProposal proposal) {
+  /** For a leader that knows no more than the image. */
+  public static IsrHandover of(LeaderAndIsr assigned) {
+    return new IsrHandover(assigned, null);
+  }
+
+  /**
+   * The replicas of the proposal; null if there is none, or it is based on another registration.
+   */
+  @Nullable Set<BrokerId> proposedIsr() {
+    return proposal == null
+            || proposal.leaderEpoch() != committed.leaderEpoch().value()
+            || proposal.partitionEpoch() != committed.partitionEpoch()
+        ? null
+        : proposal.isr().stream().map(IsrMember::id).collect(Collectors.toUnmodifiableSet());
+  }
+
   /** The newer one of this registration and that of an image. */
   public LeaderAndIsr newest(LeaderAndIsr assigned) {
     return committed.leaderEpoch().equals(assigned.leaderEpoch())

@@ -1,7 +1,6 @@
 package dev.ritsem.replication.role;
 
 import dev.ritsem.metadata.topic.IsrMember;
-import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
@@ -12,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +103,7 @@ final class LeaderCore<T> {
    */
   LeaderCore(
       BrokerId self,
-      LeaderAndIsr committed,
+      IsrHandover start,
       long highWatermark,
       long localEnd,
       long logEnd,
@@ -123,18 +121,19 @@ final class LeaderCore<T> {
     this.logEnd = logEnd;
     this.localEnd = localEnd;
     this.minInSyncReplicas = minInSyncReplicas;
-    this.leaderEpoch = committed.leaderEpoch();
+    this.leaderEpoch = start.committed().leaderEpoch();
     this.isr = Set.of();
-    begin(committed, nowMs);
+    begin(start, nowMs);
   }
 
-  private void begin(LeaderAndIsr committed, long nowMs) {
+  private void begin(IsrHandover start, long nowMs) {
+    LeaderAndIsr committed = start.committed();
     requireSelf(committed);
     leaderEpoch = committed.leaderEpoch();
     partitionEpoch = committed.partitionEpoch();
     isr = Set.copyOf(committed.isr());
     hasEligibleLeaders = committed.hasEligibleLeaders();
-    proposed = null;
+    proposed = start.proposedIsr();
     proposeNotBeforeMs = nowMs;
     epochStart = logEnd;
     followers = Map.of();
@@ -151,7 +150,7 @@ final class LeaderCore<T> {
       throw new IllegalStateException(
           "epoch %s does not follow epoch %s".formatted(committed.leaderEpoch(), leaderEpoch));
     }
-    begin(committed, nowMs);
+    begin(IsrHandover.of(committed), nowMs);
   }
 
   LeaderEpoch leaderEpoch() {
@@ -363,21 +362,6 @@ final class LeaderCore<T> {
         .sorted()
         .map(id -> new IsrMember(id, id.equals(self) ? selfEpoch : epochOf(id, candidates)))
         .toList();
-  }
-
-  /**
-   * Counts a proposal that an earlier role of this replica has sent.
-   *
-   * @return false if it is based on another registration, and so has no effect any more
-   */
-  boolean takeOver(IsrProposal proposal) {
-    if (proposal.leaderEpoch() != leaderEpoch.value()
-        || proposal.partitionEpoch() != partitionEpoch) {
-      return false;
-    }
-    proposed = proposal.isr().stream().map(IsrMember::id).collect(Collectors.toUnmodifiableSet());
-    recount();
-    return true;
   }
 
   /** Whether a proposal is in flight. */

@@ -117,17 +117,18 @@ public final class LeaderReplica implements ReplicaRole {
       LogConfig config,
       Node node,
       Owner owner) {
-    this(log, refused, new VerificationGuards(), committed, config, node, owner);
+    this(log, refused, new VerificationGuards(), IsrHandover.of(committed), config, node, owner);
   }
 
   /**
    * @param guards those that were given before the log was open
+   * @param start its proposal counts before anything is committed
    */
   public LeaderReplica(
       Log log,
       RefusedBatches refused,
       VerificationGuards guards,
-      LeaderAndIsr committed,
+      IsrHandover start,
       LogConfig config,
       Node node,
       Owner owner) {
@@ -144,7 +145,7 @@ public final class LeaderReplica implements ReplicaRole {
     this.core =
         new LeaderCore<>(
             node.self(),
-            committed,
+            start,
             highWatermark,
             awaitsFlush ? Math.max(highWatermark, log.recoveryPoint()) : logEnd,
             logEnd,
@@ -152,6 +153,7 @@ public final class LeaderReplica implements ReplicaRole {
             node.isrRules(),
             nowMs());
     core.deletedBefore(log.view().logStartOffset(), nowMs());
+    lastProposal = start.proposal();
     confirmedEnd = highWatermark;
     confirmOnlyCopy();
     log.startEpoch(core.leaderEpoch().value());
@@ -159,6 +161,10 @@ public final class LeaderReplica implements ReplicaRole {
   }
 
   public void begin() {
+    if (core.proposes() && lastProposal != null) {
+      // The response went to the earlier role.
+      send(lastProposal);
+    }
     afterChange();
   }
 
@@ -443,13 +449,6 @@ public final class LeaderReplica implements ReplicaRole {
     if (!watched && core.isUnsettled()) {
       watched = true;
       owner.watchFollowers(true);
-    }
-  }
-
-  /** Before any append: waits for the result of a proposal from the time when it was idle. */
-  public void takeOver(IsrProposal proposal) {
-    if (core.takeOver(proposal)) {
-      send(proposal);
     }
   }
 

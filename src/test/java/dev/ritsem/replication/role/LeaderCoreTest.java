@@ -249,7 +249,14 @@ class LeaderCoreTest {
   void minInSyncReplicasIsLimitedByTheReplicationFactor() {
     LeaderCore<String> alone =
         new LeaderCore<>(
-            SELF, new LeaderAndIsr(EPOCH, 0, List.of(SELF), List.of(SELF)), 0, 0, 0, 2, RULES, 0);
+            SELF,
+            IsrHandover.of(new LeaderAndIsr(EPOCH, 0, List.of(SELF), List.of(SELF))),
+            0,
+            0,
+            0,
+            2,
+            RULES,
+            0);
     assertThat(alone.admits(ALL)).isEqualTo(ErrorCode.NONE);
     alone.waitFor(ALL, 1, 1000, "one");
     alone.localEnd(1);
@@ -405,7 +412,14 @@ class LeaderCoreTest {
       this.random = random;
       this.core =
           new LeaderCore<>(
-              SELF, new LeaderAndIsr(EPOCH, 0, REPLICAS, List.copyOf(isr)), 0, 0, 0, 1, RULES, 0);
+              SELF,
+              IsrHandover.of(new LeaderAndIsr(EPOCH, 0, REPLICAS, List.copyOf(isr))),
+              0,
+              0,
+              0,
+              1,
+              RULES,
+              0);
     }
 
     void run() {
@@ -491,7 +505,7 @@ class LeaderCoreTest {
   private static LeaderCore<String> leader(List<BrokerId> isr, long highWatermark, long localEnd) {
     return new LeaderCore<>(
         SELF,
-        new LeaderAndIsr(EPOCH, 0, REPLICAS, isr),
+        IsrHandover.of(new LeaderAndIsr(EPOCH, 0, REPLICAS, isr)),
         highWatermark,
         localEnd,
         localEnd,

@@ -105,8 +105,7 @@ class LeaderReplicaIsrTest extends LeaderFixture {
     IsrProposal proposal = proposed(SELF, SECOND);
     assertThat(before.handover(0)).extracting(IsrHandover::proposal).isEqualTo(proposal);
 
-    LeaderReplica leading = leading(SELF);
-    leading.takeOver(proposal);
+    LeaderReplica leading = resumed(Objects.requireNonNull(before.handover(0)));
     leading.append(Batches.allReplicas("a"), answers);
     assertThat(owner.takeProposal()).isEqualTo(proposal);
     assertThat(answers.isEmpty()).isTrue();
@@ -136,8 +135,22 @@ class LeaderReplicaIsrTest extends LeaderFixture {
       assertThat(handover.newest(image)).isSameAs(image);
     }
 
-    leading.takeOver(proposal);
+    resumed(new IsrHandover(handover.committed(), proposal));
     assertThat(owner.takeProposal()).as("based on an older registration").isNull();
+  }
+
+  private LeaderReplica resumed(IsrHandover start) {
+    LeaderReplica next =
+        new LeaderReplica(
+            log,
+            refused,
+            new VerificationGuards(),
+            start,
+            config,
+            Leaders.node(SELF, clock),
+            owner);
+    next.begin();
+    return next;
   }
 
   @Test

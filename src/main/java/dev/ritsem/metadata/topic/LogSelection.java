@@ -73,6 +73,17 @@ final class LogSelection {
     return reports.stream().mapToLong(LogReport::startOffset).max().orElse(0);
   }
 
+  /** Whether the best log lacks records that another one has lost, or has behind damage. */
+  static boolean mayLackRecords(LogReport best, List<LogReport> reports) {
+    return missingFrom(best, reports) != null
+        || reports.stream()
+            .anyMatch(
+                other ->
+                    other.isDamaged()
+                        && other.endOffset() > best.endOffset()
+                        && other.continues(best));
+  }
+
   /** The offsets that a replica is known to have had and the best log lacks; null if none. */
   static @Nullable OffsetRange missingFrom(LogReport best, List<LogReport> reports) {
     long required =

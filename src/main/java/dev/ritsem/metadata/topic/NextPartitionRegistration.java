@@ -268,7 +268,7 @@ final class NextPartitionRegistration {
 
   /**
    * Ends the comparison when the candidates and all available replicas have reported. If the best
-   * log lacks records that one of them is known to have had, all other replicas must report, too.
+   * log may lack records that one of them has had, all other replicas must report, too.
    */
   private void compareLogs() {
     List<LogReport> current = currentReports();
@@ -276,9 +276,8 @@ final class NextPartitionRegistration {
     OffsetRange missing = best == null ? null : LogSelection.missingFrom(best, current);
     List<BrokerId> silent = silentReplicas();
     if (best != null && silent.isEmpty()) {
-      boolean endIsUnknown = OffsetRange.startingAt(0).equals(lost);
       lost =
-          endIsUnknown
+          isEndUnknown()
               ? OffsetRange.startingAt(best.endOffset())
               : missing == null ? lost : missing;
       choose(best.broker());
@@ -297,18 +296,25 @@ final class NextPartitionRegistration {
     }
   }
 
-  /** Records may have been committed after an earlier candidate had left, but not after these. */
+  /**
+   * Records may have been committed after an earlier candidate had left, but not after the last
+   * ones. Their order means nothing once all of them have registered with new disks.
+   */
   private Optional<LogReport> bestOf(List<LogReport> logs) {
     return LogSelection.best(
         logs,
-        candidates.stream().limit(minInSyncReplicas).toList(),
+        isEndUnknown() ? candidates : candidates.stream().limit(minInSyncReplicas).toList(),
         before.recovery().uncleanEpoch());
+  }
+
+  private boolean isEndUnknown() {
+    return OffsetRange.startingAt(0).equals(lost);
   }
 
   private boolean needsAllLogs() {
     List<LogReport> current = currentReports();
     return bestOf(current)
-        .map(best -> LogSelection.missingFrom(best, current) != null)
+        .map(best -> LogSelection.mayLackRecords(best, current))
         .orElseGet(() -> reports.stream().anyMatch(LogReport::isShort));
   }
 

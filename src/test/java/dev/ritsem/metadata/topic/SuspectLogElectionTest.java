@@ -209,6 +209,37 @@ class SuspectLogElectionTest {
     assertThat(partition().recovery().lost()).hasToString("600 and any later ones");
   }
 
+  @Test
+  void afterAllReplicasHaveRegisteredWithNewDisksTheNewestEpochWins() {
+    cluster.fence(0);
+    cluster.fence(1);
+    for (int id : new int[] {1, 0, 2}) {
+      cluster.unfence(cluster.commit(cluster.restarted(id, RecordLoss.ALL)));
+    }
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 0);
+
+    reportEpochs(0, 100, first);
+    reportEpochs(1, 100, first);
+    reportEpochs(2, 120, first, new OffsetAndEpoch(90, 1));
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+  }
+
+  @Test
+  void recordsBehindAHoleMakeTheElectionWaitForTheStoppedReplica() {
+    cluster.fence(2);
+    crash(0);
+    crash(1);
+
+    report(0, DAMAGE.from(), 0, List.of());
+    report(1, 100, 0, List.of(DAMAGE));
+    assertThat(partition().leader()).isNull();
+
+    crash(2);
+    report(2, 100, 0, List.of());
+    assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+  }
+
   /** Brokers 1 and 2 can commit their older records without appending any in the new epoch. */
   @Test
   void aLeaderThatCrashedEarlierDoesNotWinByItsEpoch() {

@@ -320,7 +320,8 @@ public final class LogIntegrity {
     RecordsSlice records =
         view.read(offset, maxBytes, true, view.logEndOffset(), /* isForRepair= */ true).records();
     try {
-      return records.toByteBuffer();
+      // The reader may give up its own records for these, and a removed file goes with the process.
+      return view.isOnDisk(view.floor(offset)) ? records.toByteBuffer() : ByteBuffer.allocate(0);
     } catch (IOException e) {
       throw new LogIoException("read", log.directory(), e);
     } finally {

@@ -385,6 +385,11 @@ record PublishedView(
     segment.health().verified(damage);
   }
 
+  /** False if the file of a segment was removed, although it may still be open. Blocks. */
+  boolean isOnDisk(int index) throws IOException {
+    return segments.get(index).file().sizeOnDisk() >= 0;
+  }
+
   LogHistory history() {
     return new LogHistory(segments, epochs);
   }

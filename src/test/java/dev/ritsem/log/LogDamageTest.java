@@ -93,6 +93,15 @@ class LogDamageTest extends TwinLogFixture {
   }
 
   @Test
+  void aRemovedFileIsNoSourceForARepairAlthoughItIsStillOpen() {
+    assertThat(log.integrity().readForRepair(RECORDS - 1, 1).hasRemaining()).isTrue();
+
+    disk.lose(segments().get(segments().size() - 1));
+
+    assertThat(log.integrity().readForRepair(RECORDS - 1, 1).hasRemaining()).isFalse();
+  }
+
+  @Test
   void aTruncationSetsDamagedRecordsAside() throws IOException {
     Path last = segments().get(segments().size() - 1);
     int size = disk.content(last).length;

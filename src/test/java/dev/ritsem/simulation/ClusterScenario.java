@@ -345,10 +345,6 @@ record ClusterScenario(
         && !operations.contains(Operator.Operation.ACCEPT_LOST_MARKER);
   }
 
-  int minInSyncOf(ObservedPartition partition) {
-    return (partition.isInternal() ? Replication.DURABLE : replication).minInSync();
-  }
-
   boolean clientsRestAt(long ms) {
     return ms % (BURST_MS + restMs) >= BURST_MS;
   }

@@ -2,6 +2,8 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
@@ -14,6 +16,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -255,7 +258,11 @@ final class FaultBudget {
   }
 
   private int minInSync(ObservedPartition partition) {
-    return Math.min(cluster.scenario().minInSyncOf(partition), holders(partition).size());
+    TopicImage topic = TopicsImage.of(observer.image()).find(partition.id().topicId());
+    // An internal topic that a broker has created has the default.
+    String configured =
+        Objects.requireNonNull(topic).configs().getOrDefault("min.insync.replicas", "1");
+    return Math.min(Integer.parseInt(configured), holders(partition).size());
   }
 
   private CrashSurvivors survivors(ObservedPartition partition, BrokerId broker) {

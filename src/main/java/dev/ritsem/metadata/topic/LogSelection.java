@@ -73,9 +73,15 @@ final class LogSelection {
     return reports.stream().mapToLong(LogReport::startOffset).max().orElse(0);
   }
 
-  /** Whether the best log lacks records that another one has lost, or has behind damage. */
+  /**
+   * Whether the best log may have lost its end, or lacks records that another one has lost or has
+   * behind damage.
+   */
   static boolean mayLackRecords(LogReport best, List<LogReport> reports) {
-    return missingFrom(best, reports) != null
+    boolean isEndConfirmed =
+        reports.stream().anyMatch(one -> !one.isShort() && one.endOffset() >= best.endOffset());
+    return !isEndConfirmed
+        || missingFrom(best, reports) != null
         || reports.stream()
             .anyMatch(
                 other ->

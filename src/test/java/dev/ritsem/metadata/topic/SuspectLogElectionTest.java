@@ -226,6 +226,21 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void aLogThatDoesNotKnowWhatItHasLostWaitsForTheStoppedReplica() {
+    cluster.fence(2);
+    crash(0);
+    crash(1);
+
+    report(0, 50, Long.MAX_VALUE, List.of());
+    report(1, 40, 0, List.of());
+    assertThat(partition().leader()).isNull();
+
+    crash(2);
+    report(2, 100, 0, List.of());
+    assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+  }
+
+  @Test
   void recordsBehindAHoleMakeTheElectionWaitForTheStoppedReplica() {
     cluster.fence(2);
     crash(0);

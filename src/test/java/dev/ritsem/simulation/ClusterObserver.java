@@ -301,9 +301,7 @@ final class ClusterObserver {
   }
 
   void refused(TopicIdPartition partition, long producerId, int baseSequence, ErrorCode error) {
-    report(
-        partition,
-        (invariant, log) -> invariant.refused(partition, producerId, baseSequence, error));
+    report(partition, (invariant, log) -> invariant.refused(log, producerId, baseSequence, error));
   }
 
   void consumed(TopicIdPartition partition, long fetchOffset, List<StoredBatch> batches) {

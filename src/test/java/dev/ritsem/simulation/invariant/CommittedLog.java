@@ -203,8 +203,11 @@ public final class CommittedLog {
 
   /** Whether a leader may have forgotten the producer whose last batch this is. */
   public boolean mayForgetProducerOf(StoredBatch batch) {
-    return batch.nextOffset() <= deletableBefore()
-        || latestMs - batch.timestampMs() >= horizons.producerExpirationMs();
+    return batch.nextOffset() <= deletableBefore() || hasExpiredProducer(batch);
+  }
+
+  boolean hasExpiredProducer(StoredBatch batch) {
+    return latestMs - batch.timestampMs() >= horizons.producerExpirationMs();
   }
 
   private boolean hasExpired(StoredBatch oldest, long nowMs) {

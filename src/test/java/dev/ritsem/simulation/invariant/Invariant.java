@@ -79,8 +79,7 @@ public interface Invariant {
   default void acknowledged(CommittedLog log, StoredBatch batch) {}
 
   /** A broker has answered a producer's batch with an error. */
-  default void refused(
-      TopicIdPartition partition, long producerId, int baseSequence, ErrorCode error) {}
+  default void refused(CommittedLog log, long producerId, int baseSequence, ErrorCode error) {}
 
   /** A consumer has received these batches for a fetch offset. */
   default void consumed(CommittedLog log, long fetchOffset, List<StoredBatch> batches) {}

@@ -1,7 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicIdPartition;
 
 /**
  * A producer that omits no batch only gets errors after which it repeats the same batch. After
@@ -10,13 +9,19 @@ import dev.ritsem.model.TopicIdPartition;
  */
 public final class RefusedBatchesMayComeAgain implements Invariant {
   @Override
-  public void refused(
-      TopicIdPartition partition, long producerId, int baseSequence, ErrorCode error) {
-    if (!error.retriable()) {
+  public void refused(CommittedLog log, long producerId, int baseSequence, ErrorCode error) {
+    if (!error.retriable() && !hasExpired(log, producerId, baseSequence)) {
       throw new Violation(
           RefusedBatchesMayComeAgain.class,
           "sequence %d of producer %d in %s is refused with %s"
-              .formatted(baseSequence, producerId, partition.topicPartition(), error));
+              .formatted(baseSequence, producerId, log, error));
     }
+  }
+
+  /** As in Kafka, a log does not recognize a repeat after {@code producer.id.expiration.ms}. */
+  private static boolean hasExpired(CommittedLog log, long producerId, int baseSequence) {
+    return log.batches().stream()
+        .filter(batch -> batch.producerId() == producerId && batch.baseSequence() == baseSequence)
+        .anyMatch(log::hasExpiredProducer);
   }
 }

@@ -54,7 +54,7 @@ final class ManifestMark {
       Matcher fields = NAME.matcher(name);
       if (fields.matches()
           && fields.group(3).equals(topicId.toString())
-          && Long.parseLong(fields.group(1)) > mark.generation) {
+          && (mark.file == null || Long.parseLong(fields.group(1)) > mark.generation)) {
         mark.file = directory.resolve(name);
         mark.generation = Long.parseLong(fields.group(1));
         mark.logStartOffset = Long.parseLong(fields.group(2));
@@ -120,7 +120,7 @@ final class ManifestMark {
    * disk: the name becomes durable in order with the renames that delete segments.
    */
   void advanceTo(LogManifest journaled) {
-    if (journaled.generation() <= generation) {
+    if (file != null && journaled.generation() <= generation) {
       return;
     }
     Path next =

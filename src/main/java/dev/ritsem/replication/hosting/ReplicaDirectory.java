@@ -317,7 +317,7 @@ final class ReplicaDirectory implements LogHome {
     // Without a role a replica never had records, so files that name no topic are not its own.
     if (before != null
         && (!holds(id) || (before.topicId().isEmpty() && !hadRole && hasRecords(before.path())))) {
-      if (before.isUnconfirmed() && hadRole) {
+      if (before.isUnconfirmed() && hadRole && hasRecords(before.path())) {
         LogIoException failure = unclear(before, id);
         // The next attempt must see what the operator has changed.
         noteLeftFiles(id.topicPartition(), failure);

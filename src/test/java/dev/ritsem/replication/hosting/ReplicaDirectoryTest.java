@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -439,6 +440,28 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void aNewLogNamesItsTopicTwiceBeforeItHasRecords() {
+    LogDirectory directory = directory(disk, "/data");
+    disk.createDirectories(Path.of("/data/ritsem-decisions"));
+    open(new ReplicaDirectory(directory, disk, clock, Runnable::run, List.of(), false), OLD)
+        .appendAsLeader(Batches.of("first"), 0);
+    disk.killProcess();
+    disk.lose(METADATA);
+
+    assertThat(open(home(), OLD).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void filesWithoutRecordsAndWithAnUnclearTopicIdAreSetAside() {
+    disk.createDirectories(Objects.requireNonNull(METADATA.getParent()));
+    directory(disk, "/data").close();
+    disk.put(METADATA, withoutChecksum(new TopicId(-1, -1)));
+    disk.createDirectories(Path.of("/data/ritsem-decisions"));
+
+    assertThat(open(home(), OLD, FOLLOWER).view().logEndOffset()).isZero();
+  }
+
+  @Test
   void filesThatNameNoTopicBelongToAReplicaOnlyIfItHadARoleHere() {
     assertThat(openUnnamed(OLD, FOLLOWER).view().logEndOffset()).isEqualTo(1);
     assertThat(openUnnamed(NEW, ReplicaState.INITIAL).view().logEndOffset()).isZero();
@@ -478,7 +501,7 @@ class ReplicaDirectoryTest {
     before(disk, topicId);
   }
 
-  /** A life of the node in which the topic had a record. */
+  /** A life of the node in which the topic had a record. Only partition.metadata names it. */
   private void before(SimulatedDisk disk, TopicId topicId) {
     LogDirectory directory = directory(disk, "/data");
     disk.createDirectories(Path.of("/data/ritsem-decisions"));
@@ -487,6 +510,9 @@ class ReplicaDirectoryTest {
     Log log = open(home, topicId);
     log.appendAsLeader(Batches.of("old"), 0);
     log.close();
+    disk.files().stream()
+        .filter(file -> file.toString().endsWith(".journaled"))
+        .forEach(disk::lose);
     directory.closeCleanly(List.of(log), 1);
   }
 

@@ -96,9 +96,9 @@ final class ProducerReplay {
   }
 
   /** Returns the offset from which on the batches must be replayed. */
-  private long restoreNewest(NavigableSet<Long> usable) throws IOException {
+  private long restoreNewest(NavigableSet<Long> stored) throws IOException {
     long firstBase = history.firstBase();
-    for (long offset : usable.descendingSet()) {
+    for (long offset : stored.descendingSet()) {
       if (offset > firstBase) {
         if (restore(offset)) {
           return offset;
@@ -107,9 +107,11 @@ final class ProducerReplay {
       }
     }
     if (firstBase > 0 && !restore(firstBase)) {
+      // A follower that starts over at its leader's log start offset has no snapshot either.
       LOG.info(
-          "{} is damaged or missing; the producers of earlier records are unknown",
-          snapshots.at(firstBase));
+          "{} {}; the producers of earlier records are unknown",
+          snapshots.at(firstBase),
+          stored.contains(firstBase) ? "is damaged" : "does not exist");
       history.segments().get(0).health().lostSnapshot();
     }
     return firstBase;

@@ -20,6 +20,10 @@ enum OldBug {
               && hasDamage(scenario),
       Symptoms.LOST_RECORDS,
       Edits.shortLogIgnoredIf("state.cleanShutdown()"),
+      new SourceEdit(
+          "log.directory.LogDirectory",
+          "cleanShutdown && !closedLogs.haveChanged() && vanished.isEmpty()",
+          "cleanShutdown"),
       Edits.FOLLOWERS_TRUNCATE),
 
   /** After a crash of all replicas the last one to register leads, whatever its log contains. */
@@ -263,7 +267,9 @@ enum OldBug {
       new SourceEdit(
           "replication.hosting.ReplicaAssigner",
           "!isNewerThanFiles && parts.placement().mayHoldOtherTopic(id)",
-          "false")),
+          "false"),
+      Edits.shortLogIgnoredIf("true"),
+      Edits.FOLLOWERS_TRUNCATE),
 
   /** A replica whose log has lost records while it was idle remains in sync, and leads. */
   IDLE_REPLICA_LOST_RECORDS(

@@ -90,6 +90,7 @@ final class ManifestCheck {
     }
     ManifestCheck check = new ManifestCheck(disk, directory, manifest, found, expected, setAside);
     check.setReturnedAside();
+    check.beginAfterSealed();
     check.addMissing();
     if (manifest.flushedOffset() <= manifest.localStartOffset()
         && expected.startOffset() < found.get(0).baseOffset()
@@ -166,6 +167,17 @@ final class ManifestCheck {
     }
     long endOffset = endOfBatches(segment);
     return endOffset > segment.baseOffset() && endOffset < nextBase;
+  }
+
+  /** A sealed segment ends where the manifest says, also if the later ones are lost. */
+  private void beginAfterSealed() throws IOException {
+    Segment last = segments.lastEntry().getValue();
+    SealedSegment known = sealed.get(last.baseOffset());
+    if (known != null && hasSealedSize(last)) {
+      disk.open(LogFileNames.file(directory, known.endOffset(), LogFileNames.LOG)).close();
+      segments.put(
+          known.endOffset(), Segment.existing(disk, directory, known.endOffset(), 0, false));
+    }
   }
 
   private void addMissing() throws IOException {

@@ -83,6 +83,26 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 10 * LAST + 1));
   }
 
+  @Test
+  void aSealedSegmentDoesNotStandInForTheLostActiveOne() {
+    ByteBuffer lone = TestBatches.of(NOW_MS, "after a gap").buffer();
+    log.appendAsFollower(lone.putLong(0, 900).putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, 0));
+    closeSegment();
+    append("active");
+    log.flush();
+    LogManifest manifest = log.integrity().manifest();
+    disk.killProcess();
+    disk.lose(LogFileNames.file(DIRECTORY, 901, LogFileNames.LOG));
+
+    for (int start = 0; start < 2; start++) {
+      log = open(new OpenState(false, 0, 0, 0).with(manifest, 0));
+      manifest = log.integrity().manifest();
+      disk.killProcess();
+    }
+
+    assertThat(log.integrity().lostEnd()).isEqualTo(new OffsetRange(901, 902));
+  }
+
   private void move(int batch) throws IOException {
     disk.put(
         SEGMENT,

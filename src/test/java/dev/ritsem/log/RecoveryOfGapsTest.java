@@ -196,7 +196,7 @@ class RecoveryOfGapsTest extends LogFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aClosedSegmentThatBecomesTheLastOneMayHaveGaps(boolean losesActive) {
+  void aClosedSegmentThatBecomesTheLastOneMayHaveGaps(boolean losesActive) throws IOException {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
     fill(2);
     log.roll();
@@ -204,6 +204,8 @@ class RecoveryOfGapsTest extends LogFixture {
     log.flush();
     if (losesActive) {
       disk.lose(LogFileNames.file(DIRECTORY, 2, LogFileNames.LOG));
+      // With its sealed size it would stay closed.
+      disk.put(SEGMENT, Arrays.copyOf(disk.content(SEGMENT), disk.content(SEGMENT).length / 2));
     }
 
     killAndOpen(3);

@@ -313,9 +313,11 @@ final class NextPartitionRegistration {
 
   private boolean needsAllLogs() {
     List<LogReport> current = currentReports();
-    return bestOf(current)
-        .map(best -> LogSelection.mayLackRecords(best, current))
-        .orElseGet(() -> reports.stream().anyMatch(LogReport::isShort));
+    Optional<LogReport> best = bestOf(current);
+    return best.filter(log -> LogSelection.mayLackRecords(log, current)).isPresent()
+        || reports.stream()
+            .filter(report -> report.isShort() && !current.contains(report))
+            .anyMatch(report -> best.isEmpty() || candidates.contains(report.broker()));
   }
 
   private List<BrokerId> comparedReplicas() {

@@ -241,6 +241,18 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void theReportOfAFencedBrokerDoesNotEndTheWaitForAShortLog() {
+    cluster.fence(2);
+    cluster.fence(1);
+    cluster.commit(cluster.restarted(1, RecordLoss.ALL));
+    report(0, 0, 46, List.of());
+
+    report(1, 0, 0, List.of());
+
+    assertThat(partition().leader()).isNull();
+  }
+
+  @Test
   void recordsBehindAHoleMakeTheElectionWaitForTheStoppedReplica() {
     cluster.fence(2);
     crash(0);

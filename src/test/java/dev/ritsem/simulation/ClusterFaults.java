@@ -466,5 +466,6 @@ final class ClusterFaults {
       cluster.start(broker);
     }
     cluster.membership().heal();
+    cluster.observer().partitions().forEach(ObservedPartition::acceptMovedBatches);
   }
 }

@@ -192,6 +192,18 @@ final class ObservedPartition {
     harmedBefore.merge(broker, end, Math::max);
   }
 
+  /**
+   * Compaction moves batches too, and can put one just where a misdirected write once had it. Such
+   * a batch is right if it is in order, and if the log lacks no record that it must have.
+   */
+  void acceptMovedBatches() {
+    if (log.isCompacted()) {
+      for (BrokerId broker : machines.keySet()) {
+        scanner(broker).acceptMovedBatches();
+      }
+    }
+  }
+
   /** The operator is going to request an unclean election. */
   void acceptLoss() {
     lossAccepted = true;

@@ -34,6 +34,8 @@ final class SegmentScanner {
   /** The file in which {@link #findNext} was last successful. */
   private @Nullable Path newest;
 
+  private boolean checksOrder;
+
   SegmentScanner(CommittedLog log, List<Path> logDirectories, Forgeries forgeries) {
     this.log = log;
     this.forgeries = forgeries;
@@ -116,6 +118,13 @@ final class SegmentScanner {
   /** The committed log was truncated, so all batches must be compared with it again. */
   void forget() {
     cache.clear();
+  }
+
+  /** From now on a committed batch is garbage only if it is out of order. */
+  void acceptMovedBatches() {
+    forgeries.accept(log::contains);
+    checksOrder = true;
+    forget();
   }
 
   /** The batch that begins at the end of the committed log; null if the disk has none. */
@@ -225,7 +234,11 @@ final class SegmentScanner {
       for (int position = bytes.length; position < now.length; ) {
         StoredBatch found = StoredBatch.at(buffer, position);
         StoredBatch batch =
-            found == null || forgeries.contains(file, position, found) ? null : found;
+            found == null
+                    || forgeries.contains(file, position, found)
+                    || (checksOrder && found.baseOffset() < nextOffset)
+                ? null
+                : found;
         if (batch != null) {
           uncommitted.add(batch);
           nextOffset = batch.nextOffset();

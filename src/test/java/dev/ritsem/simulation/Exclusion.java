@@ -22,7 +22,10 @@ enum Exclusion {
   UNCOMMITTED_RECORDS("Corrupt unreplicated records can block writes"),
   /** The end of the log remains on a replica for which an election waits. */
   UNAWAITED_REPLICAS("Elections do not always wait for out-of-sync replicas"),
-  /** One replica of a compacted log keeps all records, and has no damage. */
+  /**
+   * One replica of a compacted log keeps all records, and has neither damage nor an older version
+   * of a segment.
+   */
   COMPACTED_RANGES("Compacted topics may need one fully intact replica"),
   /** Records keep an intact copy even after retention may have deleted it on another replica. */
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
@@ -38,7 +41,8 @@ enum Exclusion {
   PAGE_CACHE("Consumers can receive some corruption before it is found"),
   /**
    * A broker is restarted after its disk was full, and stopped before a log directory is lost. A
-   * voter's files have no unreadable sectors or failed flushes.
+   * voter's files have no unreadable sectors or failed flushes, and a log does not lose its note of
+   * one.
    */
   FAILED_DIRECTORY("A full, failed or replaced disk needs a restart"),
   /**

@@ -224,9 +224,18 @@ final class FaultBudget {
     BrokerId victim = damage.victim().id();
     SegmentScanner scanner = partition.scanner(victim);
     return partition.log().isCompacted()
-        && scanner.emptyBatches(damage.after()) < scanner.emptyBatches(damage.before())
+        && (scanner.emptyBatches(damage.after()) < scanner.emptyBatches(damage.before())
+            || undoesCompaction(scanner, damage))
         && !hasWholeCopy(
             partition, holders(partition).stream().filter(id -> !id.equals(victim)).toList());
+  }
+
+  /** A running broker takes the older, longer version of a segment for damage. */
+  private static boolean undoesCompaction(SegmentScanner scanner, DamageTrial damage) {
+    return damage.hitsRunningBroker()
+        && !damage.fault().forgesContent()
+        && scanner.segments(damage.before()).stream()
+            .anyMatch(file -> damage.after().sizeOf(file) > damage.before().sizeOf(file));
   }
 
   private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {

@@ -17,12 +17,17 @@ final class SparedFiles {
 
   boolean excludes(DamageTrial damage) {
     return (Exclusion.FAILED_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
+        || (Exclusion.FAILED_DIRECTORY.applies() && losesNoteOfFailedFlush(damage))
         || (Exclusion.PAGE_CACHE.applies() && forgesFirstBatch(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage));
   }
 
   static boolean mayHaveIoErrors(Path file) {
     return !(Exclusion.FAILED_DIRECTORY.applies() && file.startsWith(BrokerProcess.METADATA));
+  }
+
+  private static boolean losesNoteOfFailedFlush(DamageTrial damage) {
+    return damage.fault() == Fault.LOST_FILE && damage.target().endsWith("flush-failed");
   }
 
   private boolean replacesLogDirectoryInUse(DamageTrial damage) {

@@ -452,6 +452,13 @@ final class ClusterFaults {
     return choices.get(random.nextInt(choices.size()));
   }
 
+  /** A single failed flush is enough if it hits the probe of the directory. */
+  private boolean hasFailedDirectory(BrokerId broker) {
+    return cluster.isRunning(broker)
+        && cluster.scenario().logDirectories().stream()
+            .anyMatch(cluster.process(broker).replicas()::isOffline);
+  }
+
   /** Nothing goes wrong any more, and everything is there. */
   void repair() {
     over = true;
@@ -463,6 +470,9 @@ final class ClusterFaults {
       cluster.machine(broker).resumed();
       cluster.machine(broker).disk().failNextFlush(file -> false);
       free(broker);
+      if (Exclusion.FAILED_DIRECTORY.applies() && hasFailedDirectory(broker)) {
+        cluster.kill(broker);
+      }
       cluster.start(broker);
     }
     cluster.membership().heal();

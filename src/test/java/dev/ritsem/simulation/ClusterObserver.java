@@ -194,13 +194,31 @@ final class ClusterObserver {
     if (led != null && !leads) {
       commit(partition, broker, led.view());
     }
-    if (open != null) {
+    if (open == null) {
+      lookForBriefLeader(partition, broker, replica.log());
+    } else {
       if (leads || partition.hasLedUnseen(broker, open.view(), registration(partition))) {
         commit(partition, broker, open.view());
       }
       expire(partition);
       invariants.forEach(
           invariant -> invariant.startsAt(partition.log(), broker, open.logStartOffset()));
+    }
+  }
+
+  /** One action can also begin a leadership, commit the appends that waited, and end it. */
+  private void lookForBriefLeader(ObservedPartition partition, BrokerId broker, @Nullable Log log) {
+    if (log != null
+        && log.isOpen()
+        && partition.hasNewCommits(log.view(), registration(partition))) {
+      int epoch = log.view().latestEpoch();
+      if (images.stream()
+          .map(earlier -> TopicsImage.of(earlier).find(partition.id().topicId()))
+          .filter(Objects::nonNull)
+          .map(topic -> topic.partitions().get(partition.id().partition()))
+          .anyMatch(then -> then.isLedBy(broker) && then.leaderEpoch() == epoch)) {
+        commit(partition, broker, log.view());
+      }
     }
   }
 

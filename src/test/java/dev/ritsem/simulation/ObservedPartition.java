@@ -177,10 +177,14 @@ final class ObservedPartition {
 
   /** An idle leader can take its role, commit the appends that waited, and resign in one action. */
   boolean hasLedUnseen(BrokerId broker, LogView view, PartitionRegistration registration) {
+    return hasNewCommits(view, registration) && isKnownToLead(broker, view.latestEpoch());
+  }
+
+  /** Whether a log has committed records that the checker does not know, and has not given up. */
+  boolean hasNewCommits(LogView view, PartitionRegistration registration) {
     return !lossAccepted
         && registration.recovery().uncleanEpoch() == 0
-        && view.highWatermark() > log.endOffset()
-        && isKnownToLead(broker, view.latestEpoch());
+        && view.highWatermark() > log.endOffset();
   }
 
   /** A fault is about to take bytes from a disk. */

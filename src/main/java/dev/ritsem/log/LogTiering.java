@@ -171,6 +171,9 @@ public final class LogTiering {
     long largest = new TimeLookup(view).largestTimestamp(index);
     Segment segment = view.segments().get(index);
     try {
+      if (!segment.health().damage().isEmpty()) {
+        return Math.max(largest, Retention.lastWriteMs(view, index));
+      }
       return largest == RecordBatch.NO_TIMESTAMP ? segment.lastModifiedMs() : largest;
     } catch (IOException e) {
       throw new LogIoException("read the modification time of", segment.file().path(), e);

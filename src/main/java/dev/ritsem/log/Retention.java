@@ -158,7 +158,7 @@ final class Retention {
     try {
       return segment.health().damage().isEmpty()
           ? indexedNewestMs(index)
-          : Math.max(indexedNewestMs(index), lastWriteMs(index));
+          : Math.max(indexedNewestMs(index), lastWriteMs(view, index));
     } catch (IOException e) {
       if (FileFaults.isPassing(e)) {
         throw e;
@@ -175,7 +175,7 @@ final class Retention {
    * The index of a damaged segment may have been rebuilt without its newest records. If those are
    * missing, the file may be an old copy, and only the next one is sure to be newer.
    */
-  private long lastWriteMs(int index) throws IOException {
+  static long lastWriteMs(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
     boolean lacksEnd = segment.health().damageFrom(view.endOffsetOf(index) - 1) != null;
     return Math.max(

@@ -90,6 +90,9 @@ class LogDamageTest extends TwinLogFixture {
     log.applyRetention();
 
     assertThat(log.logStartOffset()).isEqualTo(RECORDS);
+    assertThat(log.tiering().closedSegments(RECORDS).get(0).maxTimestamp())
+        .as("for the retention of a tiered log")
+        .isEqualTo(clock.nowMs());
   }
 
   @Test

@@ -87,7 +87,8 @@ final class SimulatedBroker {
             null,
             RegisteredLogDir.of(locked.paths(), directories, settings),
             locked.previousBrokerEpoch(directories),
-            locked.clusterId().isEmpty());
+            locked.clusterId().isEmpty(),
+            directories.stream().anyMatch(LogDirectory::hadPartitions));
     if (cluster.scenario().tiered()) {
       BrokerTier.start(process, parts, frontEnd::sendToBroker);
     }

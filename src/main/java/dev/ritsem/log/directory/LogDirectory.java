@@ -104,6 +104,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private final CleanShutdownMark mark;
   private final boolean cleanShutdown;
   private final long previousBrokerEpoch;
+  private final boolean hadPartitions;
   private final OffsetCheckpoint recoveryPoints;
   private final OffsetCheckpoint highWatermarks;
   private final OffsetCheckpoint logStartOffsets;
@@ -143,7 +144,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.closedLogs = ClosedLogs.take(disk, path, cleanShutdown);
     this.strays = new StrayPartitions(disk, path, clock);
     findPendingDeletions();
-    forgetDeleted();
+    Set<TopicPartition> present = partitionNames();
+    this.hadPartitions = !present.isEmpty();
+    forgetOthers(present);
     this.previousBrokerEpoch =
         cleanShutdown && !closedLogs.haveChanged() && vanished.isEmpty()
             ? mark.brokerEpoch()
@@ -175,6 +178,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   /** The broker epoch of that stop; -1 if there was none, or a log has changed since. */
   long previousBrokerEpoch() {
     return previousBrokerEpoch;
+  }
+
+  /** Whether any partition had files here when the directory was opened. */
+  public boolean hadPartitions() {
+    return hadPartitions;
   }
 
   /** Whether the directory was empty when the node already had data in others. */
@@ -549,8 +557,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     }
   }
 
-  /** The process may have ended before the checkpoints were written without them. */
-  private void forgetDeleted() throws IOException {
+  private Set<TopicPartition> partitionNames() throws IOException {
     Set<TopicPartition> present = new HashSet<>();
     for (Disk.Entry entry : disk.list(path)) {
       Matcher name = PARTITION.matcher(entry.name());
@@ -558,6 +565,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
         present.add(new TopicPartition(name.group(1), Integer.parseInt(name.group(2))));
       }
     }
+    return present;
+  }
+
+  /** The process may have ended before the checkpoints were written without the deleted ones. */
+  private void forgetOthers(Set<TopicPartition> present) {
     vanished.addAll(recoveryPoints.retain(present));
     vanished.addAll(highWatermarks.retain(present));
     logStartOffsets.retain(present);

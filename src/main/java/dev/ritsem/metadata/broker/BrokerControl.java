@@ -122,7 +122,8 @@ public final class BrokerControl implements SubjectControl {
         !now.isEmpty()
             && now.size() == request.logDirs().size()
             && Collections.disjoint(known, now);
-    return allNew ? RecordLoss.ALL : RecordLoss.DIRECTORY;
+    // No checksum covers the ids, and a disk with logs is not new.
+    return allNew && !request.hasLogs() ? RecordLoss.ALL : RecordLoss.DIRECTORY;
   }
 
   private static List<String> ids(List<RegisteredLogDir> directories) {

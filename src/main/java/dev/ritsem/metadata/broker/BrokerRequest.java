@@ -23,6 +23,7 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
    *     positive if it did not
    * @param newDirectories whether all of them were empty at this start, and the broker has not
    *     registered since
+   * @param hasLogs whether any of them had a partition at this start
    */
   record RegisterBroker(
       BrokerId id,
@@ -32,7 +33,8 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
       @Nullable String rack,
       List<RegisteredLogDir> logDirs,
       long previousBrokerEpoch,
-      boolean newDirectories)
+      boolean newDirectories,
+      boolean hasLogs)
       implements BrokerRequest<BrokerRegistration> {
     public RegisterBroker {
       endpoints = List.copyOf(endpoints);
@@ -55,7 +57,8 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
           rack,
           logDirs,
           /* previousBrokerEpoch= */ -1,
-          /* newDirectories= */ false);
+          /* newDirectories= */ false,
+          /* hasLogs= */ false);
     }
 
     /** The request with which a broker that is in use registers again. */
@@ -68,7 +71,8 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
           rack,
           logDirs,
           previousBrokerEpoch,
-          /* newDirectories= */ false);
+          /* newDirectories= */ false,
+          hasLogs);
     }
   }
 

@@ -15,6 +15,6 @@ public enum RecordLoss {
    */
   DIRECTORY,
 
-  /** All its log directories have other ids than before. */
+  /** All its log directories have other ids than before, and no logs. */
   ALL
 }

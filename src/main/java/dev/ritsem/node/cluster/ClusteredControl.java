@@ -451,7 +451,8 @@ public final class ClusteredControl implements NodeControl {
                 parts.settings().optional(NodeIdentity.BROKER_RACK).orElse(null),
                 RegisteredLogDir.of(parts.directories().paths(), opened, parts.settings()),
                 parts.directories().previousBrokerEpoch(opened),
-                parts.directories().clusterId().isEmpty()))
+                parts.directories().clusterId().isEmpty(),
+                opened.stream().anyMatch(LogDirectory::hadPartitions)))
         .thenApply(registration -> Done.getInstance());
   }
 

@@ -142,6 +142,10 @@ public final class ClusterFixture {
 
   /** The decision on a new incarnation of a broker, which may be unknown. */
   public ControllerResult<BrokerRegistration> restarted(int id, RecordLoss loss) {
+    return restarted(id, loss, /* hasLogs= */ loss != RecordLoss.ALL);
+  }
+
+  public ControllerResult<BrokerRegistration> restarted(int id, RecordLoss loss, boolean hasLogs) {
     BrokerRegistration before = BrokersImage.of(image).find(new BrokerId(id));
     return core.decide(
         image,
@@ -153,7 +157,8 @@ public final class ClusterFixture {
             null,
             before == null ? List.of() : directoriesAfter(loss, before.logDirs()),
             before != null && loss == RecordLoss.NONE ? before.epoch() : -1,
-            loss == RecordLoss.ALL));
+            !hasLogs,
+            hasLogs));
   }
 
   private List<RegisteredLogDir> directoriesAfter(RecordLoss loss, List<RegisteredLogDir> before) {

@@ -253,6 +253,15 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void aBrokerWithLogsRemainsACandidateAlthoughItsDirectoryIdHasChanged() {
+    cluster.commit(cluster.restarted(0, RecordLoss.SOME));
+
+    cluster.commit(cluster.restarted(0, RecordLoss.ALL, /* hasLogs= */ true));
+
+    assertThat(partition().recovery().candidates()).contains(new BrokerId(0));
+  }
+
+  @Test
   void recordsBehindAHoleMakeTheElectionWaitForTheStoppedReplica() {
     cluster.fence(2);
     crash(0);

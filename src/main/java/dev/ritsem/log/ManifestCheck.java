@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -118,16 +119,24 @@ final class ManifestCheck {
 
   /** Takes old copies of segments out of the log that it has deleted since. */
   private void setReturnedAside() throws IOException {
-    for (Segment segment : List.copyOf(segments.values())) {
-      long baseOffset = segment.baseOffset();
-      if (isTruncated(baseOffset)
-          || (baseOffset < segments.lastKey()
-              && (isMerged(baseOffset) || isOffloadedBeforeGap(segment)))) {
-        segments.remove(baseOffset);
-        setAside.addSegment(segment.file().path(), baseOffset);
-        segment.deleteIndexes();
+    for (long baseOffset : List.copyOf(segments.keySet())) {
+      if (isTruncated(baseOffset) || (baseOffset < segments.lastKey() && isMerged(baseOffset))) {
+        setAside(baseOffset);
       }
     }
+    // Newest first, because each one that goes leaves a gap behind the one before it.
+    for (Segment segment :
+        List.copyOf(segments.headMap(segments.lastKey(), false).descendingMap().values())) {
+      if (isOffloadedBeforeGap(segment)) {
+        setAside(segment.baseOffset());
+      }
+    }
+  }
+
+  private void setAside(long baseOffset) throws IOException {
+    Segment segment = Objects.requireNonNull(segments.remove(baseOffset));
+    setAside.addSegment(segment.file().path(), baseOffset);
+    segment.deleteIndexes();
   }
 
   /** Whether the segment before an offset was still the active one when the log had passed it. */

@@ -259,6 +259,18 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().isSuspect()).isFalse();
   }
 
+  @Test
+  void allOldCopiesBeforeAGapAreSetAside() {
+    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+    disk.lose(segment(4));
+
+    openWith(
+        new LogManifest(
+            0, 6, END, 0, manifest.epochs(), List.of(), List.of(), LogManifest.NO_REPLAY));
+
+    assertThat(log.view().localLogStartOffset()).isEqualTo(6);
+  }
+
   private void openWith(LogManifest journaled) {
     log = open(new OpenState(true, END, 0, END).with(journaled, 0));
   }

@@ -61,7 +61,7 @@ public record OpenState(
 
   /** The records below this offset were flushed or committed, so a recovery keeps them all. */
   long keptOffset() {
-    return Math.max(flushedOffset(), highWatermark);
+    return Math.max(flushedOffset(), Math.max(highWatermark, logStartOffset));
   }
 
   /** The end offset that the log is known to have had. */

@@ -34,6 +34,21 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void zerosBeforeTheLogStartOffsetAreNoInterruptedWrite() throws IOException {
+    log.appendAsLeader(TestBatches.of(NOW_MS, "x".repeat(600)), 0);
+    int deletedBytes = log.published().activeBytes();
+    fill(3);
+    disk.killProcess();
+    byte[] bytes = disk.content(SEGMENT);
+    Arrays.fill(bytes, 0, deletedBytes, (byte) 0);
+    disk.put(SEGMENT, bytes);
+
+    log = open(new OpenState(false, 0, 1, 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(4);
+  }
+
+  @Test
   void aTornWriteCutsOnlyItsBatch() throws IOException {
     copy(0, 0, 5, 10, 20, 21, 22, 23, 24);
     byte[] bytes = disk.content(SEGMENT);

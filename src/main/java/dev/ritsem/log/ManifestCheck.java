@@ -114,7 +114,7 @@ final class ManifestCheck {
     return found.size() == 1
         && first.sizeInBytes() == 0
         && first.baseOffset() > manifest.flushedOffset()
-        && manifest.flushedOffset() > manifest.localStartOffset();
+        && manifest.epochsEnd() > manifest.localStartOffset();
   }
 
   /** Takes old copies of segments out of the log that it has deleted since. */
@@ -170,12 +170,10 @@ final class ManifestCheck {
 
   /** An interrupted retention leaves no gap, and readers must find the remote records of one. */
   private boolean isOffloadedBeforeGap(Segment segment) throws IOException {
-    long nextBase = segments.higherKey(segment.baseOffset());
-    if (nextBase > manifest.localStartOffset() || nextBase <= manifest.logStartOffset()) {
-      return false;
-    }
-    long endOffset = endOfBatches(segment);
-    return endOffset > segment.baseOffset() && endOffset < nextBase;
+    long nextBase = Math.min(segments.higherKey(segment.baseOffset()), manifest.localStartOffset());
+    return segment.baseOffset() < nextBase
+        && nextBase > manifest.logStartOffset()
+        && endOfBatches(segment) < nextBase;
   }
 
   /** A sealed segment ends where the manifest says, also if the later ones are lost. */
@@ -224,7 +222,7 @@ final class ManifestCheck {
       long baseOffset = segment.baseOffset();
       long nextBase = segments.higherKey(baseOffset);
       if (nextBase <= contiguousUpTo
-          && nextBase > Math.max(manifest.localStartOffset(), manifest.flushedOffset())
+          && nextBase > manifest.sealedEnd()
           && !sealed.containsKey(baseOffset)
           && !doubtful.contains(baseOffset)
           && !contains(segment, nextBase - 1)) {
@@ -282,9 +280,24 @@ final class ManifestCheck {
       }
       doubtful.add(segment.baseOffset());
     }
+    if (stillLacksEnd(segment, endOffset)) {
+      segment.setSizeInBytes(segment.sizeInBytes() + UNKNOWN_BYTES);
+      segment.sizeIsUnknown();
+    }
     if (doubtful.contains(segment.baseOffset())) {
       verify(segment, endOffset);
     }
+  }
+
+  /** The end of a segment that was damaged must not pass for a gap of compaction. */
+  private boolean stillLacksEnd(Segment segment, long endOffset) throws IOException {
+    if (!manifest.damagedSegments().contains(segment.baseOffset())
+        || segment.checksum() != Segment.UNKNOWN_CHECKSUM
+        || segment.sizeInBytes() != segment.fileBytes()) {
+      return false;
+    }
+    long end = endOfBatches(segment);
+    return end >= segment.baseOffset() && end < endOffset;
   }
 
   private void verify(Segment segment, long endOffset) throws IOException {

@@ -9,6 +9,7 @@ import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -257,6 +258,60 @@ class ManifestCheckTest extends LogFixture {
 
     assertThat(log.view().localLogStartOffset()).isEqualTo(4);
     assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  @Test
+  void theLossOfAnUnsealedSegmentIsFoundAtEachStart() {
+    disk.lose(segment(2));
+    for (int start = 0; start < 2; start++) {
+      log = open(OpenState.UNKNOWN.with(manifest(4, 1), 0));
+
+      assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+      disk.killProcess();
+    }
+  }
+
+  @Test
+  void theMissingEndOfADamagedSegmentDoesNotBecomeAGap() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    int bytes = disk.content(segment(0)).length / 2;
+    disk.put(segment(0), Arrays.copyOf(disk.content(segment(0)), bytes));
+    List<SealedSegment> sealed = new ArrayList<>(manifest.segments());
+    sealed.set(0, new SealedSegment(0, 2, bytes, Segment.UNKNOWN_CHECKSUM));
+
+    openWith(
+        new LogManifest(
+            0, 0, END, 0, manifest.epochs(), sealed, List.of(0L), LogManifest.NO_REPLAY));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
+  }
+
+  @Test
+  void theLossOfUnflushedSegmentsDoesNotMoveTheLogStart() {
+    Stream.of(0, 2, 4).forEach(baseOffset -> disk.lose(segment(baseOffset)));
+    disk.put(segment(6), new byte[0]);
+    LogManifest unflushed =
+        new LogManifest(0, 0, 0, 0, manifest.epochs(), List.of(), List.of(), LogManifest.NO_REPLAY);
+
+    log = open(new OpenState(false, 0, 0, 6).with(unflushed, 0));
+
+    assertThat(log.logStartOffset()).isZero();
+    assertThat(log.integrity().lostEnd()).isEqualTo(new OffsetRange(0, 6));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldCopyHidesNoRemoteRecordsIfItIsEmptyOrTheNextSegmentIsLost(boolean isEmpty) {
+    disk.lose(segment(2));
+    if (isEmpty) {
+      disk.put(segment(0), new byte[0]);
+    } else {
+      disk.lose(segment(4));
+    }
+
+    openOffloadedUpToOffset4(0);
+
+    assertThat(log.view().localLogStartOffset()).isEqualTo(4);
   }
 
   @Test

@@ -29,6 +29,9 @@ final class HeaderChecksums {
   boolean confirm(DiskFile file, int from, int to) throws IOException {
     Map.Entry<Integer, Long> start = Objects.requireNonNull(known.floorEntry(from));
     Map.Entry<Integer, Long> end = Objects.requireNonNull(known.ceilingEntry(to));
+    if (file.size() < end.getKey()) {
+      return false;
+    }
     ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
     BatchScanner batches = new BatchScanner(file, start.getKey(), end.getKey(), buffer);
     Map<Integer, Long> passed = new HashMap<>();

@@ -64,6 +64,14 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
   }
 
   @Test
+  void aTruncatedFileDoesNotHideTheMove() throws IOException {
+    move(1);
+    disk.put(SEGMENT, Arrays.copyOf(disk.content(SEGMENT), 40 * batchBytes));
+
+    assertThatThrownBy(() -> read(1)).hasMessageContaining("damaged");
+  }
+
+  @Test
   void laterReadsCheckOnlyTheirPartOfTheSegment() throws IOException {
     assertThat(read(1)).containsExactly(10L);
     move(LAST - 1);

@@ -50,6 +50,7 @@ final class NextPartitionRegistration {
 
   // The next PartitionRecovery.
   private List<BrokerId> candidates;
+  private int emptied;
   private boolean comparing;
   private List<LogReport> reports;
   private long deletedBefore;
@@ -80,6 +81,7 @@ final class NextPartitionRegistration {
     this.isr = before.isr();
     this.complete = only(before.replicas(), before::isComplete);
     this.candidates = before.recovery().candidates();
+    this.emptied = before.recovery().emptied();
     this.comparing = before.recovery().comparing();
     this.reports = before.recovery().reports();
     this.deletedBefore = before.recovery().deletedBefore();
@@ -131,12 +133,16 @@ final class NextPartitionRegistration {
     if (replicas.size() > 1) {
       becomeCandidate(broker);
     }
-    if (loss == RecordLoss.ALL) {
+    if (loss == RecordLoss.ALL && candidates.contains(broker)) {
+      boolean wasAmongTheLast =
+          complete.size() + candidates.indexOf(broker) + emptied < requiredInSync();
+      emptied += wasAmongTheLast ? 1 : 0;
       candidates = without(candidates, broker);
     }
-    if (comparing && candidates.isEmpty()) {
+    if (comparing && (candidates.isEmpty() || isEndUnknown())) {
       // All replicas that had the committed records have new disks, so any other may be the best.
       candidates = only(byRecords(), id -> !adding.contains(id));
+      emptied = requiredInSync();
       lost = OffsetRange.startingAt(0);
     } else if (loss == RecordLoss.ALL && replicas.size() == 1) {
       lost = OffsetRange.startingAt(0);
@@ -255,6 +261,7 @@ final class NextPartitionRegistration {
   private PartitionRecovery recovery() {
     return new PartitionRecovery(
         only(candidates, id -> replicas.contains(id) && (comparing || !isr.contains(id))),
+        comparing || !hasEnoughInSync() ? emptied : 0,
         comparing,
         reports.stream()
             .filter(
@@ -303,12 +310,14 @@ final class NextPartitionRegistration {
   private Optional<LogReport> bestOf(List<LogReport> logs) {
     return LogSelection.best(
         logs,
-        isEndUnknown() ? candidates : candidates.stream().limit(minInSyncReplicas).toList(),
+        isEndUnknown()
+            ? candidates
+            : candidates.stream().limit(minInSyncReplicas - emptied).toList(),
         before.recovery().uncleanEpoch());
   }
 
   private boolean isEndUnknown() {
-    return OffsetRange.startingAt(0).equals(lost);
+    return emptied >= requiredInSync();
   }
 
   private boolean needsAllLogs() {
@@ -352,6 +361,7 @@ final class NextPartitionRegistration {
 
   private void choose(BrokerId replica) {
     comparing = false;
+    emptied = Math.min(emptied, requiredInSync() - 1);
     isr = List.of(replica);
     deletedBefore = 0;
     complete = isr;
@@ -360,11 +370,16 @@ final class NextPartitionRegistration {
   private void chooseUncleanly(BrokerId replica) {
     choose(replica);
     candidates = List.of();
+    emptied = 0;
     electedUncleanly = true;
   }
 
   private boolean hasEnoughInSync() {
-    return isr.size() >= Math.min(minInSyncReplicas, replicas.size());
+    return isr.size() >= requiredInSync();
+  }
+
+  private int requiredInSync() {
+    return Math.min(minInSyncReplicas, replicas.size());
   }
 
   private boolean isIntact(BrokerId replica) {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param candidates replicas that had all committed records before they crashed or lost some, the
  *     most recent first; Kafka's last known ELR (KIP-966). An election compares at least their logs
+ * @param emptied how many of the last {@code min.insync.replicas} replicas with all committed
+ *     records have got new disks. They are no candidates, and no earlier one takes their place
  * @param comparing whether no replica is known to have all committed records, not even the one in
  *     the ISR. The partition then has no leader until the replicas have reported their logs
  * @param reports at most one per replica
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PartitionRecovery(
     @Stored(value = "c", omittedIfEmpty = true) List<BrokerId> candidates,
+    @Stored(value = "e", omittedIfEmpty = true) int emptied,
     @Stored(value = "w", omittedIfEmpty = true) boolean comparing,
     @Stored(value = "r", omittedIfEmpty = true) List<LogReport> reports,
     @Stored(value = "u", omittedIfEmpty = true) int uncleanEpoch,
@@ -34,9 +37,9 @@ public record PartitionRecovery(
     @Stored("d") @Nullable ContentDifference difference) {
 
   public static final PartitionRecovery NONE =
-      new PartitionRecovery(List.of(), false, List.of(), 0, 0, null, null);
+      new PartitionRecovery(List.of(), 0, false, List.of(), 0, 0, null, null);
 
-  private static final int STORED_BYTES_MAX = 62;
+  private static final int STORED_BYTES_MAX = 69;
 
   public PartitionRecovery {
     candidates = List.copyOf(candidates);

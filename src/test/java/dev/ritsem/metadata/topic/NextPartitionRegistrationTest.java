@@ -335,7 +335,7 @@ class NextPartitionRegistrationTest {
       LogReport... reports) {
     return partition.with(
         List.of(),
-        new PartitionRecovery(candidates, comparing, List.of(reports), 0, 0, null, null),
+        new PartitionRecovery(candidates, 0, comparing, List.of(reports), 0, 0, null, null),
         List.of());
   }
 

@@ -226,6 +226,43 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void aNewDiskDoesNotMakeAnEarlierCandidateCount() {
+    crash(0);
+    crash(1);
+    replaceDisk(2);
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 0);
+
+    reportEpochs(0, 120, first, new OffsetAndEpoch(90, 1));
+    reportEpochs(1, 100, first);
+    reportEpochs(2, 0);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+  }
+
+  @Test
+  void anEarlierCandidateDoesNotHideThatTheLastInSyncReplicasHaveNewDisks() {
+    crash(0);
+    replaceDisk(1);
+    replaceDisk(2);
+
+    cluster.reportEnds("a", 50, 0, 0);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(0));
+    assertThat(partition().recovery().lost()).hasToString("50 and any later ones");
+  }
+
+  @Test
+  void aNewDiskIsForgottenWhenEnoughReplicasAreInSyncAgain() {
+    crash(0);
+    replaceDisk(1);
+
+    cluster.joins("a", 0);
+    cluster.joins("a", 1);
+
+    assertThat(partition().recovery()).isEqualTo(PartitionRecovery.NONE);
+  }
+
+  @Test
   void aLogThatDoesNotKnowWhatItHasLostWaitsForTheStoppedReplica() {
     cluster.fence(2);
     crash(0);
@@ -532,6 +569,10 @@ class SuspectLogElectionTest {
 
   private void crash(int id) {
     cluster.unfence(cluster.commit(cluster.restarted(id, RecordLoss.SOME)));
+  }
+
+  private void replaceDisk(int id) {
+    cluster.unfence(cluster.commit(cluster.restarted(id, RecordLoss.ALL)));
   }
 
   private void acceptLoss() {

@@ -94,6 +94,9 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
   /** Number of the newest request; the result of an older one does not end the wait for it. */
   private int attempt;
 
+  /** Whether an open proposal was in a request that is no longer waited for. */
+  private boolean repeats;
+
   private int controllerEpoch;
 
   private IsrProposals(
@@ -142,13 +145,14 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
     List<IsrProposal> proposals =
         open.values().stream().limit(PARTITIONS_PER_REQUEST_MAX).map(Propose::proposal).toList();
     if (proposals.isEmpty()) {
+      repeats = false;
       return;
     }
     asking = true;
     int number = ++attempt;
     getContext()
         .pipeToSelf(
-            controller.ask(new AlterPartitions(self, brokerEpoch.getAsLong(), proposals)),
+            controller.ask(new AlterPartitions(self, brokerEpoch.getAsLong(), proposals, repeats)),
             (results, fault) -> new Answered(number, proposals, results, fault));
   }
 
@@ -157,8 +161,7 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
       controllerEpoch = known.epoch();
       timers.cancel(new RetryDue());
       // Also if nothing is open now: later proposals must not wait for the cancelled retry.
-      asking = false;
-      ask();
+      askAgain();
     }
     return this;
   }
@@ -167,7 +170,10 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
     List<AlterPartitionResult> results = answered.results();
     if (answered.attempt() != attempt) {
       if (results != null) {
-        handOut(answered.asked(), results);
+        // A refusal says nothing about the later request, which may be accepted.
+        handOut(
+            answered.asked(),
+            results.stream().filter(result -> result.error() == ErrorCode.NONE).toList());
       }
       return this;
     }
@@ -217,9 +223,14 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
   }
 
   private Behavior<Command> onRetryDue() {
-    asking = false;
-    ask();
+    askAgain();
     return this;
+  }
+
+  private void askAgain() {
+    asking = false;
+    repeats = true;
+    ask();
   }
 
   private Behavior<Command> onWatchBegun(WatchBegun begun) {

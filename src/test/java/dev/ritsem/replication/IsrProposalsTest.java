@@ -131,6 +131,20 @@ class IsrProposalsTest {
   }
 
   @Test
+  void aLateRefusalDoesNotAnswerAProposalThatWasSentAgain() throws Exception {
+    propose(proposal(0, 1));
+    Asked first = next();
+    proposals.tell(new IsrProposals.ControllerKnown(4));
+    Asked second = next();
+
+    first.answer().complete(List.of(result(0, ErrorCode.INELIGIBLE_REPLICA)));
+    second.answer().complete(List.of(result(0, ErrorCode.NONE)));
+
+    assertThat(leader.receiveMessage())
+        .isEqualTo(new PartitionCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
+  }
+
+  @Test
   void aNewerProposalReplacesThePreviousOne() throws Exception {
     propose(proposal(0, 1));
     Asked first = next();

@@ -6,6 +6,7 @@ import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
+import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import java.util.ArrayList;
@@ -26,24 +27,27 @@ final class IsrChanges {
     this.election = election;
   }
 
-  ControllerResult<List<AlterPartitionResult>> alter(
-      ClusterImage image, BrokerId leader, List<IsrProposal> proposals) {
+  ControllerResult<List<AlterPartitionResult>> alter(ClusterImage image, AlterPartitions request) {
     List<AlterPartitionResult> results = new ArrayList<>();
     List<PartitionChange> changes = new ArrayList<>();
     Set<Object> answered = new HashSet<>();
-    for (IsrProposal proposal : proposals) {
+    for (IsrProposal proposal : request.proposals()) {
       boolean repeated = !answered.add(List.of(proposal.topicId(), proposal.partition()));
       results.add(
           repeated
               ? rejected(proposal, ErrorCode.INVALID_REQUEST)
-              : alter(image, leader, proposal, changes));
+              : alter(image, request, proposal, changes));
     }
     List<MetadataEvent> events = PartitionChanges.events(changes);
     return new ControllerResult<>(events, results);
   }
 
   private AlterPartitionResult alter(
-      ClusterImage image, BrokerId leader, IsrProposal proposal, List<PartitionChange> changes) {
+      ClusterImage image,
+      AlterPartitions request,
+      IsrProposal proposal,
+      List<PartitionChange> changes) {
+    BrokerId leader = request.leader();
     TopicImage topic = TopicsImage.of(image).find(proposal.topicId());
     if (topic == null) {
       return rejected(proposal, ErrorCode.UNKNOWN_TOPIC_ID);
@@ -53,6 +57,10 @@ final class IsrChanges {
       return rejected(proposal, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
     ErrorCode error = validate(image, leader, proposal, before);
+    if (error == ErrorCode.INELIGIBLE_REPLICA && request.repeats()) {
+      // The leader stops waiting for the replica, so a delayed copy must not add it to the ISR.
+      changes.add(new PartitionChange(topic.id(), proposal.partition(), withNextEpoch(before)));
+    }
     if (error != ErrorCode.NONE) {
       return rejected(proposal, error);
     }
@@ -68,6 +76,12 @@ final class IsrChanges {
     return Objects.equals(after.leader(), leader)
         ? new AlterPartitionResult(proposal.topicId(), proposal.partition(), ErrorCode.NONE, after)
         : rejected(proposal, ErrorCode.NEW_LEADER_ELECTED);
+  }
+
+  private static PartitionRegistration withNextEpoch(PartitionRegistration before) {
+    return before
+        .next(before.isr(), before.leader())
+        .with(before.eligibleLeaders(), before.recovery(), before.offlineReplicas());
   }
 
   private static ErrorCode validate(

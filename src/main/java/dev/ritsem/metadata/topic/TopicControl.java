@@ -168,7 +168,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   private ControllerResult<List<AlterPartitionResult>> alterPartitions(
       ClusterImage image, AlterPartitions request) {
     BrokerControl.checkEpoch(image, request.leader(), request.brokerEpoch());
-    return isrChanges.alter(image, request.leader(), request.proposals());
+    return isrChanges.alter(image, request);
   }
 
   private ControllerResult<BrokerRegistration> reportOfflineReplicas(

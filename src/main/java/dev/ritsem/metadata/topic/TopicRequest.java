@@ -49,9 +49,16 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
    * Proposes in-sync replicas for partitions that this broker leads (KIP-497). The response has one
    * result per proposal, in their order. The whole request is rejected with STALE_BROKER_EPOCH or
    * BROKER_ID_NOT_REGISTERED.
+   *
+   * @param repeats whether an earlier request with some of these proposals may still arrive
    */
-  record AlterPartitions(BrokerId leader, long brokerEpoch, List<IsrProposal> proposals)
+  record AlterPartitions(
+      BrokerId leader, long brokerEpoch, List<IsrProposal> proposals, boolean repeats)
       implements TopicRequest<List<AlterPartitionResult>> {
+    public AlterPartitions(BrokerId leader, long brokerEpoch, List<IsrProposal> proposals) {
+      this(leader, brokerEpoch, proposals, /* repeats= */ false);
+    }
+
     @Override
     public Duration timeout() {
       return SHORT_TIMEOUT;

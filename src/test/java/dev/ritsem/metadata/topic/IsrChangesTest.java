@@ -112,6 +112,22 @@ class IsrChangesTest {
   }
 
   @Test
+  void aDelayedCopyOfARefusedProposalIsRejected() {
+    cluster.fence(2);
+    IsrProposal proposal = proposal(0, 1, 2);
+    AlterPartitions repeated =
+        new AlterPartitions(B0, cluster.broker(0).epoch(), List.of(proposal), /* repeats= */ true);
+    assertThat(cluster.commit(cluster.core.decide(cluster.image, repeated)))
+        .extracting(AlterPartitionResult::error)
+        .containsExactly(ErrorCode.INELIGIBLE_REPLICA);
+
+    cluster.unfence(cluster.broker(2));
+
+    assertThat(alter(B0, proposal).error()).isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
+    assertThat(partition().isr()).containsExactly(B0, B1);
+  }
+
+  @Test
   void aLeavingLeaderThatGetsAnInSyncFollowerIsReplacedByIt() {
     accepted(propose(B0, 0));
     cluster.leave(0);

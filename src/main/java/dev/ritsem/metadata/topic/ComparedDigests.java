@@ -9,9 +9,11 @@ import java.util.List;
  * common.
  *
  * @param leaderEpoch the leader epoch in which they have computed them
+ * @param removing the replicas that a reassignment was to remove when they began
  * @param digests the leader's is among them; a replica that could not compute one is left out
  */
-public record ComparedDigests(int leaderEpoch, OffsetRange offsets, List<ReplicaDigest> digests) {
+public record ComparedDigests(
+    int leaderEpoch, List<BrokerId> removing, OffsetRange offsets, List<ReplicaDigest> digests) {
   /**
    * The digest of one replica.
    *
@@ -20,6 +22,7 @@ public record ComparedDigests(int leaderEpoch, OffsetRange offsets, List<Replica
   public record ReplicaDigest(BrokerId broker, long value, boolean isCopy) {}
 
   public ComparedDigests {
+    removing = List.copyOf(removing);
     digests = List.copyOf(digests);
   }
 

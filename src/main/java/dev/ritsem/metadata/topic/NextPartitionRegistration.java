@@ -186,7 +186,8 @@ final class NextPartitionRegistration {
   /** Sets the result of a comparison under this leader. */
   NextPartitionRegistration withDigests(ComparedDigests digests, BrokerId leader) {
     difference = ContentDifference.after(digests, before, leader);
-    compared = digests.replicas();
+    // After a change of the reassignment, the replicas that remain may have been read long before.
+    compared = digests.removing().equals(removing) ? digests.replicas() : List.of();
     return this;
   }
 

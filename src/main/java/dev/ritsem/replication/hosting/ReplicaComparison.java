@@ -251,9 +251,11 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     }
     if (next instanceof ComparisonCore.Conclude end) {
       conclusion = end;
+      PartitionRegistration partition = round.partition();
       return conclude(
-          round.partition(),
-          new ComparedDigests(round.partition().leaderEpoch(), end.offsets(), end.digests()));
+          partition,
+          new ComparedDigests(
+              partition.leaderEpoch(), partition.removingReplicas(), end.offsets(), end.digests()));
     }
     return finish(Result.failed(((ComparisonCore.GiveUp) next).reason()));
   }
@@ -265,13 +267,6 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
             && (partition.awaitsComparison() || partition.recovery().difference() != null);
     if (digests.areEqual() && !isAwaited) {
       return finish(digests, partition);
-    }
-    PartitionRegistration now = parts.registration(replica.id());
-    if (digests.areEqual()
-        && now != null
-        && !now.removingReplicas().equals(partition.removingReplicas())) {
-      // The replicas that are to remain now may have been read long ago.
-      return finish(Result.failed("the reassignment was changed meanwhile"));
     }
     if (!digests.areEqual()) {
       logger.error(

@@ -256,13 +256,14 @@ public final class ClusterFixture {
   }
 
   public PartitionRegistration compare(String topic, int partition, List<ReplicaDigest> digests) {
-    int leaderEpoch = topic(topic).partitions().get(partition).leaderEpoch();
+    PartitionRegistration now = topic(topic).partitions().get(partition);
     return commit(
         core.decide(
             image,
             new TopicRequest.ReportDigests(
                 new PartitionRef(topic(topic).id(), partition),
-                new ComparedDigests(leaderEpoch, new OffsetRange(0, 100), digests))));
+                new ComparedDigests(
+                    now.leaderEpoch(), now.removingReplicas(), new OffsetRange(0, 100), digests))));
   }
 
   public void report(TopicImage topic, int partition, LogReport report) {

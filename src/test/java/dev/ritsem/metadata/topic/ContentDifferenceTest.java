@@ -195,10 +195,23 @@ class ContentDifferenceTest {
     TopicRequest.ReportDigests late =
         new TopicRequest.ReportDigests(
             new PartitionRef(cluster.topic("a").id(), 0),
-            new ComparedDigests(0, OFFSETS, digests("ABA")));
+            new ComparedDigests(0, List.of(), OFFSETS, digests("ABA")));
 
     assertThatThrownBy(() -> cluster.commit(cluster.core.decide(cluster.image, late)))
         .hasMessageContaining("another leader");
+  }
+
+  @Test
+  void aComparisonForAnEarlierReassignmentRemovesNoReplica() {
+    reassign(0, 1);
+    TopicRequest.ReportDigests late =
+        new TopicRequest.ReportDigests(
+            new PartitionRef(cluster.topic("a").id(), 0),
+            new ComparedDigests(0, ids(2), OFFSETS, digests("AAA")));
+    reassign(0);
+
+    assertThat(cluster.commit(cluster.core.decide(cluster.image, late)).replicas()).hasSize(3);
+    assertThat(compare("AAA").replicas()).isEqualTo(ids(0));
   }
 
   @Test

@@ -309,7 +309,9 @@ class NextPartitionRegistrationTest {
     List<ComparedDigests.ReplicaDigest> digests =
         before.isr().stream().map(id -> new ComparedDigests.ReplicaDigest(id, 1, false)).toList();
     return next(before, 1)
-        .withDigests(new ComparedDigests(before.leaderEpoch(), RANGE, digests), id(0))
+        .withDigests(
+            new ComparedDigests(before.leaderEpoch(), before.removingReplicas(), RANGE, digests),
+            id(0))
         .decide()
         .orElse(before);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
@@ -79,6 +80,19 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
 
     assertThat(read(1)).containsExactly(10L);
     assertThatThrownBy(() -> read(10 * LAST - 15)).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void aNewChecksumReplacesTheRememberedOnes() throws IOException {
+    Segment segment = log.published().segments().get(0);
+    long right = segment.checksum();
+    try (DiskFile file = disk.open(SEGMENT)) {
+      segment.setChecksum(right + 1);
+      assertThat(segment.mayHaveHeaders(file, 0, batchBytes)).isFalse();
+
+      segment.setChecksum(right);
+      assertThat(segment.mayHaveHeaders(file, 0, batchBytes)).isTrue();
+    }
   }
 
   @Test

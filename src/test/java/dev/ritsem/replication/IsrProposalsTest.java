@@ -8,6 +8,7 @@ import akka.actor.typed.Props;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -40,7 +41,9 @@ class IsrProposalsTest {
   final TestActors actors = TestActors.with(ActorDispatchers.config(1, 2), loops.setup());
 
   private record Asked(
-      List<IsrProposal> proposals, CompletableFuture<List<AlterPartitionResult>> answer) {}
+      List<IsrProposal> proposals,
+      boolean repeats,
+      CompletableFuture<List<AlterPartitionResult>> answer) {}
 
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private TestProbe<PartitionCommand> leader;
@@ -51,14 +54,14 @@ class IsrProposalsTest {
     leader = actors.probe(PartitionCommand.class);
     proposals =
         actors.spawn(
-            IsrProposals.create(TestController.of(this::answerLater), SELF, () -> 1L),
+            IsrProposals.create(TestController.ofRequests(this::answerLater), SELF, () -> 1L),
             "isr-proposals",
             Props.empty());
   }
 
-  private CompletableFuture<List<AlterPartitionResult>> answerLater(List<IsrProposal> wanted) {
+  private CompletableFuture<List<AlterPartitionResult>> answerLater(AlterPartitions request) {
     CompletableFuture<List<AlterPartitionResult>> answer = new CompletableFuture<>();
-    asked.add(new Asked(wanted, answer));
+    asked.add(new Asked(request.proposals(), request.repeats(), answer));
     return answer;
   }
 
@@ -128,6 +131,21 @@ class IsrProposalsTest {
     proposals.tell(new IsrProposals.ControllerKnown(5));
     propose(proposal(1, 1));
     assertThat(next().proposals()).containsExactly(proposal(1, 1));
+  }
+
+  @Test
+  void onlyARequestThatIsSentAgainSaysSo() throws Exception {
+    propose(proposal(0, 1));
+    assertThat(next().repeats()).isFalse();
+
+    proposals.tell(new IsrProposals.ControllerKnown(4));
+    Asked again = next();
+    assertThat(again.repeats()).isTrue();
+    again.answer().complete(List.of(result(0, ErrorCode.NONE)));
+    leader.receiveMessage();
+
+    propose(proposal(1, 1));
+    assertThat(next().repeats()).isFalse();
   }
 
   @Test

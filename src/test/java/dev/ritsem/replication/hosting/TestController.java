@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** A controller that replicas may ask for one thing: another ISR. */
 @FunctionalInterface
@@ -25,12 +26,18 @@ public interface TestController {
 
   /** Any other request is an error of the test. */
   static Controller of(TestController answers) {
+    return ofRequests(request -> answers.alterPartitions(request.proposals()));
+  }
+
+  /** Like {@link #of}, for a test that looks at the whole request. */
+  static Controller ofRequests(
+      Function<AlterPartitions, CompletionStage<List<AlterPartitionResult>>> answers) {
     return new Controller() {
       @Override
       @SuppressWarnings("unchecked") // AlterPartitions names this type as its response
       public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
         if (request instanceof AlterPartitions proposed) {
-          return (CompletionStage<R>) answers.alterPartitions(proposed.proposals());
+          return (CompletionStage<R>) answers.apply(proposed);
         }
         if (request instanceof ReportOfflineReplicas
             || request instanceof ReportOnlineReplicas

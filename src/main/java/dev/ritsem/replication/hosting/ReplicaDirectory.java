@@ -464,7 +464,8 @@ final class ReplicaDirectory implements LogHome {
         return false;
       }
       if (!move.isInPlace()) {
-        logger.error("{}: vanished during its move; the copy is in {}", id, move.setCopyAside(), e);
+        Path copy = move.setCopyAside();
+        logger.error("{}: vanished during its move; the copy is in {}", id, copy, e);
         return false;
       }
       logger.warn("{}: the move to {} is completed when the log is opened", id, to.path(), e);

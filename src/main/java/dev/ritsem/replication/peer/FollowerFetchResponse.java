@@ -89,8 +89,8 @@ public sealed interface FollowerFetchResponse {
    *
    * @param epoch the newest epoch in the leader's log that is not higher than the epoch of the
    *     follower's last record. -1 if the logs have no epoch in common, or the follower's log ends
-   *     outside of the leader's; then the follower continues at the end offset, and if its log ends
-   *     before that, it removes all its records
+   *     outside of the leader's; then the follower continues at the end offset, and unless its log
+   *     reaches beyond that, it removes all its records
    * @param endOffset the end of that epoch in the leader's log
    */
   record Diverging(TopicId topicId, int partition, int leaderEpoch, int epoch, long endOffset)

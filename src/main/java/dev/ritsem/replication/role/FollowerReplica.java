@@ -368,7 +368,7 @@ public final class FollowerReplica implements ReplicaRole {
    */
   private boolean isOutdated(FollowerFetchResponse.Diverging response) {
     return response.epoch() == LeaderEpoch.NONE.value()
-        && response.endOffset() == reportedHighWatermark
+        && response.endOffset() == log.view().logEndOffset()
         && reportedHighWatermark < log.view().highWatermark();
   }
 
@@ -377,8 +377,7 @@ public final class FollowerReplica implements ReplicaRole {
     Repair repair = FollowerTruncation.repair(before, response);
     if (repair instanceof Repair.StartAt start) {
       logger.warn(
-          "{}: log end offset {} is below the leader's log start offset {}; replacing the whole"
-              + " log",
+          "{}: the log ends at offset {}, and the leader's begins at {}; replacing the whole log",
           log.id().topicPartition(),
           before.logEndOffset(),
           start.offset());

@@ -18,7 +18,7 @@ final class FollowerTruncation {
     /** Remove everything from the offset on; never beyond the log end. */
     record TruncateTo(long offset) implements Repair {}
 
-    /** Remove everything, and go on at an offset beyond the log end. */
+    /** Remove everything, and go on at the log end or beyond it. */
     record StartAt(long offset) implements Repair {}
   }
 
@@ -28,8 +28,8 @@ final class FollowerTruncation {
   static Repair repair(LogView log, FollowerFetchResponse.Diverging answer) {
     long end = log.logEndOffset();
     if (answer.epoch() == LeaderEpoch.NONE.value()) {
-      // The leader's log begins after the end of this one, or ends before it.
-      return answer.endOffset() > end
+      // The leader's log begins at or after the end of this one, or ends before it.
+      return answer.endOffset() >= end
           ? new Repair.StartAt(answer.endOffset())
           : new Repair.TruncateTo(answer.endOffset());
     }

@@ -68,10 +68,7 @@ public final class LeaderResponse {
         return diverging(request, end.leaderEpoch(), end.offset());
       }
     }
-    if (hasUnverifiableRecords(view, request)) {
-      return diverging(request, UNKNOWN_EPOCH, Math.max(0, request.seenHighWatermark()));
-    }
-    if (request.fetchOffset() < view.logStartOffset()) {
+    if (request.fetchOffset() < view.logStartOffset() || hasUnverifiableRecords(view, request)) {
       return diverging(request, UNKNOWN_EPOCH, view.logStartOffset());
     }
     return request.fetchOffset() > view.logEndOffset()

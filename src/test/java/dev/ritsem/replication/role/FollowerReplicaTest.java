@@ -75,8 +75,9 @@ class FollowerReplicaTest {
 
     fetchOnce(follower, following, link, leader);
     truncate();
-    fetchOnce(follower, following, link, leader);
-    truncate();
+    assertThat(follower.view().logEndOffset())
+        .as("it may be in sync, and be elected before its next fetch")
+        .isEqualTo(2);
     fetchOnce(follower, following, link, leader);
 
     assertThat(content(follower)).isEqualTo(content(leader));

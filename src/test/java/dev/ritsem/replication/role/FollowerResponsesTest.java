@@ -108,12 +108,12 @@ class FollowerResponsesTest {
   }
 
   @Test
-  void aLeaderWithoutACommonEpochThatEndsHereRemovesNothing() {
+  void recordsThatWereCommittedSinceTheRequestNeedNoComparison() {
     commit(1);
 
     respond(diverging(-1, 1));
-    truncate();
 
+    assertThat(owner.takeTruncation()).isNull();
     assertThat(Batches.values(log.view())).hasSize(1);
   }
 

@@ -117,7 +117,10 @@ final class VerifiedPrefetch {
     }
     long until = (found == SegmentLookup.NOT_FOUND ? limit : found) + (long) bytes;
     long end = start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
-    if (end >= 0 && mayReadAllHeaders && !window.confirmsOffsets(file, start)) {
+    if (end >= 0
+        && mayReadAllHeaders
+        && !segment.health().hasDoubtfulOffsets(view.logStartOffset())
+        && !window.confirmsOffsets(file, start)) {
       segment.health().doubtOffsets();
       return segment.health().damage().isEmpty() ? -1 : end;
     }

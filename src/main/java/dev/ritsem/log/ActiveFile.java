@@ -13,13 +13,12 @@ public final class ActiveFile {
   private ActiveFile() {}
 
   /**
-   * Whether a file of the segment's name has room for its batches. Any thread, so a concurrent
+   * Whether a file of the segment's name has the size of its batches. Any thread, so a concurrent
    * change of the log can cause a false alarm.
    */
-  public static boolean looksComplete(Log log) {
+  public static boolean looksUnchanged(Log log) {
     Segment active = activeOf(log);
-    int sizeInBytes = active.sizeInBytes();
-    return sizeOnDisk(active) >= sizeInBytes;
+    return sizeOnDisk(active) == active.sizeInBytes();
   }
 
   private static long sizeOnDisk(Segment active) {
@@ -43,11 +42,25 @@ public final class ActiveFile {
             "its active segment was removed or replaced",
             new NoSuchFileException(active.file().path().toString()));
       }
+      requireOwnDirectory(log);
     } catch (IOException e) {
       throw new LogIoException("inspect", active.file().path(), e);
     }
-    if (!looksComplete(log) && active.health().damage().isEmpty()) {
+    if (sizeOnDisk(active) < active.sizeInBytes() && active.health().damage().isEmpty()) {
       active.health().suspect();
+    }
+  }
+
+  /**
+   * A file that was closed meanwhile cannot be compared with the one that has its name.
+   *
+   * @throws BrokenLogException if the log's directory was replaced by that of another topic
+   */
+  static void requireOwnDirectory(Log log) throws IOException {
+    if (StoredTopicId.ofOtherTopic(log.disk(), log.directory(), log.id().topicId()).isPresent()) {
+      throw log.breakDown(
+          "its directory was replaced by that of another topic",
+          new NoSuchFileException(log.directory().toString()));
     }
   }
 
@@ -57,22 +70,22 @@ public final class ActiveFile {
    * @throws BrokenLogException if the last appends have gone into a file that no start finds
    */
   public static void confirmAppends(Log log) {
-    Segment active = activeOf(log);
-    if (sizeOnDisk(active) != active.sizeInBytes()) {
+    if (!looksUnchanged(log)) {
       check(log);
     }
   }
 
   /**
    * Writes a removed or replaced file back if it is still open, because closing it would destroy
-   * what may be the last copy of its records. A shorter replacement is set aside. Only for a log
-   * that has no writer any more.
+   * what may be the last copy of its records. The replacement is set aside. Only for a log that has
+   * no writer any more.
    */
   public static void rescue(Log log) {
-    SegmentFile file = activeOf(log).file();
+    Segment active = activeOf(log);
+    SegmentFile file = active.file();
     try {
       if (log.isOpen()) {
-        if (file.hasShorterReplacement()) {
+        if (file.hasWorseReplacement(active.sizeInBytes())) {
           file.setReplacementAside(log.integrity().newAsideDirectory());
         }
         file.restoreIfRemoved();

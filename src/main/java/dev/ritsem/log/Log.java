@@ -192,6 +192,10 @@ public final class Log implements Checkpointed {
     return view;
   }
 
+  Disk disk() {
+    return disk;
+  }
+
   long nowMs() {
     return clock.nowMs();
   }

@@ -154,6 +154,9 @@ final class LogAppender {
 
   private DiskFile openActiveFile(Segment active) {
     try {
+      if (!chain.hasActiveFileOpen()) {
+        ActiveFile.requireOwnDirectory(log);
+      }
       return chain.activeFile();
     } catch (IOException e) {
       throw new LogIoException("open", active.file().path(), e);

@@ -34,6 +34,7 @@ public final class LogIntegrity {
 
   private volatile Runnable listener = () -> {};
   private volatile long requiredEnd;
+  private volatile long truncatingFrom = Long.MAX_VALUE;
   private volatile @Nullable OffsetRange diverged;
   private volatile long replayFrom;
   private volatile long released;
@@ -102,6 +103,20 @@ public final class LogIntegrity {
     if (!isShort()) {
       requireEnd(LogManifest.UNKNOWN_END);
     }
+  }
+
+  /**
+   * The offset up to which this replica may have told its leader that it has the records. Those
+   * that it has begun to truncate do not count.
+   */
+  public long confirmedEnd() {
+    long end = log.config().flushMessages() == 1 ? log.recoveryPoint() : log.view().logEndOffset();
+    return Math.min(end, truncatingFrom);
+  }
+
+  /** Notes where a running truncation cuts the log; {@code Long.MAX_VALUE} once it has ended. */
+  void truncatingFrom(long offset) {
+    truncatingFrom = offset;
   }
 
   /** The offsets that a short log has lost; null unless it is known to have lost any. */

@@ -60,7 +60,9 @@ final class LogTruncation {
           log.integrity().isShort()
               || chain.list().stream()
                   .anyMatch(segment -> segment.health().damageFrom(offset) != null);
+      log.integrity().truncatingFrom(offset);
       truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isUnsure));
+      log.integrity().truncatingFrom(Long.MAX_VALUE);
     }
   }
 

@@ -142,6 +142,10 @@ final class ManifestMark {
     Path current = file;
     if (current != null && disk.exists(current)) {
       Removal.rename(disk, current, next);
+    } else if (current != null
+        && StoredTopicId.ofOtherTopic(disk, directory, topicId).isPresent()) {
+      // The mark would claim that topic's records.
+      throw new IOException("the directory was replaced by that of another topic");
     } else {
       disk.open(next).close();
     }

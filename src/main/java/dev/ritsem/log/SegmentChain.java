@@ -87,6 +87,10 @@ final class SegmentChain {
     return opened;
   }
 
+  boolean hasActiveFileOpen() {
+    return activeFile != null;
+  }
+
   /** Closes the active segment's file until the next append. */
   void closeActiveFile() {
     releaseActiveFile();

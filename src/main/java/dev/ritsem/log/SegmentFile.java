@@ -73,9 +73,13 @@ final class SegmentFile {
     return size >= 0 && (open == null || open.size() == size);
   }
 
-  synchronized boolean hasShorterReplacement() throws IOException {
+  /** Whether another file has taken the name of the open one, which is longer or complete. */
+  synchronized boolean hasWorseReplacement(int completeBytes) throws IOException {
     long size = sizeOnDisk();
-    return open != null && size >= 0 && size < open.size();
+    return open != null
+        && size >= 0
+        && size != open.size()
+        && open.size() >= Math.min(size, completeBytes);
   }
 
   /** Moves the file that has taken the name of the open one to another directory. */

@@ -41,6 +41,13 @@ public record StoredTopicId(TopicId id, Checksum checksum) {
         .or(() -> inFile);
   }
 
+  /** The confirmed id of another topic, if the directory {@linkplain #identify belongs} to one. */
+  public static Optional<StoredTopicId> ofOtherTopic(Disk disk, Path partition, TopicId expected)
+      throws IOException {
+    return identify(disk, partition)
+        .filter(stored -> stored.checksum == Checksum.CONFIRMED && !stored.isOf(expected));
+  }
+
   private static Optional<StoredTopicId> inMark(Disk disk, Path partition) throws IOException {
     return ManifestMark.topicIn(disk, partition)
         .map(id -> new StoredTopicId(id, Checksum.CONFIRMED));

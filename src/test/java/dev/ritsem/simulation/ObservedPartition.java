@@ -255,13 +255,13 @@ final class ObservedPartition {
    * damaged.
    */
   StoredBatch nextBatch(BrokerId leader, LogView view) {
-    StoredBatch own = scanner(leader).findNext(disk(leader));
+    StoredBatch own = findNext(leader, leader);
     if (own != null) {
       return own;
     }
     for (BrokerId other :
         harmedBefore.containsKey(leader) ? machines.keySet() : Set.<BrokerId>of()) {
-      StoredBatch copy = scanner(other).findNext(disk(other));
+      StoredBatch copy = findNext(other, leader);
       if (copy != null && copy.leaderEpoch() == view.epochAt(copy.baseOffset())) {
         return copy;
       }
@@ -269,6 +269,13 @@ final class ObservedPartition {
     throw new AssertionError(
         "the leader %s of %s has the high watermark %d, but no batch at offset %d: %s"
             .formatted(leader, log, view.highWatermark(), log.endOffset(), files(leader)));
+  }
+
+  /** A leader writes to its open file, even if a backup of a deleted topic has taken its name. */
+  private @Nullable StoredBatch findNext(BrokerId broker, BrokerId leader) {
+    return harmedBefore.containsKey(leader) && scanner(broker).holdsOtherTopic(disk(broker))
+        ? null
+        : scanner(broker).findNext(disk(broker));
   }
 
   /** How files differ from the committed log from an offset on; null if they do not. */

@@ -72,6 +72,15 @@ final class SegmentScanner {
         && !file.startsWith(BrokerProcess.JOURNAL);
   }
 
+  /** Whether the directory of the replica's name has the manifest mark of another topic. */
+  boolean holdsOtherTopic(SimulatedDisk disk) {
+    String own = log.partition().topicId() + ".journaled";
+    return directories.stream()
+        .flatMap(directory -> disk.filesBelow(directory).stream())
+        .map(Path::toString)
+        .anyMatch(name -> name.endsWith(".journaled") && !name.endsWith(own));
+  }
+
   Forgeries forgeries() {
     return forgeries;
   }

@@ -63,7 +63,7 @@ final class OpenFileChecks {
   }
 
   private static void check(PartitionHandle replica, Log log) {
-    if (!ActiveFile.looksComplete(log)) {
+    if (!ActiveFile.looksUnchanged(log)) {
       var unused =
           replica.runOnLog(
               "checking the files",

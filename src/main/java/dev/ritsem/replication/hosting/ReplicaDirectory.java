@@ -312,6 +312,9 @@ final class ReplicaDirectory implements LogHome {
     directory.restoreIfEmptied();
     LogMove.keepOne(disk, id, directory, others, !othersOffline);
     requireOnlyLog(id);
+    if (reopening.containsKey(id)) {
+      noteReplacement(id);
+    }
     boolean hadRole = decided.hadRole();
     PartitionDirectory before = found.get(id.topicPartition());
     // Without a role a replica never had records, so files that name no topic are not its own.
@@ -359,7 +362,7 @@ final class ReplicaDirectory implements LogHome {
     log.integrity().journaled(decided.log());
     adoptSetAside(log);
 
-    if (failedLog != null && log.view().logEndOffset() < confirmedEnd(failedLog)) {
+    if (failedLog != null && log.view().logEndOffset() < failedLog.integrity().confirmedEnd()) {
       // The leader may have committed records that this replica had confirmed and has now lost.
       log.integrity().doubtEnd();
     }
@@ -384,9 +387,18 @@ final class ReplicaDirectory implements LogHome {
     return log;
   }
 
-  /** The offset up to which a replica may have told its leader that it has the records. */
-  private static long confirmedEnd(Log log) {
-    return log.config().flushMessages() == 1 ? log.recoveryPoint() : log.view().logEndOffset();
+  /** A backup of a deleted topic may have taken the place of the log while the node was running. */
+  private void noteReplacement(TopicIdPartition id) {
+    TopicPartition partition = id.topicPartition();
+    Path path = directory.pathOf(partition);
+    try {
+      Optional<StoredTopicId> other = StoredTopicId.ofOtherTopic(disk, path, id.topicId());
+      if (other.isPresent()) {
+        found.put(partition, new PartitionDirectory(partition, path, other));
+      }
+    } catch (IOException e) {
+      throw new LogIoException("inspect", path, e);
+    }
   }
 
   private void forgetEarlierLog(TopicIdPartition id) {
@@ -465,7 +477,11 @@ final class ReplicaDirectory implements LogHome {
       }
       if (!move.isInPlace()) {
         Path copy = move.setCopyAside();
-        logger.error("{}: vanished during its move; the copy is in {}", id, copy, e);
+        logger.error(
+            "{}: the log vanished during its move, and will be replicated again. If no other broker has its records, stop the node and rename the copy in {} to the partition's name",
+            id,
+            copy,
+            e);
         return false;
       }
       logger.warn("{}: the move to {} is completed when the log is opened", id, to.path(), e);

@@ -13,6 +13,7 @@ import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.directory.PartitionDirectory;
 import dev.ritsem.log.directory.TestLogDirectories;
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -255,6 +256,58 @@ class ReplicaDirectoryTest {
     home.recoverNext(replica);
 
     assertThat(open(home, OLD, FOLLOWER).integrity().isShort()).isEqualTo(isShort);
+  }
+
+  @Test
+  void aFailedTruncationIsNoLossOfRecords() {
+    ReplicaDirectory home = home();
+    PartitionHandle replica = handle(home, OLD);
+    Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
+    PartitionHandles.opened(replica, failed);
+    failed.appendAsLeader(Batches.of("kept"), 3);
+    failed.appendAsLeader(Batches.of("kept"), 3);
+    failed.roll();
+    failed.appendAsLeader(Batches.of("abandoned"), 3);
+    disk.refuseForce(true);
+    assertThatThrownBy(() -> failed.truncateTo(2)).isInstanceOf(BrokenLogException.class);
+    disk.refuseForce(false);
+    home.recoverNext(replica);
+
+    Log log = open(home, OLD, FOLLOWER);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(2);
+    assertThat(log.integrity().isShort()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoredDirectoryOfADeletedTopicIsSetAside(boolean wasIdle) throws IOException {
+    before(OLD);
+    SimulatedDisk backup = disk.copy();
+    disk.loseDirectory(Path.of("/data/topic-0"));
+    ReplicaDirectory home = home();
+    PartitionHandle replica = handle(home, NEW);
+    Log log = home.open(replica, FOLLOWER).toCompletableFuture().join();
+    PartitionHandles.opened(replica, log);
+    if (wasIdle) {
+      log.closeIdleFiles();
+      log.closeIdleFiles();
+    }
+    disk.restore(backup, log.directory());
+    log.integrity().journaled(log.integrity().manifest().withGeneration(9));
+
+    assertThatThrownBy(
+            () -> {
+              log.appendAsLeader(Batches.of("a new one"), 3);
+              log.roll();
+            })
+        .isInstanceOf(BrokenLogException.class);
+    home.recoverNext(replica);
+
+    assertThat(open(home, NEW, FOLLOWER).view().logEndOffset()).isEqualTo(wasIdle ? 0 : 1);
+    Path segment = Path.of("00000000000000000000.log");
+    assertThat(disk.content(stray().resolve(segment)))
+        .isEqualTo(backup.content(log.directory().resolve(segment)));
   }
 
   @Test

@@ -19,16 +19,17 @@ class OnlyCopyTest extends LeaderFixture {
   private final Path segment = LogFileNames.file(log.directory(), 0, LogFileNames.LOG);
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void noFurtherAppendIsAcknowledgedAndTheEarlierOnesAreRescued(boolean replaced)
+  @ValueSource(ints = {0, 1, 1_000})
+  void noFurtherAppendIsAcknowledgedAndTheEarlierOnesAreRescued(int replacementBytes)
       throws IOException {
+    boolean replaced = replacementBytes > 0;
     LeaderReplica leading = leading(SELF);
     leading.append(Batches.allReplicas("a"), answers);
     assertThat(answers.next().isStored()).isTrue();
     byte[] acknowledged = disk.content(segment);
     disk.lose(segment);
     if (replaced) {
-      disk.put(segment, new byte[1]);
+      disk.put(segment, new byte[replacementBytes]);
     }
     clock.advanceMs(LeaderReplica.CONFIRMATION_INTERVAL_MS);
 
@@ -76,6 +77,15 @@ class OnlyCopyTest extends LeaderFixture {
 
     assertThatThrownBy(() -> leading(SELF)).isInstanceOf(BrokenLogException.class);
     assertThat(log.highWatermark()).isZero();
+  }
+
+  @Test
+  void aLongerReplacementIsNoticedWithoutAnAppend() {
+    disk.lose(segment);
+    disk.put(segment, new byte[1_000]);
+
+    assertThat(ActiveFile.looksUnchanged(log)).isFalse();
+    assertThatThrownBy(() -> ActiveFile.check(log)).isInstanceOf(BrokenLogException.class);
   }
 
   @Test

@@ -189,6 +189,11 @@ final class LeaderCore<T> {
     return counted.length == 0;
   }
 
+  /** Whether an in-sync follower has stopped fetching, as it does when another broker leads. */
+  boolean hasLostFollower() {
+    return Arrays.stream(counted).anyMatch(follower -> follower.isKnown() && !follower.isLinked());
+  }
+
   /** The followers in the maximal ISR. */
   List<BrokerId> countedFollowers() {
     return Arrays.stream(counted).map(FollowerProgress::id).sorted().toList();

@@ -254,10 +254,16 @@ public final class LeaderReplica implements ReplicaRole {
     afterChange();
   }
 
-  /** Retriable only if an earlier batch of the same producer is missing and may be sent again. */
+  /**
+   * Retriable only if an earlier batch of the same producer is missing, and may be sent again or
+   * may have gone to a new leader of which this one does not know yet.
+   */
   public ErrorCode errorForGapBefore(RecordBatch batch) {
-    return refused.errorForGapBefore(
-        batch, log.expectedSequence(batch), core.leaderEpoch().value() > 0);
+    int missing = log.expectedSequence(batch);
+    ErrorCode error = refused.errorForGapBefore(batch, missing, core.leaderEpoch().value() > 0);
+    boolean mayBeElsewhere =
+        core.hasLostFollower() && RecordBatch.isSequenceBefore(missing, batch.baseSequence());
+    return !error.retriable() && mayBeElsewhere ? ErrorCode.NOT_ENOUGH_REPLICAS : error;
   }
 
   private void appended(

@@ -111,6 +111,23 @@ class LeaderReplicaTest extends LeaderFixture {
     assertThat(log.view().logEndOffset()).isZero();
   }
 
+  @Test
+  void aGapIsNotFinalWhileAnInSyncFollowerMayHaveTakenOver() {
+    LeaderReplica leading = leading(SELF, SECOND);
+    leading.append(sequence(0), answers);
+    followerFetched(leading, SECOND, 1);
+    assertThat(answers.next().isStored()).isTrue();
+    leading.followerDisconnected(SECOND, Leaders.BROKER_EPOCH);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      leading.append(sequence(5), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    }
+    followerFetched(leading, SECOND, 1);
+    leading.append(sequence(5), answers);
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
   private static AppendRequest sequence(int sequence) {
     return new AppendRequest(Batches.of(7, sequence, "a"), AppendRequest.ACKS_ALL, 30_000);
   }

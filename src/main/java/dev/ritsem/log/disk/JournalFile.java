@@ -67,6 +67,16 @@ public abstract class JournalFile {
     return position;
   }
 
+  /**
+   * Writes the bytes from a position on again. After a failed flush they can still be read, but no
+   * later flush would write them.
+   */
+  public final void rewriteFrom(int position) throws IOException {
+    if (position < sizeInBytes) {
+      file.write(readBytes(position, sizeInBytes - position), position);
+    }
+  }
+
   public final void force() throws IOException {
     file.force();
   }

@@ -79,6 +79,7 @@ final class JournalRecovery {
           scan.fileBytes() - scan.intactBytes());
     }
     segment.recovered(scan.intactBytes());
+    segment.rewriteFrom(Math.toIntExact(acknowledged.getOrDefault(segment.name(), 0L)));
     segment.seal();
   }
 

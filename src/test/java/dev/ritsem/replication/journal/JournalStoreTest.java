@@ -68,6 +68,22 @@ class JournalStoreTest {
   }
 
   @Test
+  void anEventThatIsFoundAfterAFailedFlushSurvivesAPowerLoss() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    Path directory = Path.of("/data/journal");
+    JournalStore failing = open(disk, directory, SEGMENT_BYTES);
+    failing.write(List.of(event("a", 1)));
+    disk.failNextFlush(file -> file.startsWith(directory));
+    assertThatThrownBy(failing::force).isInstanceOf(BrokenLogException.class);
+    disk.killProcess();
+    open(disk, directory, SEGMENT_BYTES).close();
+
+    try (JournalStore restarted = open(disk.durableCopy(), directory, SEGMENT_BYTES)) {
+      assertThat(restarted.read("a", 1, 1, 1, SEGMENT_BYTES)).hasSize(1);
+    }
+  }
+
+  @Test
   void eventsOfManyIdsAreReadAfterARestart() throws IOException {
     for (long n = 1; n <= 50; n++) {
       for (String id : List.of("a", "b", "c")) {

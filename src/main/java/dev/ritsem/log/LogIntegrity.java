@@ -324,18 +324,17 @@ public final class LogIntegrity {
    */
   public ByteBuffer readForRepair(long offset, int maxBytes) {
     PublishedView view = log.published();
+    // Also fresh records are verified: the reader may give up its own for these.
+    view.readAhead(offset, maxBytes);
     if (offset < view.localLogStartOffset()
         || offset >= view.logEndOffset()
         || damage().stream().anyMatch(range -> range.from() <= offset && offset < range.to())) {
       return readSetAside(offset, maxBytes);
     }
-    if (view.mayBlock(offset)) {
-      view.readAhead(offset, maxBytes);
-    }
     RecordsSlice records =
         view.read(offset, maxBytes, true, view.logEndOffset(), /* isForRepair= */ true).records();
     try {
-      // The reader may give up its own records for these, and a removed file goes with the process.
+      // A removed file goes with the process.
       return view.isOnDisk(view.floor(offset)) ? records.toByteBuffer() : ByteBuffer.allocate(0);
     } catch (IOException e) {
       throw new LogIoException("read", log.directory(), e);

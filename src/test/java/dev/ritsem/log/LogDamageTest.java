@@ -96,6 +96,16 @@ class LogDamageTest extends TwinLogFixture {
   }
 
   @Test
+  void evenFreshRecordsAreVerifiedBeforeAnotherReplicaReliesOnThem() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
+    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.HEADER_BYTES);
+
+    assertThat(log.integrity().readForRepair(RECORDS, 1).hasRemaining()).isFalse();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 1));
+  }
+
+  @Test
   void aRemovedFileIsNoSourceForARepairAlthoughItIsStillOpen() {
     assertThat(log.integrity().readForRepair(RECORDS - 1, 1).hasRemaining()).isTrue();
 

@@ -296,6 +296,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   private Behavior<Command> onLeaderRead(LeaderRead read) {
     long nextOffset = read.fromOffset();
     for (RecordBatch batch : BatchIterator.over(read.batches())) {
+      if (!batch.hasValidCrc()) {
+        break;
+      }
       nextOffset = batch.nextOffset();
     }
     return nextOffset > read.fromOffset() ? readLeader(nextOffset) : finish(null, patches);

@@ -27,7 +27,10 @@ enum Exclusion {
    * of a segment.
    */
   COMPACTED_RANGES("Compacted topics may need one fully intact replica"),
-  /** Records keep an intact copy even after retention may have deleted it on another replica. */
+  /**
+   * Records keep an intact copy even after retention may have deleted it on another replica. The
+   * operator repeats a failed DeleteRecords request if one of its objects stays damaged.
+   */
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
   /** No replica of a compacted log loses both segments and its journal. */
   GAPS_WITHOUT_MANIFEST("Without a journal, missing segments can go unnoticed"),

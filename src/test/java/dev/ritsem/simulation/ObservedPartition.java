@@ -169,10 +169,19 @@ final class ObservedPartition {
 
   /** Whether an object that a fault has damaged is not replaced yet. */
   boolean hasDamagedObject() {
-    BitSet lost = log.requiredFrom(log.deletableBefore());
+    return !damagedInTierFrom(log.deletableBefore()).isEmpty();
+  }
+
+  /** Whether a DeleteRecords request has failed for records whose object is damaged. */
+  boolean hasHalfDeletedDamage() {
+    return !damagedInTierFrom(deletedBefore).get(0, (int) log.deletionRequestedBefore()).isEmpty();
+  }
+
+  private BitSet damagedInTierFrom(long offset) {
+    BitSet lost = log.requiredFrom(offset);
     lost.and(harmedInTier);
     lost.andNot(tierFiles().intact());
-    return !lost.isEmpty();
+    return lost;
   }
 
   /** An idle leader can take its role, commit the appends that waited, and resign in one action. */

@@ -39,6 +39,9 @@ final class Operator {
   private static final int AGAIN_MS = 200;
   private static final int ONE_IN_RECREATES = 3;
 
+  /** For how long the brokers can repair an object themselves. */
+  private static final int REPAIR_MS = 15_000;
+
   /** What an operator does; each seed uses some of it. */
   enum Operation {
     ELECT_PREFERRED(50),
@@ -122,6 +125,21 @@ final class Operator {
 
   void stop() {
     over = true;
+    if (Exclusion.EXPIRED_RECORDS.applies()) {
+      cluster.scheduler().afterMs(REPAIR_MS, this::repeatDeletions);
+    }
+  }
+
+  /**
+   * A failed request may have deleted the only intact copies, on a replica that is not the leader.
+   */
+  private void repeatDeletions() {
+    for (ObservedPartition partition : cluster.observer().partitions()) {
+      if (partition.hasHalfDeletedDamage()) {
+        deleteRecords(partition, partition.log().deletionRequestedBefore());
+      }
+    }
+    cluster.scheduler().afterMs(REPAIR_MS, this::repeatDeletions);
   }
 
   private void act(Operation operation, ObservedPartition partition) {

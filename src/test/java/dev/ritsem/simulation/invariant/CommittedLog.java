@@ -219,6 +219,11 @@ public final class CommittedLog {
         || (cleanup.retentionBytes() >= 0 && restBytes >= cleanup.retentionBytes());
   }
 
+  /** The highest offset of any DeleteRecords request, whatever its result. */
+  public long deletionRequestedBefore() {
+    return deletionRequestedBefore;
+  }
+
   /** The highest log start offset for which there is a reason. */
   public long deletableBefore() {
     return Math.max(

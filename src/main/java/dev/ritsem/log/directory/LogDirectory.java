@@ -364,7 +364,8 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     forget(partition);
   }
 
-  private void forget(TopicPartition partition) {
+  /** Removes the checkpointed offsets of a partition whose files are gone. */
+  public void forget(TopicPartition partition) {
     recoveryPoints.forget(partition);
     highWatermarks.forget(partition);
     logStartOffsets.forget(partition);

@@ -362,6 +362,18 @@ final class ReplicaDirectory implements LogHome {
     log.integrity().journaled(decided.log());
     adoptSetAside(log);
 
+    reportLosses(log, manifest, failedLog);
+    noteOwner(id);
+    if (decided.role() instanceof Leader leader) {
+      // Mostly it leads in the same epoch again; then its owner has nothing to write on its loop.
+      log.startEpoch(leader.leaderEpoch().value());
+    }
+    return log;
+  }
+
+  /** Compares a log that was just opened with what the replica had before. */
+  private static void reportLosses(Log log, LogManifest manifest, @Nullable Log failedLog) {
+    TopicPartition partition = log.id().topicPartition();
     if (failedLog != null && log.view().logEndOffset() < failedLog.integrity().confirmedEnd()) {
       // The leader may have committed records that this replica had confirmed and has now lost.
       log.integrity().doubtEnd();
@@ -369,22 +381,15 @@ final class ReplicaDirectory implements LogHome {
     if (manifest.isLost()) {
       logger.error(
           "{}: the replica journal has lost entries of this replica; verifying its log. It cannot lead or join the ISR until it has been compared with the other replicas",
-          id.topicPartition());
+          partition);
     }
     OffsetRange lost = log.integrity().lostEnd();
     if (lost != null) {
       logger.error(
-          "{}: the log has lost offsets {}; this replica cannot lead or join the ISR"
-              + " until it has been compared with the other replicas",
-          id.topicPartition(),
+          "{}: the log has lost offsets {}; this replica cannot lead or join the ISR until it has been compared with the other replicas",
+          partition,
           lost);
     }
-    noteOwner(id);
-    if (decided.role() instanceof Leader leader) {
-      // Mostly it leads in the same epoch again; then its owner has nothing to write on its loop.
-      log.startEpoch(leader.leaderEpoch().value());
-    }
-    return log;
   }
 
   /** A backup of a deleted topic may have taken the place of the log while the node was running. */
@@ -526,6 +531,8 @@ final class ReplicaDirectory implements LogHome {
     synchronized (found) {
       if (stray.equals(found.get(stray.partition()))) {
         rename(stray);
+        // Also if an earlier attempt has failed just after the rename.
+        directory.forget(stray.partition());
         found.remove(stray.partition());
       }
     }

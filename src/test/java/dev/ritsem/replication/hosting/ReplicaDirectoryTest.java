@@ -91,6 +91,15 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void aRecreatedTopicInheritsNoOffsetsFromFilesThatAreAlreadyGone() {
+    before(OLD);
+    ReplicaDirectory home = home();
+    disk.loseDirectory(Path.of("/data/topic-0"));
+
+    assertThat(open(home, NEW).integrity().isShort()).isFalse();
+  }
+
+  @Test
   void filesThatAFailedReplicaHasLeftDoNotBlockANewTopicOfItsName() {
     ReplicaDirectory home = home();
     Log left = open(home, OLD);

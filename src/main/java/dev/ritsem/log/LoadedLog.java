@@ -2,7 +2,9 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.producer.ProducerStates;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What {@link LogLoader} found and repaired.
@@ -31,4 +33,23 @@ record LoadedLog(
     GapMark gapMark,
     List<String> copyMarkNames,
     ManifestMark manifestMark,
-    OpenState state) {}
+    OpenState state) {
+
+  /** Whether the log has records, and has crashed or may contain an old copy of a segment. */
+  boolean needsComparison() {
+    return logEndOffset > logStartOffset && (!state.cleanShutdown() || hasGrownSegment());
+  }
+
+  /** A copy from before a compaction is valid in itself, and only larger than it should be. */
+  private boolean hasGrownSegment() {
+    Map<Long, Integer> sealedBytes = new HashMap<>();
+    state
+        .manifest()
+        .segments()
+        .forEach(one -> sealedBytes.put(one.baseOffset(), one.sizeInBytes()));
+    return segments.stream()
+        .anyMatch(
+            one ->
+                one.sizeInBytes() > sealedBytes.getOrDefault(one.baseOffset(), Integer.MAX_VALUE));
+  }
+}

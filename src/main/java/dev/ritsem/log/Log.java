@@ -134,9 +134,7 @@ public final class Log implements Checkpointed {
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
     this.appender = new LogAppender(this, chain, producers, epochs, loaded.gapMark(), flusher);
     this.copyMark = new CopyMark(disk, directory, flusher, loaded);
-    this.digests =
-        new LogDigests(
-            this, !state.cleanShutdown() && loaded.logEndOffset() > loaded.logStartOffset());
+    this.digests = new LogDigests(this, loaded.needsComparison());
     this.truncation =
         new LogTruncation(this, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();

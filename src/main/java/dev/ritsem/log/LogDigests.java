@@ -26,17 +26,17 @@ public final class LogDigests {
 
   private volatile @Nullable LogDigest latest;
 
-  /** Whether the log was recovered after a crash, and no comparison is scheduled for that yet. */
-  private final AtomicBoolean recovered;
+  /** See {@link LoadedLog#needsComparison}; false once the comparison is scheduled. */
+  private final AtomicBoolean comparisonDue;
 
-  LogDigests(Log log, boolean recovered) {
+  LogDigests(Log log, boolean comparisonDue) {
     this.log = log;
-    this.recovered = new AtomicBoolean(recovered);
+    this.comparisonDue = new AtomicBoolean(comparisonDue);
   }
 
-  /** True once, if the log has records and was not closed cleanly. Any thread. */
-  public boolean takeRecovered() {
-    return recovered.getAndSet(false);
+  /** True once, if the log may have changed while it was closed. Any thread. */
+  public boolean takeComparisonDue() {
+    return comparisonDue.getAndSet(false);
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,23 @@ class CompactionStepsTest extends CompactedLogFixture {
     compact(0);
 
     assertThat(committedOffsets()).containsExactly(2L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSegmentFromBeforeACompactionHasTheReplicasCompared(boolean restored) throws IOException {
+    segment("a", "a", "b");
+    Path file = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+    byte[] backup = disk.content(file);
+    compact(0);
+    log.close();
+    if (restored) {
+      disk.put(file, backup);
+    }
+
+    log = open(new OpenState(true, 3, 0, 3).with(log.integrity().manifest(), 0));
+
+    assertThat(log.digests().takeComparisonDue()).isEqualTo(restored);
   }
 
   @Test

@@ -158,7 +158,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
     long nowMs = parts.clock().nowMs();
     for (PartitionHandle replica : parts.registry().all()) {
       Log log = replica.log();
-      if (log != null && log.digests().takeRecovered()) {
+      if (log != null && log.digests().takeComparisonDue()) {
         schedule.add(replica.id(), 0, nowMs);
       } else if (log != null && log.copyMark().exists() && isOnlyReplica(replica.id())) {
         // The only replica has nothing to differ from.

@@ -366,12 +366,12 @@ public final class Log implements Checkpointed {
   }
 
   /**
-   * No longer counts the records from an offset on as flushed. If that is stored before they are
-   * truncated, a crash during the truncation does not make them look lost.
+   * No longer counts the records from an offset on as flushed or committed. If that is stored
+   * before they are truncated, a crash during the truncation does not make them look lost.
    */
-  public void lowerRecoveryPoint(long offset) {
+  public void prepareTruncation(long offset) {
     checkUsable();
-    flusher.truncated(offset, chain.firstBase());
+    truncation.prepare(offset);
   }
 
   /**

@@ -62,8 +62,14 @@ final class LogTruncation {
                   .anyMatch(segment -> segment.health().damageFrom(offset) != null);
       log.integrity().truncatingFrom(offset);
       truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isUnsure));
-      log.integrity().truncatingFrom(Long.MAX_VALUE);
     }
+  }
+
+  /** See {@link Log#prepareTruncation}. */
+  void prepare(long offset) {
+    log.integrity().truncatingFrom(offset);
+    log.hideFrom(offset);
+    flusher.truncated(offset, chain.firstBase());
   }
 
   /** Removes all records and their leader epochs; the next record gets the given offset. */
@@ -121,6 +127,7 @@ final class LogTruncation {
       log.copyMark().truncatedTo(endOffset);
       replayProducers(endOffset);
       log.truncated(nextLogStartOffset, endOffset);
+      log.integrity().truncatingFrom(Long.MAX_VALUE);
     } catch (IOException e) {
       throw log.breakDown("a truncation did not complete", e);
     }

@@ -381,9 +381,19 @@ public final class FollowerReplica implements ReplicaRole {
           log.id().topicPartition(),
           before.logEndOffset(),
           start.offset());
-      truncate(() -> log.truncateFullyAndStartAt(start.offset()));
+      startAt(start.offset(), before);
     } else if (repair instanceof Repair.TruncateTo truncate) {
       truncateTo(truncate.offset(), before, response.endOffset());
+    }
+  }
+
+  /** A log that ends at the offset may be in sync, so it must look short if this is interrupted. */
+  private void startAt(long offset, LogView before) {
+    if (before.sizeInBytes() > 0 && before.logEndOffset() < offset) {
+      nextTruncation = () -> log.truncateFullyAndStartAt(offset);
+      truncate(() -> log.prepareTruncation(before.logStartOffset()));
+    } else {
+      truncate(() -> log.truncateFullyAndStartAt(offset));
     }
   }
 
@@ -441,7 +451,7 @@ public final class FollowerReplica implements ReplicaRole {
   private void truncateUncommitted(long offset) {
     if (offset < log.recoveryPoint()) {
       nextTruncation = () -> log.truncateTo(offset);
-      truncate(() -> log.lowerRecoveryPoint(offset));
+      truncate(() -> log.prepareTruncation(offset));
     } else {
       truncate(() -> log.truncateTo(offset));
     }

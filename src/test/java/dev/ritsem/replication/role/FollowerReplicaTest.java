@@ -85,6 +85,33 @@ class FollowerReplicaTest {
   }
 
   @Test
+  void recordsThatTheLeaderHasDeletedAreGivenUpBeforeTheyAreRemoved() {
+    lead(3, "a");
+    leader.advanceHighWatermark(1);
+    fetchOnce(follower, following, link, leader);
+    follower.flush();
+    lead(3, "b");
+    leader.advanceHighWatermark(2);
+    leader.deleteRecordsBefore(2);
+    fetchOnce(follower, following, link, leader);
+
+    Objects.requireNonNull(owner.takeTruncation()).run();
+
+    assertThat(follower.view().logEndOffset()).isOne();
+    assertThat(
+            List.of(
+                follower.recoveryPoint(),
+                follower.highWatermark(),
+                follower.integrity().confirmedEnd()))
+        .as("so that an interruption does not look like a loss")
+        .containsOnly(0L);
+    following.truncated();
+    truncate();
+    assertThat(follower.view().logStartOffset()).isEqualTo(2);
+    assertThat(follower.integrity().confirmedEnd()).isEqualTo(2);
+  }
+
+  @Test
   void recordsThatExpireWhileTheRequestWaitsAreNotReportedAsLost() {
     lead(2, "a");
     leader.startEpoch(3);
@@ -389,9 +416,8 @@ class FollowerReplicaTest {
         FollowerFetchRequest fetch = Objects.requireNonNull(link.take());
         FollowerFetchResponse answer = LeaderResponse.to(fetch, leads.view(), fetch.maxBytes());
         following.responded(answer);
-        Runnable truncation = owner.takeTruncation();
-        if (truncation != null) {
-          truncation.run();
+        for (Runnable step = owner.takeTruncation(); step != null; step = owner.takeTruncation()) {
+          step.run();
           following.truncated();
         }
         if (!answer.endsFetch()) {

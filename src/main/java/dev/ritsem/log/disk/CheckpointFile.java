@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -56,12 +57,22 @@ public final class CheckpointFile {
     }
     List<String> lines = lines(file, text);
     // No topic name has the first character of the checksum, and only Kafka writes no checksum.
-    boolean isKafkas = text.indexOf(CHECKSUM.charAt(0)) < 0;
+    boolean isKafkas =
+        text.indexOf(CHECKSUM.charAt(0)) < 0
+            && lines.stream().noneMatch(CheckpointFile::wasChecksum);
     for (String[] parts : split(file, isKafkas ? lines : withoutChecksum(file, lines), 3)) {
       offsets.put(
           new TopicPartition(parts[0], smallNumber(file, parts[1])), number(file, parts[2]));
     }
     return offsets;
+  }
+
+  /** Whether a line begins like the checksum, except for up to two damaged characters. */
+  private static boolean wasChecksum(String line) {
+    String start = CHECKSUM + " 0 ";
+    return line.length() > start.length()
+        && IntStream.range(0, start.length()).filter(i -> line.charAt(i) != start.charAt(i)).count()
+            <= 2;
   }
 
   /** The text of a file with these lines and their checksum. */

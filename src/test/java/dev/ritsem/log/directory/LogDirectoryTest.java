@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogDirectoryTest {
   private static final BrokerId NODE = new BrokerId(3);
@@ -323,6 +325,18 @@ class LogDirectoryTest {
         DATA.resolve("recovery-point-offset-checkpoint"),
         "0\n1\na-b 7 3\n".getBytes(StandardCharsets.UTF_8));
     assertThat(open().stateOf(ID.topicPartition()).recoveryPoint()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'crc32c", "ccrc32c", "3crc22c"})
+  void aCheckpointWithADamagedChecksumLineDoesNotPassForKafkas(String name) {
+    open().close();
+    disk.createDirectories(DATA.resolve("a-b-7"));
+    disk.put(
+        DATA.resolve("log-start-offset-checkpoint"),
+        ("0\n2\na-b 7 3\n" + name + " 0 1031620334\n").getBytes(StandardCharsets.UTF_8));
+
+    assertThat(open().stateOf(ID.topicPartition()).logStartOffset()).isZero();
   }
 
   @Test

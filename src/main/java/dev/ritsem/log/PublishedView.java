@@ -185,10 +185,16 @@ record PublishedView(
         }
         return null;
       }
-      long end =
-          Math.min(
-              endOffsetOf(index),
-              verifiedEnd(index, Math.max(offset, segment.baseOffset()), maxBytes, upToOffset));
+      // An earlier batch may only seem to contain the offset, so it is verified from its start.
+      long first =
+          offset == tailOffset ? offset : Math.min(offset, SegmentLookup.baseOffset(file, start));
+      long verified =
+          verifiedEnd(index, Math.max(first, segment.baseOffset()), maxBytes, upToOffset);
+      if (verified <= offset) {
+        segment.health().suspect();
+        throw damaged(offset, endOffsetOf(index));
+      }
+      long end = Math.min(endOffsetOf(index), verified);
       if (end < endOffsetOf(index)) {
         int endPosition = position(index, file, end, limit);
         if (endPosition == SegmentLookup.NOT_FOUND && segment.health().isSuspect()) {

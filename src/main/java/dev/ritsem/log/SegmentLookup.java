@@ -100,6 +100,13 @@ final class SegmentLookup {
         && RecordBatch.at(header, 0).newestRecordTimestamp() == entry.timestampMs();
   }
 
+  /** The base offset of the batch at a position. */
+  static long baseOffset(DiskFile file, int position) throws IOException {
+    ByteBuffer header = HEADERS.get().clear().limit(Long.BYTES);
+    file.read(header, position);
+    return header.getLong(RecordBatch.BASE_OFFSET_AT);
+  }
+
   /** The size of the batch at a position. */
   static int batchSize(DiskFile file, int position) throws IOException {
     ByteBuffer header = HEADERS.get().clear().limit(RecordBatch.LOG_OVERHEAD_BYTES);

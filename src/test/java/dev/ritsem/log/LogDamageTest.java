@@ -96,6 +96,23 @@ class LogDamageTest extends TwinLogFixture {
   }
 
   @Test
+  void anOldBatchWithADamagedOffsetRangeIsNotSentInThePlaceOfAFreshOne() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
+    clock.advanceMs(2_000);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "tail"), 2);
+    Path file = segments().get(segments().size() - 1);
+    byte[] bytes = disk.content(file);
+    ByteBuffer.wrap(bytes).putInt(RecordBatch.LAST_OFFSET_DELTA_AT, 1);
+    disk.put(file, bytes);
+
+    assertThatThrownBy(() -> log.view().read(RECORDS + 1, 1, true, Long.MAX_VALUE))
+        .isInstanceOf(WireException.class);
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  @Test
   void evenFreshRecordsAreVerifiedBeforeAnotherReplicaReliesOnThem() throws IOException {
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);

@@ -136,6 +136,19 @@ public final class LogTiering {
     return log.published().activeBytes();
   }
 
+  /** About how many bytes of the active segment have the records from an offset on. */
+  public long activeBytesFrom(long offset) {
+    PublishedView view = log.published();
+    long baseOffset = view.segments().get(view.segmentCount() - 1).baseOffset();
+    long endOffset = view.logEndOffset();
+    if (offset <= baseOffset) {
+      return view.activeBytes();
+    }
+    return offset >= endOffset
+        ? 0
+        : view.activeBytes() * (endOffset - offset) / (endOffset - baseOffset);
+  }
+
   /** All closed segments with records from an offset on, also those that cannot be copied yet. */
   public RemoteLogState.Part closedFrom(long offset) {
     PublishedView view = log.published();

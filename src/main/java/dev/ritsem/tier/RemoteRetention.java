@@ -28,7 +28,7 @@ final class RemoteRetention {
    * The first offset that has not expired.
    *
    * @param local the closed segments on the disk
-   * @param activeBytes the size of the active segment
+   * @param activeBytes the part of the active segment that no remote segment has
    */
   long firstToKeep(
       long logStartOffset, RemoteSegments remote, List<ClosedSegment> local, long activeBytes) {

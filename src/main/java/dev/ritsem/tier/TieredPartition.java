@@ -288,7 +288,7 @@ final class TieredPartition {
                 firstNotDeleted(now, segments, known),
                 segments,
                 tiering.closedSegments(segments.endOffset()),
-                tiering.activeBytes());
+                tiering.activeBytesFrom(segments.endOffset()));
     long start = Math.max(now.logStartOffset(), Math.min(first, now.highWatermark()));
     if (!view.config().deletes()) {
       start = now.logStartOffset();

@@ -125,11 +125,17 @@ final class TieredLog implements RemoteLog {
     return deletionCheck;
   }
 
-  /** The objects that this node scrubs: a follower only those that it could upload again. */
+  /**
+   * The objects that this node scrubs: a follower only those that it could upload again, and an
+   * offline replica none, because it does not learn of deletions.
+   */
   List<RemoteLogSegmentMetadata> scrubbed(RemoteSegments known) {
     PartitionView view = partition.view();
     LogView log = view.log();
-    return view.role() != Role.FOLLOWER || log == null
+    if (log == null) {
+      return List.of();
+    }
+    return view.role() == Role.LEADER
         ? known.all()
         : known.all().stream().filter(one -> one.endOffset() >= log.localLogStartOffset()).toList();
   }

@@ -51,7 +51,9 @@ final class LeaderOfLog implements Partition {
 
   @Override
   public PartitionView view() {
-    return new PartitionView(role, 0, log.view(), log.config(), ErrorCode.NONE, 0);
+    return role == Role.OFFLINE
+        ? new PartitionView(role, 0, null, log.config(), ErrorCode.KAFKA_STORAGE_ERROR, 0)
+        : new PartitionView(role, 0, log.view(), log.config(), ErrorCode.NONE, 0);
   }
 
   @Override

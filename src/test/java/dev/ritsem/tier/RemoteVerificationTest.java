@@ -8,6 +8,7 @@ import dev.ritsem.log.RemoteLog.Verification;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.node.NodeSettings;
+import dev.ritsem.replication.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,15 @@ class RemoteVerificationTest extends TieredPartitionInMemory {
       scrubber.runDue(List.of(leader.log()));
       clock.advanceMs(1_000);
     }
+  }
+
+  @Test
+  void anOfflineReplicaScrubsNothingBecauseItMissesDeletions() throws Exception {
+    work(leader);
+    TieredPartition offline = attach(log, Role.OFFLINE, 2, reader);
+
+    assertThat(leader.log().scrubbed(leader.log().loaded())).isNotEmpty();
+    assertThat(offline.log().scrubbed(leader.log().loaded())).isEmpty();
   }
 
   @Test

@@ -138,7 +138,7 @@ abstract class TieredPartitionInMemory {
     return attach(log, Role.FOLLOWER, seed, reader);
   }
 
-  private TieredPartition attach(Log log, Role role, int seed, RemoteReader reader) {
+  TieredPartition attach(Log log, Role role, int seed, RemoteReader reader) {
     Partition replica = new LeaderOfLog(log, role);
     TieredLog tiered =
         new TieredLog(

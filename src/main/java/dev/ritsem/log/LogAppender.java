@@ -107,7 +107,10 @@ final class LogAppender {
   private void append(ByteBuffer buffer, long lastOffset, long newestMs, boolean hasGaps) {
     LogConfig config = log.config();
     int bytes = buffer.remaining();
-    LeaderEpochs withNew = epochs.epochs().withThoseOf(buffer);
+    // An epoch that began at the log end without a record says nothing about those behind a gap.
+    LeaderEpochs known =
+        hasGaps ? epochs.epochs().truncatedTo(log.published().logEndOffset()) : epochs.epochs();
+    LeaderEpochs withNew = known.withThoseOf(buffer);
     if (withNew.latest() != epochs.writtenLatest()
         || !withNew.entries().equals(epochs.epochs().entries())) {
       log.writeEpochs(withNew);

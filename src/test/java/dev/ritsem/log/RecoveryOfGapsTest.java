@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
@@ -22,6 +23,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RecoveryOfGapsTest extends LogFixture {
   private static final Path SEGMENT = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+
+  @Test
+  void anEpochWithoutRecordsDoesNotClaimOlderOnesBehindAGap() {
+    copy(0, 0);
+    log.startEpoch(1);
+
+    copy(0, 5);
+    copy(1, 6);
+
+    assertThat(log.integrity().position().epochs())
+        .containsExactly(new OffsetAndEpoch(0, 0), new OffsetAndEpoch(6, 1));
+  }
 
   @Test
   void aKillCutsAtMostTheLastBatch() {

@@ -189,7 +189,7 @@ record PublishedView(
       long first =
           offset == tailOffset ? offset : Math.min(offset, SegmentLookup.baseOffset(file, start));
       long verified =
-          verifiedEnd(index, Math.max(first, segment.baseOffset()), maxBytes, upToOffset);
+          verifiedEnd(index, file, Math.max(first, segment.baseOffset()), maxBytes, upToOffset);
       if (verified <= offset) {
         segment.health().suspect();
         throw damaged(offset, endOffsetOf(index));
@@ -215,12 +215,14 @@ record PublishedView(
    * How far a reader can trust the records. Usually they are fresh, or were prefetched. Otherwise
    * they are verified here, and so are those that were appended while the reader waited.
    */
-  private long verifiedEnd(int index, long offset, int maxBytes, long upToOffset)
+  private long verifiedEnd(int index, DiskFile file, long offset, int maxBytes, long upToOffset)
       throws IOException {
     if (offset >= upToOffset || isRecent(offset)) {
       return upToOffset;
     }
-    long verified = source.readAheads().verifiedUpTo(offset);
+    // A closed segment is opened by its name, which another file may have taken since.
+    boolean isSameFile = index == segments.size() - 1 || file.size() == bytesOf(index);
+    long verified = isSameFile ? source.readAheads().verifiedUpTo(offset) : offset;
     if (verified == offset
         || (verified < upToOffset && isWithinReach(offset, verified, maxBytes))) {
       long from = verified;

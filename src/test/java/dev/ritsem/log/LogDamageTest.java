@@ -113,6 +113,17 @@ class LogDamageTest extends TwinLogFixture {
   }
 
   @Test
+  void aVerificationDoesNotCountForAnotherFileOfTheSameName() throws IOException {
+    log.view().readAhead(0, 1 << 20);
+    byte[] other = disk.content(segments().get(0));
+    other[RecordBatch.HEADER_BYTES] ^= 1;
+    disk.put(segments().get(0), Arrays.copyOf(other, other.length + 1));
+
+    assertThatThrownBy(() -> log.view().read(0, 1, true, Long.MAX_VALUE))
+        .isInstanceOf(WireException.class);
+  }
+
+  @Test
   void evenFreshRecordsAreVerifiedBeforeAnotherReplicaReliesOnThem() throws IOException {
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);

@@ -34,6 +34,7 @@ public final class LogIntegrity {
 
   private volatile Runnable listener = () -> {};
   private volatile long requiredEnd;
+  private volatile boolean isLeftOver;
   private volatile long truncatingFrom = Long.MAX_VALUE;
   private volatile @Nullable OffsetRange diverged;
   private volatile long replayFrom;
@@ -144,7 +145,20 @@ public final class LogIntegrity {
     }
   }
 
+  /**
+   * The records are those of an earlier replica, so nothing relies on them until the log changes.
+   */
+  public void markLeftOver() {
+    isLeftOver = true;
+  }
+
+  /** The end offset that the log must reach again if its records are set aside. */
+  long reliedOnUpTo() {
+    return isLeftOver ? 0 : Math.max(log.highWatermark(), requiredEnd);
+  }
+
   void endsAt(long logEndOffset) {
+    isLeftOver = false;
     if (requiredEnd > 0 && logEndOffset >= requiredEnd) {
       acceptEnd();
     }

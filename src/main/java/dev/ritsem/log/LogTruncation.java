@@ -97,7 +97,7 @@ final class LogTruncation {
 
   /** See {@link Log#setAsideAll}. */
   void setAsideAll() {
-    long committed = Math.max(log.highWatermark(), log.integrity().requiredEnd());
+    long committed = log.integrity().reliedOnUpTo();
     long offset = log.published().localLogStartOffset();
     truncate(
         log.logStartOffset(),

@@ -358,6 +358,9 @@ final class ReplicaDirectory implements LogHome {
       noteLeftFiles(id.topicPartition(), e);
       throw e;
     }
+    if (arriving.contains(id)) {
+      log.integrity().markLeftOver();
+    }
     forgetEarlierLog(id);
     log.integrity().journaled(decided.log());
     adoptSetAside(log);

@@ -267,6 +267,22 @@ class ReplicaDirectoryTest {
     assertThat(open(home, OLD, FOLLOWER).integrity().isShort()).isEqualTo(isShort);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaThatArrivesLosesNothingWithTheLogOfAnEarlierOne(boolean arrives) {
+    before(OLD);
+    ReplicaDirectory home = home();
+    if (arrives) {
+      home.arrives(new TopicIdPartition(OLD, NAME));
+    }
+    Log log = open(home, OLD, FOLLOWER);
+    log.advanceHighWatermark(1);
+
+    log.setAsideAll();
+
+    assertThat(log.integrity().isShort()).isEqualTo(!arrives);
+  }
+
   @Test
   void aFailedTruncationIsNoLossOfRecords() {
     ReplicaDirectory home = home();

@@ -37,6 +37,14 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void anEpochThatThePartitionNeverHadIsNotReported() {
+    copy(3, 0);
+    copy(16_387, 1);
+
+    assertThat(log.integrity().position().epochsUpTo(3)).containsExactly(new OffsetAndEpoch(0, 3));
+  }
+
+  @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);
 

@@ -205,7 +205,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
       long requiredEnd,
       List<OffsetRange> damage,
       @Nullable OffsetRange diverged) {
-    List<OffsetAndEpoch> epochs = position.epochs();
+    List<OffsetAndEpoch> epochs = position.epochsUpTo(partition.leaderEpoch());
     return new LogReport(
         parts.self(),
         epoch,

@@ -381,7 +381,8 @@ final class ReplicaDirectory implements LogHome {
       // The leader may have committed records that this replica had confirmed and has now lost.
       log.integrity().doubtEnd();
     }
-    if (manifest.isLost()) {
+    // The entries of a deleted topic are gone too, and an old metadata image may still have it.
+    if (manifest.isLost() && log.view().sizeInBytes() > 0) {
       logger.error(
           "{}: the replica journal has lost entries of this replica; verifying its log. It cannot lead or join the ISR until it has been compared with the other replicas",
           partition);

@@ -105,6 +105,11 @@ final class LeaderEpochs {
         entries.stream().filter(entry -> entry.startOffset() < endOffset).toList());
   }
 
+  /** Without the epochs that are newer than the given one. */
+  LeaderEpochs upTo(int epoch) {
+    return new LeaderEpochs(entries.stream().filter(entry -> entry.epoch() <= epoch).toList());
+  }
+
   /** Without the epochs that ended before an offset; the one in force there begins there now. */
   LeaderEpochs startingAt(long startOffset) {
     if (entries.isEmpty() || entries.get(0).startOffset() >= startOffset) {

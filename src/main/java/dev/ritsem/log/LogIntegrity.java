@@ -234,6 +234,31 @@ public final class LogIntegrity {
   }
 
   /**
+   * Treats the last batch as damaged if it alone has a leader epoch that the partition has never
+   * had. A log that has lost its journal cannot tell that when it is opened. For the log's writer.
+   *
+   * @param leaderEpoch the partition's current one
+   * @return whether it has done so
+   */
+  public boolean rejectEpochAfter(int leaderEpoch) {
+    PublishedView view = log.published();
+    long lastOffset = view.logEndOffset() - 1;
+    if (view.latestEpoch() <= leaderEpoch
+        || view.epochAt(lastOffset) <= leaderEpoch
+        || lastOffset < view.localLogStartOffset()) {
+      return false;
+    }
+    long baseOffset = view.baseOffsetOfBatchWith(lastOffset);
+    if (view.epochAt(baseOffset - 1) > leaderEpoch) {
+      return false;
+    }
+    log.writeEpochs(view.epochs().upTo(leaderEpoch));
+    log.publish();
+    suspect(baseOffset);
+    return true;
+  }
+
+  /**
    * Begins to verify the segments that the log has now.
    *
    * @param suspectOnly whether to read only those that {@link #needsVerification} is about

@@ -297,6 +297,29 @@ record PublishedView(
     return SegmentLookup.positionOf(segments.get(index), file, offset, limit);
   }
 
+  /** Where the batch or the damaged range with a local offset begins. Blocks. */
+  long baseOffsetOfBatchWith(long offset) {
+    int index = floor(offset);
+    Segment segment = segments.get(index);
+    Damage damage = segment.health().damageFrom(offset);
+    if (damage != null) {
+      return Math.min(offset, damage.offsets().from());
+    }
+    try {
+      DiskFile file = open(index);
+      try {
+        int position = SegmentLookup.positionOf(segment, file, offset, bytesOf(index));
+        return position == SegmentLookup.NOT_FOUND
+            ? offset
+            : SegmentLookup.baseOffset(file, position);
+      } finally {
+        segment.file().release();
+      }
+    } catch (IOException e) {
+      throw new LogIoException("read", segment.file().path(), e);
+    }
+  }
+
   @Override
   public boolean mayBlock(long offset) {
     return offset >= localLogStartOffset()

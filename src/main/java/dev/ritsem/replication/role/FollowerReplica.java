@@ -229,6 +229,10 @@ public final class FollowerReplica implements ReplicaRole {
   }
 
   private void apply(FollowerFetchResponse response) {
+    if (log.integrity().rejectEpochAfter(leaderEpoch.value())) {
+      // The leader could not compare the logs by the epoch in the request.
+      return;
+    }
     if (response instanceof FollowerFetchResponse.Records records) {
       append(records);
       failures = 0;

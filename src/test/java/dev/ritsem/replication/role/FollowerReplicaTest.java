@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FollowerReplicaTest {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
@@ -109,6 +111,27 @@ class FollowerReplicaTest {
     truncate();
     assertThat(follower.view().logStartOffset()).isEqualTo(2);
     assertThat(follower.integrity().confirmedEnd()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aLastBatchWithAnImpossibleEpochIsDamage(int batches) {
+    lead(2, "a");
+    lead(2, "b");
+    lead(2, "c");
+    leader.startEpoch(3);
+    for (int i = 0; i < 3; i++) {
+      follower.appendAsLeader(Batches.of("x"), i < 3 - batches ? 2 : 16_386);
+    }
+    follower.advanceHighWatermark(3);
+    link.take();
+    following.connectionChanged(true);
+
+    fetchOnce(follower, following, link, leader);
+
+    assertThat(follower.view().latestEpoch()).isEqualTo(batches == 1 ? 2 : 16_386);
+    assertThat(follower.integrity().needsVerification()).isEqualTo(batches == 1);
+    assertThat(follower.view().logEndOffset()).isEqualTo(3);
   }
 
   @Test

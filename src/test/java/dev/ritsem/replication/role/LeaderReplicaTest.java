@@ -128,6 +128,17 @@ class LeaderReplicaTest extends LeaderFixture {
     assertThat(answers.next().error()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   }
 
+  @Test
+  void followersDoNotTruncateToTheImpossibleEpochOfADamagedBatch() {
+    log.appendAsLeader(Batches.of("a"), 0);
+    log.appendAsLeader(Batches.of("b"), 16_384);
+
+    leading(SELF, SECOND);
+
+    assertThat(log.view().endOffsetFor(0).offset()).isEqualTo(2);
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
   private static AppendRequest sequence(int sequence) {
     return new AppendRequest(Batches.of(7, sequence, "a"), AppendRequest.ACKS_ALL, 30_000);
   }

@@ -13,12 +13,14 @@ public final class ActiveFile {
   private ActiveFile() {}
 
   /**
-   * Whether a file of the segment's name has the size of its batches. Any thread, so a concurrent
-   * change of the log can cause a false alarm.
+   * Whether a file of the segment's name has the size of its batches, in a directory of its topic.
+   * Any thread, so a concurrent change of the log can cause a false alarm.
    */
   public static boolean looksUnchanged(Log log) {
     Segment active = activeOf(log);
-    return sizeOnDisk(active) == active.sizeInBytes();
+    int before = active.sizeInBytes();
+    long onDisk = sizeOnDisk(active);
+    return before <= onDisk && onDisk <= active.sizeInBytes() && !log.integrity().isInOtherTopic();
   }
 
   private static long sizeOnDisk(Segment active) {
@@ -56,8 +58,8 @@ public final class ActiveFile {
    *
    * @throws BrokenLogException if the log's directory was replaced by that of another topic
    */
-  static void requireOwnDirectory(Log log) throws IOException {
-    if (StoredTopicId.ofOtherTopic(log.disk(), log.directory(), log.id().topicId()).isPresent()) {
+  static void requireOwnDirectory(Log log) {
+    if (log.integrity().isInOtherTopic()) {
       throw log.breakDown(
           "its directory was replaced by that of another topic",
           new NoSuchFileException(log.directory().toString()));
@@ -70,7 +72,8 @@ public final class ActiveFile {
    * @throws BrokenLogException if the last appends have gone into a file that no start finds
    */
   public static void confirmAppends(Log log) {
-    if (!looksUnchanged(log)) {
+    Segment active = activeOf(log);
+    if (sizeOnDisk(active) != active.sizeInBytes()) {
       check(log);
     }
   }

@@ -190,10 +190,6 @@ public final class Log implements Checkpointed {
     return view;
   }
 
-  Disk disk() {
-    return disk;
-  }
-
   long nowMs() {
     return clock.nowMs();
   }
@@ -334,6 +330,7 @@ public final class Log implements Checkpointed {
     }
     // Closing a removed file would destroy its records.
     ActiveFile.confirmAppends(this);
+    ActiveFile.requireOwnDirectory(this);
     try {
       snapshots.write(logEndOffset, view.history(), producers.all());
       chain.begin(logEndOffset, clock.nowMs());
@@ -347,6 +344,7 @@ public final class Log implements Checkpointed {
 
   /** Raises the high watermark, at most to the log end; a lower one is ignored. */
   public void advanceHighWatermark(long offset) {
+    integrity.markInUse();
     long raised = Math.min(offset, logEndOffset);
     if (raised > highWatermark) {
       highWatermark = raised;

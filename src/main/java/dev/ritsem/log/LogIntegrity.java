@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -145,9 +146,7 @@ public final class LogIntegrity {
     }
   }
 
-  /**
-   * The records are those of an earlier replica, so nothing relies on them until the log changes.
-   */
+  /** The records are those of an earlier replica, so nothing relies on them until it has a role. */
   public void markLeftOver() {
     isLeftOver = true;
   }
@@ -157,8 +156,14 @@ public final class LogIntegrity {
     return isLeftOver ? 0 : Math.max(log.highWatermark(), requiredEnd);
   }
 
+  /** The log follows or leads with the records that it has. */
+  void markInUse() {
+    if (isLeftOver) {
+      isLeftOver = false;
+    }
+  }
+
   void endsAt(long logEndOffset) {
-    isLeftOver = false;
     if (requiredEnd > 0 && logEndOffset >= requiredEnd) {
       acceptEnd();
     }
@@ -234,28 +239,36 @@ public final class LogIntegrity {
   }
 
   /**
-   * Treats the last batch as damaged if it alone has a leader epoch that the partition has never
-   * had. A log that has lost its journal cannot tell that when it is opened. For the log's writer.
+   * Where the last batch begins if it alone has a leader epoch that the partition has never had. A
+   * log that has lost its journal cannot tell that when it is opened.
    *
    * @param leaderEpoch the partition's current one
-   * @return whether it has done so
    */
-  public boolean rejectEpochAfter(int leaderEpoch) {
+  public OptionalLong batchWithEpochAfter(int leaderEpoch) {
     PublishedView view = log.published();
     long lastOffset = view.logEndOffset() - 1;
     if (view.latestEpoch() <= leaderEpoch
         || view.epochAt(lastOffset) <= leaderEpoch
         || lastOffset < view.localLogStartOffset()) {
-      return false;
+      return OptionalLong.empty();
     }
     long baseOffset = view.baseOffsetOfBatchWith(lastOffset);
-    if (view.epochAt(baseOffset - 1) > leaderEpoch) {
-      return false;
+    return view.epochAt(baseOffset - 1) > leaderEpoch
+        ? OptionalLong.empty()
+        : OptionalLong.of(baseOffset);
+  }
+
+  /**
+   * Treats {@linkplain #batchWithEpochAfter such a batch} as a damaged one of the epoch before it.
+   * For the log's writer.
+   */
+  public void rejectEpochAfter(int leaderEpoch) {
+    OptionalLong baseOffset = batchWithEpochAfter(leaderEpoch);
+    if (baseOffset.isPresent()) {
+      log.writeEpochs(log.published().epochs().upTo(leaderEpoch));
+      log.publish();
+      suspect(baseOffset.getAsLong());
     }
-    log.writeEpochs(view.epochs().upTo(leaderEpoch));
-    log.publish();
-    suspect(baseOffset);
-    return true;
   }
 
   /**
@@ -393,6 +406,15 @@ public final class LogIntegrity {
       return setAside.read(offset, maxBytes);
     } catch (IOException e) {
       throw new LogIoException("read the records set aside from", log.directory(), e);
+    }
+  }
+
+  /** Whether a directory of another topic has taken the place of the log's. Any thread; blocks. */
+  boolean isInOtherTopic() {
+    try {
+      return mark.isInOtherTopic();
+    } catch (IOException e) {
+      throw new LogIoException("inspect", log.directory(), e);
     }
   }
 

@@ -31,7 +31,7 @@ final class ManifestMark {
   private final TopicId topicId;
 
   /** Null if there is none. */
-  private @Nullable Path file;
+  private volatile @Nullable Path file;
 
   private long generation;
   private long logStartOffset;
@@ -79,6 +79,13 @@ final class ManifestMark {
                 .distinct()
                 .toList();
     return ids.size() == 1 ? Optional.of(TopicId.parse(ids.get(0))) : Optional.empty();
+  }
+
+  /** Whether the directory now belongs to another topic. Any thread; mostly one system call. */
+  boolean isInOtherTopic() throws IOException {
+    Path current = file;
+    return (current == null || !disk.exists(current))
+        && StoredTopicId.ofOtherTopic(disk, directory, topicId).isPresent();
   }
 
   /** Whether the directory may be a copy from before a manifest was journaled. */
@@ -142,8 +149,7 @@ final class ManifestMark {
     Path current = file;
     if (current != null && disk.exists(current)) {
       Removal.rename(disk, current, next);
-    } else if (current != null
-        && StoredTopicId.ofOtherTopic(disk, directory, topicId).isPresent()) {
+    } else if (current != null && isInOtherTopic()) {
       // The mark would claim that topic's records.
       throw new IOException("the directory was replaced by that of another topic");
     } else {

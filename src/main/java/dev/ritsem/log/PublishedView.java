@@ -302,8 +302,8 @@ record PublishedView(
     int index = floor(offset);
     Segment segment = segments.get(index);
     Damage damage = segment.health().damageFrom(offset);
-    if (damage != null) {
-      return Math.min(offset, damage.offsets().from());
+    if (damage != null && damage.offsets().from() <= offset) {
+      return damage.offsets().from();
     }
     try {
       DiskFile file = open(index);
@@ -375,7 +375,9 @@ record PublishedView(
             prefetch.hasFoundBatch() || end < endOffsetOf(index) || index == segments.size() - 1;
         index += found ? 0 : 1;
       }
-      source.readAheads().add(offset, end, segments.get(index).health());
+      // Readers ask for the start of the batch.
+      long from = end > offset ? Math.min(offset, baseOffsetOfBatchWith(offset)) : offset;
+      source.readAheads().add(from, end, segments.get(index).health());
     } catch (IOException e) {
       throw new LogIoException("read ahead", segments.get(index).file().path(), e);
     }

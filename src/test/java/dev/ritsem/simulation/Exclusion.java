@@ -29,7 +29,8 @@ enum Exclusion {
   COMPACTED_RANGES("Compacted topics may need one fully intact replica"),
   /**
    * Records keep an intact copy even after retention may have deleted it on another replica. The
-   * operator repeats a failed DeleteRecords request if one of its objects stays damaged.
+   * operator repeats a failed DeleteRecords request if no replica can replace a damaged object of
+   * it.
    */
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
   /** No replica of a compacted log loses both segments and its journal. */

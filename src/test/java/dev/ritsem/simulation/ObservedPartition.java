@@ -172,9 +172,9 @@ final class ObservedPartition {
     return !damagedInTierFrom(log.deletableBefore()).isEmpty();
   }
 
-  /** Whether a DeleteRecords request has failed for records whose object is damaged. */
-  boolean hasHalfDeletedDamage() {
-    return !damagedInTierFrom(deletedBefore).get(0, (int) log.deletionRequestedBefore()).isEmpty();
+  /** The offsets whose object is damaged, and for which a DeleteRecords request has failed. */
+  BitSet halfDeletedDamage() {
+    return damagedInTierFrom(deletedBefore).get(0, (int) log.deletionRequestedBefore());
   }
 
   private BitSet damagedInTierFrom(long offset) {

@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.log.Log;
 import dev.ritsem.metadata.broker.BrokerRequest.UnregisterBroker;
 import dev.ritsem.metadata.config.ConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
@@ -26,6 +27,7 @@ import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -135,7 +137,14 @@ final class Operator {
    */
   private void repeatDeletions() {
     for (ObservedPartition partition : cluster.observer().partitions()) {
-      if (partition.hasHalfDeletedDamage()) {
+      BitSet lost = partition.halfDeletedDamage();
+      for (BrokerId broker : cluster.observer().registration(partition).replicas()) {
+        Log log = PageCache.openLog(cluster, partition, broker);
+        BitSet copies = partition.files(broker).intact();
+        copies.clear(0, log == null ? 0 : (int) log.logStartOffset());
+        lost.andNot(copies);
+      }
+      if (!lost.isEmpty()) {
         deleteRecords(partition, partition.log().deletionRequestedBefore());
       }
     }

@@ -72,8 +72,7 @@ final class PageCache {
     return batch.baseOffset() >= 0 && batch.baseOffset() < log.view().logEndOffset();
   }
 
-  private static @Nullable Log openLog(
-      Cluster cluster, ObservedPartition partition, BrokerId broker) {
+  static @Nullable Log openLog(Cluster cluster, ObservedPartition partition, BrokerId broker) {
     if (!cluster.machine(broker).isAlive() || !cluster.process(broker).hasBroker()) {
       return null;
     }

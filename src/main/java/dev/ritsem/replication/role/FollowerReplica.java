@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -229,11 +230,10 @@ public final class FollowerReplica implements ReplicaRole {
   }
 
   private void apply(FollowerFetchResponse response) {
-    if (log.integrity().rejectEpochAfter(leaderEpoch.value())) {
-      // The leader could not compare the logs by the epoch in the request.
-      return;
-    }
-    if (response instanceof FollowerFetchResponse.Records records) {
+    OptionalLong damagedBatch = log.integrity().batchWithEpochAfter(leaderEpoch.value());
+    if (damagedBatch.isPresent()) {
+      replaceLastBatch(damagedBatch.getAsLong());
+    } else if (response instanceof FollowerFetchResponse.Records records) {
       append(records);
       failures = 0;
     } else if (response instanceof FollowerFetchResponse.StartMoved moved) {
@@ -247,6 +247,18 @@ public final class FollowerReplica implements ReplicaRole {
       truncate((FollowerFetchResponse.Diverging) response);
     }
     awaitsFlush = tooManyUnflushed();
+  }
+
+  /** Its true epoch is unknown, so the logs can only be compared without it. */
+  private void replaceLastBatch(long baseOffset) {
+    logger.error(
+        "{}: the batch at offset {} has a leader epoch that the partition never had; setting it aside and replicating it again. Check the disk",
+        log.id().topicPartition(),
+        baseOffset);
+    log.integrity().doubtEnd();
+    // The leader may hold the request, whose offset is about to be wrong.
+    fetching = false;
+    truncate(() -> log.setAsideFrom(baseOffset));
   }
 
   private void append(FollowerFetchResponse.Records response) {

@@ -156,7 +156,7 @@ public final class LeaderReplica implements ReplicaRole {
     lastProposal = start.proposal();
     confirmedEnd = highWatermark;
     confirmOnlyCopy();
-    boolean unused = log.integrity().rejectEpochAfter(core.leaderEpoch().value());
+    log.integrity().rejectEpochAfter(core.leaderEpoch().value());
     log.startEpoch(core.leaderEpoch().value());
     log.advanceHighWatermark(core.highWatermark());
   }

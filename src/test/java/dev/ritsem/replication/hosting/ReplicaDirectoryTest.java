@@ -3,6 +3,7 @@ package dev.ritsem.replication.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.ActiveFile;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogMove;
@@ -269,18 +270,22 @@ class ReplicaDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReplicaThatArrivesLosesNothingWithTheLogOfAnEarlierOne(boolean arrives) {
+  void aReplicaThatArrivesLosesNothingWithTheLogOfAnEarlierOne(boolean hasFollowed) {
     before(OLD);
+    disk.put(
+        Path.of("/data/replication-offset-checkpoint"),
+        "0\n1\ntopic 0 1\n".getBytes(StandardCharsets.UTF_8));
     ReplicaDirectory home = home();
-    if (arrives) {
-      home.arrives(new TopicIdPartition(OLD, NAME));
-    }
+    home.arrives(new TopicIdPartition(OLD, NAME));
     Log log = open(home, OLD, FOLLOWER);
-    log.advanceHighWatermark(1);
+    assertThat(log.highWatermark()).isOne();
+    if (hasFollowed) {
+      log.advanceHighWatermark(1);
+    }
 
     log.setAsideAll();
 
-    assertThat(log.integrity().isShort()).isEqualTo(!arrives);
+    assertThat(log.integrity().isShort()).isEqualTo(hasFollowed);
   }
 
   @Test
@@ -320,6 +325,7 @@ class ReplicaDirectoryTest {
     }
     disk.restore(backup, log.directory());
     log.integrity().journaled(log.integrity().manifest().withGeneration(9));
+    assertThat(ActiveFile.looksUnchanged(log)).isFalse();
 
     assertThatThrownBy(
             () -> {

@@ -115,11 +115,10 @@ class FollowerReplicaTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void aLastBatchWithAnImpossibleEpochIsDamage(int batches) {
+  void aLastBatchWithAnImpossibleEpochIsReplaced(int batches) {
     lead(2, "a");
     lead(2, "b");
-    lead(2, "c");
-    leader.startEpoch(3);
+    lead(3, "c");
     for (int i = 0; i < 3; i++) {
       follower.appendAsLeader(Batches.of("x"), i < 3 - batches ? 2 : 16_386);
     }
@@ -129,8 +128,13 @@ class FollowerReplicaTest {
 
     fetchOnce(follower, following, link, leader);
 
-    assertThat(follower.view().latestEpoch()).isEqualTo(batches == 1 ? 2 : 16_386);
-    assertThat(follower.integrity().needsVerification()).isEqualTo(batches == 1);
+    if (batches == 1) {
+      truncate();
+      assertThat(follower.integrity().isShort()).isTrue();
+      fetchOnce(follower, following, link, leader);
+    }
+
+    assertThat(follower.view().latestEpoch()).isEqualTo(batches == 1 ? 3 : 16_386);
     assertThat(follower.view().logEndOffset()).isEqualTo(3);
   }
 

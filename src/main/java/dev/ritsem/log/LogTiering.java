@@ -240,8 +240,13 @@ public final class LogTiering {
    */
   public long verifiedUpTo() {
     PublishedView view = log.published();
+    return verifiedUpTo(Math.min(view.copiedUpTo(), view.highWatermark()));
+  }
+
+  /** Like {@link #verifiedUpTo()}, for the records before an offset. */
+  public long verifiedUpTo(long to) {
+    PublishedView view = log.published();
     long from = view.localLogStartOffset();
-    long to = Math.min(view.copiedUpTo(), view.highWatermark());
     return from < to ? view.remote().verifiedUpTo(new OffsetRange(from, to)) : from;
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -87,6 +89,47 @@ class TieredClusterTest {
       awaitAsserted(() -> assertThat(cluster.leader("orders", 0)).isEqualTo(second));
       assertThat(keys(cluster, RECORDS + 10))
           .isEqualTo(IntStream.range(0, RECORDS + 10).mapToObj(i -> "k" + i).toList());
+    }
+  }
+
+  @Test
+  void aMoveUploadsALostObjectAgainBeforeItDeletesTheLocalRecords(@TempDir Path storage)
+      throws Exception {
+    try (RitsemCluster cluster =
+            RitsemCluster.start(
+                ClusterPlan.of(3)
+                    .with("ritsem.tier", storage.toString())
+                    .with("remote.log.manager.task.interval.ms", "200"));
+        Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+      cluster.createTopic(
+          "orders",
+          1,
+          1,
+          Map.of("remote.storage.enable", "true", "internal.segment.bytes", "50000"));
+      produce(cluster, 0, RECORDS);
+      awaitAsserted(
+          () -> assertThat(offset(admin, OffsetSpec.latestTiered())).isGreaterThan(RECORDS - 70));
+      int first = cluster.leader("orders", 0);
+      int second = first % 3 + 1;
+      // A node trusts the objects that it has just uploaded.
+      cluster.stopNode(first);
+      cluster.startNode(first);
+      awaitAsserted(
+          () -> assertThat(offset(admin, OffsetSpec.latestTiered())).isGreaterThan(RECORDS - 70));
+      try (Stream<Path> files = Files.walk(storage)) {
+        Files.delete(
+            files.filter(file -> file.toString().endsWith(".segment")).sorted().toList().get(0));
+      }
+
+      admin
+          .alterPartitionReassignments(
+              Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(second)))))
+          .all()
+          .get(LIMIT_S, TimeUnit.SECONDS);
+
+      awaitAsserted(() -> assertThat(cluster.leader("orders", 0)).isEqualTo(second));
+      assertThat(keys(cluster, RECORDS))
+          .isEqualTo(IntStream.range(0, RECORDS).mapToObj(i -> "k" + i).toList());
     }
   }
 

@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.Log;
 import dev.ritsem.log.digest.DigestScope;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.metadata.topic.ComparedDigests;
@@ -48,6 +49,9 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   /** A large log takes hours. A replica that fails closes its connection, which ends the wait. */
   private static final Duration READING_TIMEOUT = Duration.ofHours(24);
 
+  /** Half a minute. The verification of objects goes on until the next comparison. */
+  private static final int STALLS_MAX = 100;
+
   sealed interface Command {}
 
   private record RoundDue() implements Command {}
@@ -56,6 +60,13 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       implements Command, DeadLetterSuppression {}
 
   private record TimedOut(Optional<LogDigest> answer) implements Command {}
+
+  /**
+   * @param stalls how often in a row no further object was verified
+   */
+  private record ObjectsDue(
+      PartitionRegistration partition, ComparedDigests digests, long verifiedUpTo, int stalls)
+      implements Command {}
 
   private record Reported(
       ComparedDigests digests, @Nullable PartitionRegistration after, @Nullable Throwable fault)
@@ -137,6 +148,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
         .onMessage(RoundDue.class, message -> onRoundDue())
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(TimedOut.class, this::onTimedOut)
+        .onMessage(ObjectsDue.class, this::onObjectsDue)
         .onMessage(Reported.class, this::onReported)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
@@ -252,12 +264,42 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     if (next instanceof ComparisonCore.Conclude end) {
       conclusion = end;
       PartitionRegistration partition = round.partition();
-      return conclude(
-          partition,
+      ComparedDigests digests =
           new ComparedDigests(
-              partition.leaderEpoch(), partition.removingReplicas(), end.offsets(), end.digests()));
+              partition.leaderEpoch(), partition.removingReplicas(), end.offsets(), end.digests());
+      return partition.awaitsComparison()
+              && core.occasion() == Occasion.VERIFICATION
+              && digests.areEqual()
+          ? onObjectsDue(new ObjectsDue(partition, digests, -1, 0))
+          : conclude(partition, digests);
     }
     return finish(Result.failed(((ComparisonCore.GiveUp) next).reason()));
+  }
+
+  /**
+   * A new replica of a tiered log does not copy the records that have objects. So those objects are
+   * verified, and uploaded again if necessary, before a reassignment deletes the local records.
+   */
+  private Behavior<Command> onObjectsDue(ObjectsDue due) {
+    Log log = replica.log();
+    long comparedFrom = due.digests().offsets().from();
+    long verified =
+        log == null || !log.config().isTiered()
+            ? comparedFrom
+            : log.tiering().verifiedUpTo(comparedFrom);
+    if (verified >= comparedFrom) {
+      return conclude(due.partition(), due.digests());
+    }
+    int stalls = verified > due.verifiedUpTo() ? 0 : due.stalls() + 1;
+    if (stalls > STALLS_MAX) {
+      return finish(
+          Result.failed("offset %d has no verified copy in remote storage".formatted(verified)));
+    }
+    timers.startSingleTimer(
+        ObjectsDue.class,
+        new ObjectsDue(due.partition(), due.digests(), verified, stalls),
+        RETRY_DELAY);
+    return this;
   }
 
   private Behavior<Command> conclude(PartitionRegistration partition, ComparedDigests digests) {

@@ -93,6 +93,9 @@ final class ManifestCheck {
     check.setReturnedAside();
     check.beginAfterSealed();
     check.addMissing();
+    if (manifest.isLost() && expected.compacted()) {
+      check.keepMissing();
+    }
     if (manifest.flushedOffset() <= manifest.localStartOffset()
         && expected.startOffset() < found.get(0).baseOffset()
         && found.get(0).sizeInBytes() > 0) {
@@ -193,6 +196,15 @@ final class ManifestCheck {
     }
     if (manifest.sealedEnd() < manifest.flushedOffset()) {
       addIfMissing(manifest.sealedEnd(), UNKNOWN_BYTES);
+    }
+  }
+
+  /** The empty files of segments that were found missing must not pass for gaps of compaction. */
+  private void keepMissing() throws IOException {
+    for (Segment closed : List.copyOf(segments.headMap(segments.lastKey()).values())) {
+      if (closed.sizeInBytes() == 0) {
+        addEmpty(closed.baseOffset(), UNKNOWN_BYTES);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
@@ -51,6 +52,21 @@ class CompactionStepsTest extends CompactedLogFixture {
     log = open(new OpenState(true, 3, 0, 3).with(log.integrity().manifest(), 0));
 
     assertThat(log.digests().takeComparisonDue()).isEqualTo(restored);
+  }
+
+  @Test
+  void aSegmentThatWasFoundMissingIsNoGapAfterTheJournalIsLost() {
+    segment("a");
+    segment("b");
+    segment("c");
+    log.close();
+    disk.lose(LogFileNames.file(DIRECTORY, 1, LogFileNames.LOG));
+    OpenState closed = new OpenState(true, 3, 0, 3);
+    open(closed.with(log.integrity().manifest(), 0)).close();
+
+    log = open(closed.with(LogManifest.lost(0), 0));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
   }
 
   @Test

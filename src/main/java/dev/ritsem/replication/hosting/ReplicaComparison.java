@@ -281,12 +281,15 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
    * verified, and uploaded again if necessary, before a reassignment deletes the local records.
    */
   private Behavior<Command> onObjectsDue(ObjectsDue due) {
+    if (!replica.status().config().isTiered()) {
+      return conclude(due.partition(), due.digests());
+    }
     Log log = replica.log();
+    if (log == null) {
+      return finish(Result.failed("the log was closed before its remote copies were verified"));
+    }
     long comparedFrom = due.digests().offsets().from();
-    long verified =
-        log == null || !log.config().isTiered()
-            ? comparedFrom
-            : log.tiering().verifiedUpTo(comparedFrom);
+    long verified = log.tiering().verifiedUpTo(comparedFrom);
     if (verified >= comparedFrom) {
       return conclude(due.partition(), due.digests());
     }

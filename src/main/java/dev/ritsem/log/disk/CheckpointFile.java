@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
@@ -57,9 +58,7 @@ public final class CheckpointFile {
     }
     List<String> lines = lines(file, text);
     // No topic name has the first character of the checksum, and only Kafka writes no checksum.
-    boolean isKafkas =
-        text.indexOf(CHECKSUM.charAt(0)) < 0
-            && lines.stream().noneMatch(CheckpointFile::wasChecksum);
+    boolean isKafkas = text.indexOf(CHECKSUM.charAt(0)) < 0 && !hadChecksum(disk, file, lines);
     for (String[] parts : split(file, isKafkas ? lines : withoutChecksum(file, lines), 3)) {
       offsets.put(
           new TopicPartition(parts[0], smallNumber(file, parts[1])), number(file, parts[2]));
@@ -67,8 +66,22 @@ public final class CheckpointFile {
     return offsets;
   }
 
+  /** Whether a line resembles the checksum, and names no partition in the file's directory. */
+  private static boolean hadChecksum(Disk disk, Path file, List<String> lines) throws IOException {
+    for (String line : lines) {
+      if (resemblesChecksum(line)) {
+        String name = line.substring(0, Math.max(0, line.lastIndexOf(' '))).replace(' ', '-');
+        Path directory = Objects.requireNonNull(file.getParent());
+        if (disk.list(directory).stream().noneMatch(entry -> entry.name().equals(name))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** Whether a line begins like the checksum, except for up to two damaged characters. */
-  private static boolean wasChecksum(String line) {
+  private static boolean resemblesChecksum(String line) {
     String start = CHECKSUM + " 0 ";
     return line.length() > start.length()
         && IntStream.range(0, start.length()).filter(i -> line.charAt(i) != start.charAt(i)).count()

@@ -340,6 +340,18 @@ class LogDirectoryTest {
   }
 
   @Test
+  void kafkasTopicMayHaveANameLikeTheChecksum() {
+    open().close();
+    disk.createDirectories(DATA.resolve("a-b-7"));
+    disk.createDirectories(DATA.resolve("xcrc32c-0"));
+    disk.put(
+        DATA.resolve("log-start-offset-checkpoint"),
+        "0\n2\na-b 7 3\nxcrc32c 0 5\n".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(open().stateOf(ID.topicPartition()).logStartOffset()).isEqualTo(3);
+  }
+
+  @Test
   void aDamagedCheckpointCountsAsEmpty() {
     LogDirectory directory = open();
     Log log = log(directory);

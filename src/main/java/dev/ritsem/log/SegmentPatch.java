@@ -192,10 +192,19 @@ public final class SegmentPatch {
    * @return no bytes if there is none, or if the log is compacted and its batches may be outdated
    */
   public ByteBuffer readEnclosed() {
-    Path records = segment.file().path();
     if (bytes == enclosedEnd || log.config().compacts()) {
       return ByteBuffer.allocate(0);
     }
+    ByteBuffer batch = readBatchBehindPatch();
+    if (batch.hasRemaining()) {
+      enclosedEnd = bytes + batch.remaining();
+    }
+    return batch;
+  }
+
+  /** The batch in the damaged range that continues the collected ones; no bytes if none does. */
+  private ByteBuffer readBatchBehindPatch() {
+    Path records = segment.file().path();
     try (DiskFile own = disk.openForReading(records)) {
       int position = damage.position() + bytes;
       int end = (int) Math.min(damage.endPosition(), own.size());
@@ -209,7 +218,6 @@ public final class SegmentPatch {
       }
       ByteBuffer batch = ByteBuffer.allocate(batches.endPosition() - position);
       own.read(batch, position);
-      enclosedEnd = bytes + batch.capacity();
       return batch.flip();
     } catch (NoSuchFileException lost) {
       return ByteBuffer.allocate(0);
@@ -305,12 +313,11 @@ public final class SegmentPatch {
         disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))
             .close();
       }
-      Removal.delete(disk, segment.offsetIndex().file().path());
-      Removal.delete(disk, segment.timeIndex().file().path());
-      disk.forceDirectory(log.directory());
+      deleteIndexes(segment);
       if (bytes == damage.endPosition() - damage.position()) {
         overwrite(records);
       } else {
+        keepUncoveredBatches(records);
         splice(records);
       }
       Removal.delete(disk, file);
@@ -325,6 +332,32 @@ public final class SegmentPatch {
     } catch (IOException e) {
       FailedFlush.noteIfPossible(disk, log.directory(), e);
       throw new LogIoException("repair", records, e);
+    }
+  }
+
+  private void deleteIndexes(Segment changing) throws IOException {
+    Removal.delete(disk, changing.offsetIndex().file().path());
+    Removal.delete(disk, changing.timeIndex().file().path());
+    disk.forceDirectory(log.directory());
+  }
+
+  /**
+   * Damage at the log end can hide later batches, whose offsets only the patch confirms. They move
+   * to the empty segment that follows, where the next recovery decides about them.
+   */
+  private void keepUncoveredBatches(Path records) throws IOException {
+    List<Segment> segments = log.published().segments();
+    Segment last = segments.get(segments.size() - 1);
+    if (last.baseOffset() == endOffset
+        && last.sizeInBytes() == 0
+        && skippedFrom == Long.MAX_VALUE
+        && readBatchBehindPatch().hasRemaining()) {
+      deleteIndexes(last);
+      try (DiskFile old = disk.openForReading(records);
+          DiskFile target = disk.open(last.file().path())) {
+        FileRanges.copy(old, damage.position() + bytes, old.size(), target, 0);
+        target.force();
+      }
     }
   }
 

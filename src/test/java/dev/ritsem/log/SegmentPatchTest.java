@@ -217,6 +217,28 @@ class SegmentPatchTest extends LogFixture {
     assertThat(patch.readEnclosed().remaining()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRepairAtTheLogEndKeepsTheBatchThatItConfirms(boolean isClean) throws IOException {
+    Path last = LogFileNames.file(DIRECTORY, 11, LogFileNames.LOG);
+    log.close();
+    // The last batch pretends to be the committed one, and nothing confirms the one before it.
+    disk.put(last, join(batch(11), batch(13), batch(11)));
+    disk.corrupt(last, RecordBatch.RECORDS_COUNT_AT);
+    log = open(new OpenState(false, 11, 0, 13));
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(11, 13));
+
+    SegmentPatch patch = log.integrity().patches().get(0);
+    add(patch, batch(11));
+    apply(patch);
+    log = open(new OpenState(isClean, 13, 0, 13));
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(log.view().read(13, 1_000, true, 15).records().toByteBuffer())
+        .isEqualTo(ByteBuffer.wrap(batch(13)));
+    assertThat(log.view().logEndOffset()).isEqualTo(15);
+  }
+
   @Test
   void anEnclosedBatchDoesNotConfirmTheNextOne() {
     SegmentPatch patch = patchOf(2, 8);

@@ -17,10 +17,12 @@ import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordsSlice;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.testing.ManualClock;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -160,6 +162,24 @@ class FollowerResponsesTest {
     truncate();
 
     assertThat(log.view().logEndOffset()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compact, 12, true", "compact, 11, false", "delete, 12, false"})
+  void aCompactedLogWithoutABatchAtTheDisputedOffsetsStartsOver(
+      String policy, long nextBatch, boolean startsOver) throws IOException {
+    following.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of(policy)));
+    commit(0);
+    ByteBuffer misplaced = log.view().read(0, 1, true, 1).records().toByteBuffer();
+    RecordBatch.at(misplaced, 0).assign(nextBatch, 0);
+    log.appendAsFollower(misplaced);
+    log.advanceHighWatermark(12);
+
+    respond(diverging(0, 8));
+    Optional.ofNullable(owner.takeTruncation()).ifPresent(Runnable::run);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(startsOver ? 0 : nextBatch + 1);
+    assertThat(log.integrity().diverged()).isEqualTo(startsOver ? null : new OffsetRange(8, 12));
   }
 
   @Test

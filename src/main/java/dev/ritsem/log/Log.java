@@ -111,7 +111,8 @@ public final class Log implements Checkpointed {
             this::config,
             new RecentFiles(),
             new ReadAheads(clock),
-            new PublishedView.AttachedRemote(config.tieredEpoch()));
+            new PublishedView.AttachedRemote(config.tieredEpoch()),
+            () -> integrity().isInOtherTopic());
     this.producers = loaded.producers();
     this.flusher = new LogFlusher(disk, loaded.recoveryPoint(), loaded.closedUpTo(), clock.nowMs());
     this.chain =

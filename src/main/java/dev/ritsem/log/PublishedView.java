@@ -16,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,13 +58,18 @@ record PublishedView(
   /** What one read may verify itself, usually on an event loop. */
   private static final int UNPREFETCHED_BYTES_MAX = 1 << 20;
 
-  /** The state that all views of a log share. */
+  /**
+   * The state that all views of a log share.
+   *
+   * @param isInOtherTopic see {@link LogIntegrity#isInOtherTopic}
+   */
   record Source(
       String name,
       Supplier<LogConfig> config,
       RecentFiles recentFiles,
       ReadAheads readAheads,
-      AttachedRemote remote) {}
+      AttachedRemote remote,
+      BooleanSupplier isInOtherTopic) {}
 
   /** The remote log that was attached last, as long as it is of the log's tiered epoch. */
   static final class AttachedRemote {
@@ -525,6 +531,12 @@ record PublishedView(
   DiskFile open(int index) throws IOException {
     SegmentFile file = segments.get(index).file();
     source.recentFiles().touch();
+    if (!file.isOpen() && source.isInOtherTopic().getAsBoolean()) {
+      throw new WireException(
+          ErrorCode.KAFKA_STORAGE_ERROR,
+          "The directory of partition %s was replaced by that of another topic on this broker"
+              .formatted(source.name()));
+    }
     DiskFile open = file.acquire();
     if (index < segments.size() - 1) {
       try {

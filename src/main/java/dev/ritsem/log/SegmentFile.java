@@ -32,6 +32,10 @@ final class SegmentFile {
     return path;
   }
 
+  synchronized boolean isOpen() {
+    return open != null;
+  }
+
   /** Opens the file if it is closed; every call is matched by one {@link #release}. */
   synchronized DiskFile acquire() throws IOException {
     DiskFile file = open;

@@ -342,6 +342,23 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void anIdleLogServesNoRecordOfARestoredDirectoryOfADeletedTopic() throws IOException {
+    before(OLD);
+    SimulatedDisk backup = disk.copy();
+    disk.loseDirectory(Path.of("/data/topic-0"));
+    Log log = open(home(), NEW, FOLLOWER);
+    log.appendAsLeader(Batches.of("new"), 0);
+    log.closeIdleFiles();
+    log.closeIdleFiles();
+
+    disk.loseDirectory(log.directory());
+    disk.restore(backup, log.directory());
+
+    assertThatThrownBy(() -> log.view().read(0, 1_000, true, 1))
+        .hasMessageContaining("replaced by that of another topic");
+  }
+
+  @Test
   void aFailedLogKnowsTheSegmentsThatItsJournalHasLost() {
     ReplicaDirectory home = home();
     PartitionHandle replica = handle(home, OLD);

@@ -325,6 +325,20 @@ class SuspectLogElectionTest {
     assertThat(partition().leader()).isEqualTo(new BrokerId(1));
   }
 
+  /**
+   * A log leaves out an epoch that the partition never had, and seems to continue the one before.
+   */
+  @Test
+  void aCandidateThatKnowsTheEpochOfTheLastBatchWins() {
+    crashAll();
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 0);
+    reportEpochs(0, 100, first);
+    reportEpochs(1, 100, first, new OffsetAndEpoch(99, 1));
+    reportEpochs(2, 99, first);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+  }
+
   private void reportEpochs(int id, long end, OffsetAndEpoch... epochs) {
     cluster.report(
         cluster.topic("a"),

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -248,6 +249,11 @@ final class VoterLog implements AutoCloseable {
         break;
       }
       append(List.of(next), own == null ? 0 : own.committed());
+    }
+    // Entries that this voter had not confirmed yet may have been committed by the others.
+    while (!isIncomplete() && setAside.containsKey(end())) {
+      Found unconfirmed = Objects.requireNonNull(setAside.get(end()));
+      append(List.of(unconfirmed.entry()), unconfirmed.committed());
     }
     force();
     if (!isIncomplete()) {

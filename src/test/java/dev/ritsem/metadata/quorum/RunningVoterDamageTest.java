@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.RepairRequest;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import java.io.IOException;
@@ -71,6 +72,19 @@ class RunningVoterDamageTest extends VoterFixture {
     fill(3, 3);
 
     restartAfterPowerCut();
+    assertThat(log.end()).isEqualTo(new LogEnd(1, 3));
+  }
+
+  /** The other voters may have committed it, and lost their copies since. */
+  @Test
+  void aRepairKeepsAnEntryThatTheVoterHadNotConfirmedYet() throws IOException {
+    fill(2, 0);
+    log.append(entries(1, 3, 3), 0);
+    disk.corrupt(segment(), 0);
+    voter.repair();
+
+    receive(new RepairResponse(LogEnd.EMPTY, entries(1, 1, 1)));
+
     assertThat(log.end()).isEqualTo(new LogEnd(1, 3));
   }
 

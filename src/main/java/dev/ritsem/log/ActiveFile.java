@@ -94,6 +94,7 @@ public final class ActiveFile {
         file.restoreIfRemoved();
       }
     } catch (IOException e) {
+      log.noteIfFailedFlush(e);
       throw new LogIoException("restore", file.path(), e);
     }
   }

@@ -699,8 +699,13 @@ public final class Log implements Checkpointed {
     }
   }
 
+  /** See {@link FailedFlush#noteIfPossible}. */
+  void noteIfFailedFlush(Throwable failure) {
+    FailedFlush.noteIfPossible(disk, directory, failure);
+  }
+
   BrokenLogException breakDown(String reason, Throwable cause) {
-    FailedFlush.noteIfPossible(disk, directory, cause);
+    noteIfFailedFlush(cause);
     BrokenLogException failure = new BrokenLogException(directory, reason, cause);
     broken = failure;
     return failure;

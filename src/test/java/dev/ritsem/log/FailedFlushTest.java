@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,21 @@ class FailedFlushTest extends LogFixture {
       Path file = segment.file().path();
       assertThat(durable.content(file)).isEqualTo(disk.content(file));
     }
+  }
+
+  @Test
+  void aRemovedSegmentWhoseRescueFailsToFlushIsWrittenAgain() throws IOException {
+    fill(10);
+    Path file = log.published().segments().get(0).file().path();
+    byte[] intact = disk.content(file);
+    disk.lose(file);
+    disk.failNextFlush(file::equals);
+    assertThatThrownBy(() -> ActiveFile.rescue(log)).isInstanceOf(LogIoException.class);
+
+    killAndReopen();
+    log.flush();
+
+    assertThat(disk.durableCopy().content(file)).isEqualTo(intact);
   }
 
   @Test

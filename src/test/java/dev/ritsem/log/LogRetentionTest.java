@@ -227,17 +227,29 @@ class LogRetentionTest extends LogFixture {
     assertThat(segmentCount()).isEqualTo(segments);
   }
 
-  @Test
-  void aDamagedSegmentIsAtLeastAsYoungAsItsFile() {
+  @ParameterizedTest
+  @CsvSource({"1, 0", "2, 1000"})
+  void aDamagedSegmentIsAsYoungAsItsFileOrTheNextOneIfItLacksItsEnd(int offset, long laterMs) {
     disk.stampWith(clock::nowMs);
-    log.appendAsLeader(TestBatches.of(NOW_MS - 5_000, "a"), 0);
+    for (int i = 0; i < 3; i++) {
+      log.appendAsLeader(TestBatches.of(NOW_MS - 5_000, "a"), 0);
+    }
     log.roll();
     log.flush();
+    clock.advanceMs(1_000);
+    append("later");
+    clock.advanceMs(1_000);
     assertThat(newestOfFirstSegmentMs()).isEqualTo(NOW_MS - 5_000);
+    int bytes = firstSegment().sizeInBytes() / 3;
 
-    firstSegment().health().verified(List.of(new Damage(new OffsetRange(0, 1), 0, 10)));
+    firstSegment()
+        .health()
+        .verified(
+            List.of(
+                new Damage(
+                    new OffsetRange(offset, offset + 1), offset * bytes, (offset + 1) * bytes)));
 
-    assertThat(newestOfFirstSegmentMs()).isEqualTo(NOW_MS);
+    assertThat(newestOfFirstSegmentMs()).isEqualTo(NOW_MS + laterMs);
   }
 
   @Test

@@ -307,6 +307,19 @@ class WriterEpochTest {
     respond(1, true, 11, 10, 0, 0);
     respond(3, false, 0, 2, 0, 0);
     assertThat(catchUpOf(3).source()).isEqualTo(new BrokerId(2));
+
+    writerEpoch.tick(WriterEpoch.RETRY_MS);
+    assertThat(catchUpOf(3).source()).as("in a retry").isEqualTo(new BrokerId(2));
+  }
+
+  @Test
+  void theOnlyVoterHasNoSourceToCatchUpFrom() {
+    writerEpoch = writerEpoch(IDS.subList(0, 1), List.of());
+
+    respond(1, false, 0, 0, 0, 0);
+    writerEpoch.tick(WriterEpoch.RETRY_MS);
+
+    assertThat(sent).noneMatch(CatchUpRequest.class::isInstance);
   }
 
   @Test
@@ -424,11 +437,15 @@ class WriterEpochTest {
   }
 
   private WriterEpoch writerEpoch(List<StoredIndex> stored) {
+    return writerEpoch(IDS, stored);
+  }
+
+  private WriterEpoch writerEpoch(List<BrokerId> ids, List<StoredIndex> stored) {
     TreeMap<BrokerId, UUID> incarnations = new TreeMap<>();
-    IDS.forEach(id -> incarnations.put(id, incarnation(id.value(), 0)));
+    ids.forEach(id -> incarnations.put(id, incarnation(id.value(), 0)));
     VoterSet voterSet = VoterSet.of(incarnations);
     List<VoteResponse> votes =
-        IDS.stream()
+        ids.stream()
             .map(
                 id ->
                     new VoteResponse(
@@ -446,7 +463,7 @@ class WriterEpochTest {
     log.add(new QuorumEntry(10, 3, Kind.WHOLE, ByteBuffer.allocate(1)));
     return new WriterEpoch(
         WRITER,
-        IDS,
+        ids,
         EPOCH,
         (to, message) -> {
           sent.add(message);

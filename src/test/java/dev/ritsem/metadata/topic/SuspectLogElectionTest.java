@@ -252,6 +252,59 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void theNewDiskOfAnEarlierCandidateLeavesTheEndKnown() {
+    crashAll();
+    replaceDisk(2);
+    replaceDisk(0);
+
+    cluster.reportEnds("a", 0, 100, 0);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+    assertThat(partition().recovery().lost()).isNull();
+  }
+
+  @Test
+  void anAcceptedLossIsNotReportedAgainAfterTheNextCrash() {
+    crash(0);
+    replaceDisk(1);
+    replaceDisk(2);
+    cluster.reportEnds("a", 50, 0, 0);
+    acceptLoss();
+
+    crash(0);
+    cluster.reportEnds("a", 50, 0, 0);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(0));
+    assertThat(partition().recovery().lost()).isNull();
+  }
+
+  @Test
+  void theShortLogOfAStoppedReplicaThatWasOutOfSyncDelaysNoElection() {
+    cluster.fence(2);
+    crash(2);
+    report(2, 10, 50, List.of());
+    cluster.fence(2);
+    crash(0);
+    crash(1);
+
+    cluster.reportEnds("a", 100, 90);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(0));
+  }
+
+  @Test
+  void damageInALogThatIsNoLongerDelaysNoElection() {
+    cluster.fence(2);
+    crash(0);
+    crash(1);
+
+    report(0, 100, 0, List.of());
+    report(1, 100, 0, List.of(DAMAGE));
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(0));
+  }
+
+  @Test
   void aNewDiskIsForgottenWhenEnoughReplicasAreInSyncAgain() {
     crash(0);
     replaceDisk(1);

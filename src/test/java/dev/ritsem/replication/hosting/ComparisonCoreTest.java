@@ -215,6 +215,28 @@ class ComparisonCoreTest {
   }
 
   @Test
+  void aTurnHasAtLeastOneOffset() {
+    core =
+        new ComparisonCore(
+            Occasion.SCRUB, new Portion(OffsetRange.startingAt(0), KEYS), end -> end);
+
+    assertThat(read().scope().offsets()).isEqualTo(new OffsetRange(99, 100));
+  }
+
+  @Test
+  void aScrubLeavesTheKeysThatDidNotFitToItsNextTurn() {
+    core = core(Occasion.SCRUB, new OffsetRange(0, 50));
+    LogDigest some = new LogDigest(COMMON, LogDigest.NOT_COPIED, 500, false, 0, 7);
+    round(some);
+
+    Conclude first =
+        (Conclude)
+            core.computed(LEADER, read(), new TreeMap<>(Map.of(LEADER, some, FOLLOWER, some)));
+
+    assertThat(first.rest()).extracting(Portion::keys).isEqualTo(KEYS.endingAt(500).next());
+  }
+
+  @Test
   void aDifferenceInOneTurnIsConfirmedOverAllOffsets() {
     core = core(Occasion.SCRUB, new OffsetRange(0, 90));
     round(digest(8, 0));

@@ -74,7 +74,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   /** The ranges for which this attempt has found an intact copy. */
   private final List<OffsetRange> restored = new ArrayList<>();
 
-  /** Later records were committed without this replica, or come from the leader just now. */
+  /** The log end, because records above this replica's high watermark may be committed too. */
   private final long readUpTo;
 
   private int patch;
@@ -97,7 +97,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
     this.replica = replica;
     this.log = log;
     this.ended = ended;
-    this.readUpTo = log.highWatermark();
+    this.readUpTo = log.view().logEndOffset();
     this.patches = log.integrity().patches().stream().limit(PATCHES_MAX).toList();
   }
 

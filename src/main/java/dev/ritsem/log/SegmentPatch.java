@@ -52,6 +52,9 @@ public final class SegmentPatch {
   /** Whether the batches were written for an accepted loss on another replica. */
   private boolean hasSubstituteMarkers;
 
+  /** See {@link #copiesLoss}. */
+  private boolean copiesLoss;
+
   /** The first offset that {@link #skipRest} has given up. */
   private long skippedFrom = Long.MAX_VALUE;
 
@@ -114,6 +117,11 @@ public final class SegmentPatch {
         && !hasSubstituteMarkers;
   }
 
+  /** Whether the source has given up records of this range, so that the patch restores not all. */
+  public boolean copiesLoss() {
+    return copiesLoss;
+  }
+
   /** Whether the size of the batches does not rule out that their source was compacted less. */
   boolean mayBeCompactedLess() {
     return !isComplete() || bytes > damage.endPosition() - damage.position();
@@ -139,8 +147,9 @@ public final class SegmentPatch {
       if (batch.baseOffset() >= damage.offsets().to()) {
         nextOffset = damage.offsets().to();
       } else {
-        hasSubstituteMarkers |=
-            batch.isControl() && batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP;
+        boolean hasNoTime = batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP;
+        hasSubstituteMarkers |= batch.isControl() && hasNoTime;
+        copiesLoss |= hasNoTime && (batch.isControl() || batch.isEmpty());
         endOffset = batch.nextOffset();
         nextOffset = endOffset;
         at += batch.sizeInBytes();

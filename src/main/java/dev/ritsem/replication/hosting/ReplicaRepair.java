@@ -202,12 +202,14 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
     for (SegmentPatch one : patches) {
       if (one.isComplete() && one.fits()) {
         logger.info(
-            "{}: repairing offsets {} with {} bytes from other copies",
+            one.copiesLoss()
+                ? "{}: an operator has given up records at offsets {}; copying the remaining {} bytes"
+                : "{}: repairing offsets {} with {} bytes from other copies",
             replica.id().topicPartition(),
             one.offsets(),
             one.sizeInBytes());
         usable.add(one);
-        restored.add(one.offsets());
+        noteRestored(one);
       } else {
         contradicted |= one.isComplete();
       }
@@ -226,6 +228,12 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       return this;
     }
     return contradicted ? readLeader(log.tiering().verifiedUpTo()) : finish(null, patches);
+  }
+
+  private void noteRestored(SegmentPatch replaced) {
+    if (!replaced.copiesLoss()) {
+      restored.add(replaced.offsets());
+    }
   }
 
   private Behavior<Command> onDiscarded(Discarded discarded) {
@@ -282,7 +290,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
           "{}: the records of the other replicas do not fit into this log; copying the whole log from broker {}",
           replica.id().topicPartition(),
           leader);
-      patches.forEach(one -> restored.add(one.offsets()));
+      patches.forEach(this::noteRestored);
       return finish(new LogRepair.Recopy(log), patches);
     }
     getContext()

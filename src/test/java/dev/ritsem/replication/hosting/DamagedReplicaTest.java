@@ -241,6 +241,8 @@ class DamagedReplicaTest {
 
       written.remove(4);
       awaitHealthy(cluster);
+      assertThat(ALL)
+          .allMatch(id -> cluster.repairMetrics(id).recent(cluster.clock.nowMs()).isEmpty());
     }
   }
 

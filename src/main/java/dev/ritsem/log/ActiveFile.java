@@ -4,12 +4,16 @@ import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file of a log's active segment, which another process may remove or replace while it is open.
  * Appends then still succeed, but into a file that no start finds. All methods block.
  */
 public final class ActiveFile {
+  private static final Logger LOG = LoggerFactory.getLogger(ActiveFile.class);
+
   private ActiveFile() {}
 
   /**
@@ -91,7 +95,11 @@ public final class ActiveFile {
         if (file.hasWorseReplacement(active.sizeInBytes())) {
           file.setReplacementAside(log.integrity().newAsideDirectory());
         }
-        file.restoreIfRemoved();
+        if (file.restoreIfRemoved()) {
+          LOG.error(
+              "{} was removed or replaced while it was in use; wrote it back from the open file. Check what changes the files of this node",
+              file.path());
+        }
       }
     } catch (IOException e) {
       log.noteIfFailedFlush(e);

@@ -91,16 +91,22 @@ final class SegmentFile {
     Removal.setAside(disk, path, directory.resolve(path.getFileName()));
   }
 
-  /** Copies the open file to its name if no file has that name any more. */
-  synchronized void restoreIfRemoved() throws IOException {
+  /**
+   * Copies the open file to its name if no file has that name any more.
+   *
+   * @return whether it did
+   */
+  synchronized boolean restoreIfRemoved() throws IOException {
     DiskFile removed = open;
-    if (removed != null && !disk.exists(path)) {
-      disk.createDirectories(Objects.requireNonNull(path.getParent()));
-      try (DiskFile restored = disk.open(path)) {
-        FileRanges.copy(removed, 0, removed.size(), restored, 0);
-        restored.force();
-      }
+    if (removed == null || disk.exists(path)) {
+      return false;
     }
+    disk.createDirectories(Objects.requireNonNull(path.getParent()));
+    try (DiskFile restored = disk.open(path)) {
+      FileRanges.copy(removed, 0, removed.size(), restored, 0);
+      restored.force();
+    }
+    return true;
   }
 
   /** The writer needs the file no more. */

@@ -191,8 +191,12 @@ final class FaultBudget {
       return false;
     }
     BitSet lost = before.intact();
-    boolean knewEnd =
-        lost.length() >= partition.log().endOffset() || survivors(partition, victim).knowsEnd();
+    // A log whose records have all expired has its end in the name of its segment.
+    long end =
+        lost.isEmpty()
+            ? partition.scanner(victim).activeBaseOffset(cluster.machine(victim).disk())
+            : lost.length();
+    boolean knewEnd = end >= partition.log().endOffset() || survivors(partition, victim).knowsEnd();
     CrashSurvivors survivors = partition.survivors(victim, after);
     BitSet own = survivors.offsets();
     if (victimCounts) {

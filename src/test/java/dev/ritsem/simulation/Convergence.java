@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.quorum.VoterFiles;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
@@ -130,6 +131,12 @@ final class Convergence {
       // These bytes are not part of the log, and the next append overwrites them.
       files.garbage().removeIf(garbage -> garbage.afterOffset() == view.logEndOffset());
     }
+    // A misplaced copy of later batches can hide that garbage lies among deleted records.
+    SimulatedDisk disk = cluster.machine(broker).disk();
+    files
+        .garbage()
+        .removeIf(
+            garbage -> SegmentScanner.intactFrom(disk, garbage.file()) <= view.logStartOffset());
     // Like garbage, a damaged base offset is not repaired below the log start offset.
     return files.uncommitted().stream()
             .anyMatch(batch -> batch.nextOffset() > view.logStartOffset())

@@ -7,6 +7,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
@@ -245,7 +246,16 @@ final class FaultBudget {
   private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {
     return brokers.stream()
         .filter(broker -> partition.files(broker).garbage().isEmpty())
-        .anyMatch(broker -> partition.log().firstMissingIn(copies(partition, List.of(broker))) < 0);
+        .anyMatch(broker -> lacked(partition, broker).isEmpty());
+  }
+
+  /** Records whose deletion was requested count until it has succeeded. */
+  private BitSet lacked(ObservedPartition partition, BrokerId broker) {
+    CommittedLog log = partition.log();
+    boolean isPending = partition.deletedBefore() < log.deletionRequestedBefore();
+    BitSet lacked = log.requiredFrom(isPending ? protectedFrom(partition) : log.deletableBefore());
+    lacked.andNot(copies(partition, List.of(broker)));
+    return lacked;
   }
 
   /**

@@ -199,6 +199,22 @@ final class SegmentScanner {
     return batches;
   }
 
+  /** The first offset of the valid, ordered batches that end a file; the largest one if none do. */
+  static long intactFrom(SimulatedDisk disk, Path file) {
+    byte[] content = content(disk, file);
+    int end = content.length;
+    long from = Long.MAX_VALUE;
+    for (var stored : new TreeMap<>(batchesIn(content)).descendingMap().entrySet()) {
+      StoredBatch batch = stored.getValue();
+      if (stored.getKey() + batch.sizeInBytes() != end || batch.nextOffset() > from) {
+        break;
+      }
+      end = stored.getKey();
+      from = batch.baseOffset();
+    }
+    return from;
+  }
+
   static byte[] content(SimulatedDisk disk, Path file) {
     try {
       return disk.content(file);

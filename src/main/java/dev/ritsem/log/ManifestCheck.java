@@ -130,7 +130,7 @@ final class ManifestCheck {
     // Newest first, because each one that goes leaves a gap behind the one before it.
     for (Segment segment :
         List.copyOf(segments.headMap(segments.lastKey(), false).descendingMap().values())) {
-      if (isOffloadedBeforeGap(segment)) {
+      if (isReleasedBeforeGap(segment)) {
         setAside(segment.baseOffset());
       }
     }
@@ -171,12 +171,16 @@ final class ManifestCheck {
         && endOfBatches(earlier) == known.endOffset();
   }
 
-  /** An interrupted retention leaves no gap, and readers must find the remote records of one. */
-  private boolean isOffloadedBeforeGap(Segment segment) throws IOException {
-    long nextBase = Math.min(segments.higherKey(segment.baseOffset()), manifest.localStartOffset());
-    return segment.baseOffset() < nextBase
-        && nextBase > manifest.logStartOffset()
-        && endOfBatches(segment) < nextBase;
+  /**
+   * An interrupted retention leaves no gap. Readers must find the remote records of one, and the
+   * state of the producers must not be computed across it.
+   */
+  private boolean isReleasedBeforeGap(Segment segment) throws IOException {
+    long nextBase = segments.higherKey(segment.baseOffset());
+    long end = Math.min(nextBase, manifest.localStartOffset());
+    return segment.baseOffset() < end
+        && (end == nextBase || end > manifest.logStartOffset())
+        && endOfBatches(segment) < end;
   }
 
   /** A sealed segment ends where the manifest says, also if the later ones are lost. */

@@ -94,7 +94,8 @@ class ManifestCheckTest extends LogFixture {
 
     openWith(LogManifest.startingAt(4));
 
-    assertThat(closed(1).baseOffset()).isEqualTo(4);
+    assertThat(closed(0).baseOffset()).isEqualTo(4);
+    assertThat(log.integrity().isSuspect()).isFalse();
   }
 
   @Test
@@ -258,6 +259,15 @@ class ManifestCheckTest extends LogFixture {
 
     assertThat(log.view().localLogStartOffset()).isEqualTo(4);
     assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  @Test
+  void anOldCopyOfAnExpiredSegmentDoesNotPrecedeTheLog() {
+    disk.lose(segment(2));
+
+    openOffloadedUpToOffset4(4);
+
+    assertThat(closed(0).baseOffset()).isEqualTo(4);
   }
 
   @Test

@@ -43,7 +43,7 @@ final class SegmentLookup {
       return next.position();
     }
     if (floor == null) {
-      return scan(segment, scanner(segment, file, 0, limit), offset);
+      return scan(segment, scanner(segment, file, 0, limit), segment.baseOffset(), offset);
     }
     ByteBuffer neighbourhood = HEADERS.get().clear().slice(0, LOOKUP_BYTES);
     BatchScanner batches = segment.scanner(file, start, limit, neighbourhood);
@@ -52,11 +52,11 @@ final class SegmentLookup {
         || !batches.next()
         || (batches.position() == start && batches.batch().lastOffset() != floor.lastOffset())) {
       segment.indexIsDamaged();
-      return scan(segment, scanner(segment, file, 0, limit), offset);
+      return scan(segment, scanner(segment, file, 0, limit), segment.baseOffset(), offset);
     }
     return batches.batch().lastOffset() >= offset
         ? batches.position()
-        : scan(segment, batches, offset);
+        : scan(segment, batches, batches.batch().nextOffset(), offset);
   }
 
   /**
@@ -153,13 +153,19 @@ final class SegmentLookup {
         : null;
   }
 
-  private static int scan(Segment segment, BatchScanner batches, long offset) throws IOException {
+  /**
+   * @param fromOffset where the scanner's next batch begins unless there is a gap
+   */
+  private static int scan(Segment segment, BatchScanner batches, long fromOffset, long offset)
+      throws IOException {
+    long expectedOffset = fromOffset;
     while (batches.next()) {
       if (batches.batch().lastOffset() >= offset) {
-        return batches.batch().baseOffset() <= offset
+        return batches.batch().baseOffset() <= expectedOffset
             ? batches.position()
             : positionAfterGap(segment, batches);
       }
+      expectedOffset = batches.batch().nextOffset();
     }
     if (!batches.isAtEnd()) {
       segment.health().suspect();

@@ -169,15 +169,16 @@ class LogDamageTest extends TwinLogFixture {
   }
 
   /** The lookup passes over older batches without verifying them. */
-  @Test
-  void aDamagedBaseOffsetIsNotServedInPlaceOfAFreshBatch() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void aDamagedBaseOffsetIsNotServedInPlaceOfAFreshBatch(int raisedBy) throws IOException {
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
     clock.advanceMs(2_000);
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "newest"), 2);
     Path active = segments().get(segments().size() - 1);
-    disk.put(active, ByteBuffer.wrap(disk.content(active)).putLong(0, RECORDS + 8).array());
+    disk.put(active, ByteBuffer.wrap(disk.content(active)).putLong(0, RECORDS + raisedBy).array());
 
     assertThatThrownBy(() -> log.view().read(RECORDS + 1, 300, true, Long.MAX_VALUE))
         .hasMessageContaining("damaged");

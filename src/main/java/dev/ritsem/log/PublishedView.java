@@ -445,14 +445,15 @@ record PublishedView(
   @Override
   public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
     List<AbortedTransaction> overlapping = new ArrayList<>();
-    if (fromOffset < segments.get(0).baseOffset()) {
+    long localOffset = segments.get(0).baseOffset();
+    if (fromOffset < localOffset) {
       if (lacksRemoteProducers()) {
         throw new WireException(
             ErrorCode.KAFKA_STORAGE_ERROR,
             "The transactions of partition %s are being restored from remote storage on this broker"
                 .formatted(source.name()));
       }
-      overlapping.addAll(remote().abortedTransactions(fromOffset, upToOffset));
+      overlapping.addAll(remote().abortedTransactions(fromOffset, upToOffset, localOffset));
     }
     for (int index = Math.max(0, floor(fromOffset)); index < segments.size(); index++) {
       TransactionIndex transactions = segments.get(index).transactionIndex();

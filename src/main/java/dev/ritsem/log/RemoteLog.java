@@ -55,8 +55,13 @@ public interface RemoteLog {
   /** Downloads records for {@link #read}; completes when that can return some, or fails. */
   CompletionStage<Void> fetch(long offset, int maxBytes);
 
-  /** The aborted transactions that overlap a range. */
-  List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset);
+  /**
+   * The aborted transactions that overlap a range.
+   *
+   * @param localOffset the caller has the markers from this offset on
+   * @throws WireException REPLICA_NOT_AVAILABLE unless the earlier markers are known
+   */
+  List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset, long localOffset);
 
   /**
    * Finds the first record from an offset on that is not older than the timestamp.
@@ -136,7 +141,8 @@ public interface RemoteLog {
     }
 
     @Override
-    public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
+    public List<AbortedTransaction> abortedTransactions(
+        long fromOffset, long upToOffset, long localOffset) {
       throw notAvailable();
     }
 

@@ -76,12 +76,18 @@ final class RemoteReader {
     return cache.read(id(segment), offset, maxBytes, atLeastOneBatch, upToOffset);
   }
 
-  /** The aborted transactions that overlap the part in memory; null if they have to be fetched. */
+  /**
+   * The aborted transactions that overlap the part in memory; null unless the markers before {@code
+   * localOffset} are known.
+   */
   @Nullable List<AbortedTransaction> aborted(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
+      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset, long localOffset) {
     RemoteBatches part = cache.find(id(segment), offset);
     Aborted known = part == null ? null : part.aborted();
-    return known == null || known.isOutdated(segments) ? null : known.transactions();
+    // A follower can begin after segments that it has not heard of yet.
+    return known == null || known.isOutdated(segments) || known.searchedUpTo() < localOffset
+        ? null
+        : known.transactions();
   }
 
   /**

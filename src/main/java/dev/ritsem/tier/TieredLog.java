@@ -251,10 +251,11 @@ final class TieredLog implements RemoteLog {
   }
 
   @Override
-  public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
+  public List<AbortedTransaction> abortedTransactions(
+      long fromOffset, long upToOffset, long localOffset) {
     RemoteSegments copied = loaded();
     List<AbortedTransaction> known =
-        reader.aborted(copied, segmentWith(copied, fromOffset), fromOffset);
+        reader.aborted(copied, segmentWith(copied, fromOffset), fromOffset, localOffset);
     if (known == null) {
       throw new WireException(
           ErrorCode.REPLICA_NOT_AVAILABLE,

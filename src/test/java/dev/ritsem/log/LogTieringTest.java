@@ -76,7 +76,8 @@ class LogTieringTest extends LogFixture {
     }
 
     @Override
-    public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
+    public List<AbortedTransaction> abortedTransactions(
+        long fromOffset, long upToOffset, long localOffset) {
       return List.of();
     }
 

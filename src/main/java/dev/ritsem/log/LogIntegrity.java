@@ -184,11 +184,6 @@ public final class LogIntegrity {
     return diverged;
   }
 
-  /** Whether the offsets lie in a gap between two batches of a segment. Blocks. */
-  public boolean isGap(OffsetRange offsets) {
-    return log.published().baseOffsetOfBatchWith(offsets.from()) >= offsets.to();
-  }
-
   public void setDiverged(@Nullable OffsetRange offsets) {
     if (!Objects.equals(offsets, diverged)) {
       diverged = offsets;

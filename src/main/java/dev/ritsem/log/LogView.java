@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -147,6 +148,15 @@ public interface LogView {
    * -1.
    */
   OffsetAndEpoch endOffsetFor(int leaderEpoch);
+
+  /**
+   * Whether compaction has left no batch with any of these offsets. May read some headers.
+   *
+   * @throws dev.ritsem.log.disk.LogIoException if the file cannot be read
+   */
+  default boolean isGap(OffsetRange offsets) {
+    return false;
+  }
 
   /** The epoch in force at an offset; -1 if that is not known. */
   int epochAt(long offset);

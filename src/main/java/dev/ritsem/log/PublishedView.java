@@ -16,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -303,21 +304,48 @@ record PublishedView(
     return SegmentLookup.positionOf(segments.get(index), file, offset, limit);
   }
 
+  @Override
+  public boolean isGap(OffsetRange offsets) {
+    if (!source.config().get().compacts() || offsets.from() < localLogStartOffset()) {
+      return false;
+    }
+    for (int index = floor(offsets.from()); index < segments.size(); index++) {
+      OptionalLong next = baseOffsetFrom(index, offsets.from());
+      if (next.isPresent()) {
+        return next.getAsLong() >= offsets.to();
+      }
+      if (segments.get(index).health().isSuspect()) {
+        break;
+      }
+    }
+    return false;
+  }
+
   /** Where the batch or the damaged range with a local offset begins. Blocks. */
   long baseOffsetOfBatchWith(long offset) {
-    int index = floor(offset);
+    return baseOffsetFrom(floor(offset), offset).orElse(offset);
+  }
+
+  /** Where a segment's first batch or damaged range begins that ends after an offset. */
+  private OptionalLong baseOffsetFrom(int index, long offset) {
     Segment segment = segments.get(index);
     Damage damage = segment.health().damageFrom(offset);
-    if (damage != null && damage.offsets().from() <= offset) {
-      return damage.offsets().from();
+    if (damage != null && damage.offsets().from() <= Math.max(offset, segment.baseOffset())) {
+      return OptionalLong.of(damage.offsets().from());
     }
     try {
       DiskFile file = open(index);
       try {
-        int position = SegmentLookup.positionOf(segment, file, offset, bytesOf(index));
+        int position =
+            SegmentLookup.positionOf(
+                segment, file, Math.max(offset, segment.baseOffset()), bytesOf(index));
+        if (damage != null
+            && (position == SegmentLookup.NOT_FOUND || position > damage.position())) {
+          return OptionalLong.of(damage.offsets().from());
+        }
         return position == SegmentLookup.NOT_FOUND
-            ? offset
-            : SegmentLookup.baseOffset(file, position);
+            ? OptionalLong.empty()
+            : OptionalLong.of(SegmentLookup.baseOffset(file, position));
       } finally {
         segment.file().release();
       }

@@ -2,6 +2,7 @@ package dev.ritsem.replication.role;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordsSlice;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
@@ -67,6 +68,9 @@ public final class LeaderResponse {
               || end.offset() < request.fetchOffset())) {
         return diverging(request, end.leaderEpoch(), end.offset());
       }
+      if (endsInUnknownEpoch(view, request, end.offset())) {
+        return diverging(request, end.leaderEpoch(), request.seenHighWatermark());
+      }
     }
     if (request.fetchOffset() < view.logStartOffset() || hasUnverifiableRecords(view, request)) {
       return diverging(request, UNKNOWN_EPOCH, view.logStartOffset());
@@ -74,6 +78,17 @@ public final class LeaderResponse {
     return request.fetchOffset() > view.logEndOffset()
         ? diverging(request, UNKNOWN_EPOCH, view.logEndOffset())
         : null;
+  }
+
+  /**
+   * Whether the follower's log ends with uncommitted records in a gap before the next epoch. A log
+   * that was copied after a compaction does not know where in the gap that epoch began.
+   */
+  private static boolean endsInUnknownEpoch(
+      LogView view, FollowerFetchRequest request, long epochEnd) {
+    return request.lastFetchedEpoch() < view.latestEpoch()
+        && request.seenHighWatermark() < request.fetchOffset()
+        && view.isGap(new OffsetRange(request.fetchOffset() - 1, epochEnd));
   }
 
   /**

@@ -168,7 +168,8 @@ class FollowerResponsesTest {
   @CsvSource({"compact, 12, true", "compact, 11, false", "delete, 12, false"})
   void aCompactedLogWithoutABatchAtTheDisputedOffsetsStartsOver(
       String policy, long nextBatch, boolean startsOver) throws IOException {
-    following.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of(policy)));
+    log.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of(policy)));
+    following.reconfigure(log.config());
     commit(0);
     ByteBuffer misplaced = log.view().read(0, 1, true, 1).records().toByteBuffer();
     RecordBatch.at(misplaced, 0).assign(nextBatch, 0);

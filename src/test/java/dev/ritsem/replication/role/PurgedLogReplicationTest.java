@@ -66,6 +66,23 @@ class PurgedLogReplicationTest {
   }
 
   @Test
+  void aLeaderThatHasCopiedAGapDoesNotVouchForUncommittedRecordsInIt() {
+    Replica original = new Replica();
+    original.put("kept", "0");
+    follower.follow(original, ALL);
+    follower.log.appendAsLeader(TestBatches.of(clock.nowMs(), "abandoned"), 0);
+    original.epoch = 1;
+    original.put("replaced", "1");
+    original.put("replaced", "2");
+    original.purge();
+    leader.follow(original, ALL);
+
+    follower.follow(leader, ALL);
+
+    assertThat(follower.read(0)).isEqualTo(leader.read(0));
+  }
+
+  @Test
   void aFollowerThatHasMissedAPurgedMarkerStartsOver() {
     leader.append(Batches.transactional(5, 0, 0, "aborted").buffer());
     follower.follow(leader, ALL);
@@ -228,6 +245,7 @@ class PurgedLogReplicationTest {
   }
 
   private final class Replica {
+    int epoch;
     private final SimulatedDisk disk;
     private Log log;
 
@@ -266,7 +284,7 @@ class PurgedLogReplicationTest {
     }
 
     void append(ByteBuffer batch) {
-      log.appendAsLeader(TestBatches.validated(batch, clock.nowMs()), 0);
+      log.appendAsLeader(TestBatches.validated(batch, clock.nowMs()), epoch);
       log.advanceHighWatermark(Long.MAX_VALUE);
     }
 
@@ -294,7 +312,7 @@ class PurgedLogReplicationTest {
       RecordingOwner owner = new RecordingOwner();
       FollowerLink link = new FollowerLink();
       FollowerReplica following =
-          new FollowerReplica(log, new LeaderEpoch(0), CONFIG, 1, owner, role -> link);
+          new FollowerReplica(log, new LeaderEpoch(1), CONFIG, 1, owner, role -> link);
       following.connectionChanged(true);
       boolean hasMore = true;
       for (int responses = 0; hasMore && responses < responsesMax; responses++) {

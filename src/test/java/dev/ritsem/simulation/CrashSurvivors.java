@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** The committed records that one replica is certain to keep if it crashes now. */
 final class CrashSurvivors {
@@ -44,12 +45,22 @@ final class CrashSurvivors {
       StoredBatch next = position < 0 ? null : StoredBatch.at(bytes, position);
       if (next != null && isOffsetConfirmed(bytes, garbage, position)) {
         missing.clear((int) garbage.afterOffset(), (int) next.baseOffset());
-      } else if (garbage.afterOffset() >= kept || (next != null && next.baseOffset() >= kept)) {
+      } else if (garbage.afterOffset() >= kept || endOf(garbage, next, files) >= kept) {
         missing.set((int) Math.max(garbage.afterOffset(), kept));
       }
     }
     int cut = missing.nextSetBit(0);
     return cut < 0 ? files.intact() : files.intact().get(0, cut);
+  }
+
+  /** The offset after garbage, if that may hide the end of the log; otherwise -1. */
+  private long endOf(Garbage garbage, @Nullable StoredBatch next, ScannedReplica files) {
+    if (next != null) {
+      return next.baseOffset();
+    }
+    return SegmentScanner.baseOffsetOf(garbage.file()) == scanner.activeBaseOffset(disk)
+        ? files.intact().nextSetBit((int) garbage.afterOffset())
+        : -1;
   }
 
   /** Whether the replica keeps the last committed record, or would miss it. */

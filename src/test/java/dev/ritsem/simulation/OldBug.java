@@ -332,7 +332,12 @@ enum OldBug {
       new SourceEdit(
           "replication.role.FollowerReplica",
           "&& reportedHighWatermark < log.view().highWatermark()",
-          "&& false"));
+          "&& false"),
+      new SourceEdit(
+          "replication.role.LeaderResponse",
+          "return diverging(request, UNKNOWN_EPOCH, view.logStartOffset());",
+          "return diverging(request, UNKNOWN_EPOCH, hasUnverifiableRecords(view, request)"
+              + " ? request.seenHighWatermark() : view.logStartOffset());"));
 
   @SuppressWarnings("ImmutableEnumChecker")
   private final Predicate<ClusterScenario> affected;

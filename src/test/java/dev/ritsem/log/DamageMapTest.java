@@ -260,6 +260,13 @@ class DamageMapTest {
         .isEqualTo(Objects.requireNonNullElse(intact, ""));
   }
 
+  /** The last confirmed batch is 101, and ends 138 bytes before the batches in question. */
+  @ParameterizedTest
+  @CsvSource({"240 241, 100 101 102 240 241", "241 242, 100 101 102"})
+  void damageHidesNoMoreOffsetsThanItHasBytes(String later, String intact) throws IOException {
+    assertThat(intact(segment("100 101 102 103? " + later), OPEN, BASE)).isEqualTo(intact);
+  }
+
   @Test
   void aLengthThatNoProducerCanHaveSentHidesNoBatch() throws IOException {
     assertThat(intact(lengthened(segment("100! 101 102"), 0, 1 << 20), OPEN, BASE))

@@ -99,6 +99,7 @@ class LogDigestsTest {
     assertThat(run(reading)).isEqualTo(LogWork.End.OVERTAKEN);
     assertThat(log.integrity().isSuspect()).isFalse();
     assertThat(log.digests().isReading()).isFalse();
+    assertThat(run(begin(log, state(5)).orElseThrow())).as("the next").isEqualTo(LogWork.End.DONE);
   }
 
   @Test

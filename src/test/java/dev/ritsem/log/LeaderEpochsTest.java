@@ -27,6 +27,11 @@ class LeaderEpochsTest {
   }
 
   @Test
+  void dropsTheEpochsThatThePartitionNeverHad() {
+    assertThat(EPOCHS.upTo(4)).isEqualTo(LeaderEpochs.NONE.with(2, 10).with(4, 20));
+  }
+
+  @Test
   void returnsTheBeginningForEpochsBeforeTheFirst() {
     assertThat(EPOCHS.endOffsetFor(1, 50)).isEqualTo(new OffsetAndEpoch(10, 1));
   }

@@ -277,6 +277,7 @@ class LogTieringTest extends LogFixture {
     assertThat(replica.view().localLogStartOffset()).isEqualTo(start.startOffset());
     assertThat(replica.view().logEndOffset()).isEqualTo(start.startOffset());
     assertThat(replica.view().highWatermark()).isEqualTo(start.startOffset());
+    assertThat(replica.recoveryPoint()).isEqualTo(start.startOffset());
     assertThat(replica.view().epochAt(0)).isEqualTo(3);
     assertThat(replica.producers()).hasSize(1);
     replica.abandon();

@@ -1,8 +1,10 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.ControlRecordType;
@@ -21,6 +23,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** After a truncation, nothing that was derived from the removed records remains. */
 class LogTruncationTest extends LogFixture {
   private static final long PRODUCER = 7;
+
+  @Test
+  void aTruncationThatFailsLowersTheConfirmedEnd() {
+    fill(10);
+    disk.refuseForce(true);
+
+    assertThatThrownBy(() -> log.truncateTo(4)).isInstanceOf(BrokenLogException.class);
+
+    assertThat(log.integrity().confirmedEnd()).isEqualTo(4);
+  }
 
   @Test
   void theDeletionOfAMissingSegmentSparesALaterOneOfItsName() {

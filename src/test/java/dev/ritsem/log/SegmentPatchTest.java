@@ -231,6 +231,7 @@ class SegmentPatchTest extends LogFixture {
     SegmentPatch patch = log.integrity().patches().get(0);
     add(patch, batch(11));
     apply(patch);
+    disk.restore(disk.durableCopy());
     log = open(new OpenState(isClean, 13, 0, 13));
 
     assertThat(log.integrity().damage()).isEmpty();

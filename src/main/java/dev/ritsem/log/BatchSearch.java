@@ -29,6 +29,9 @@ final class BatchSearch {
   /** Record values can be full of forged headers, each of which claims the rest of the segment. */
   private long searchedBytes;
 
+  /** No byte is searched twice for the end of a batch, so that the effort stays linear. */
+  private int triedUpTo;
+
   private BatchSearch(DiskFile file, long segmentBase, SegmentBounds bounds) throws IOException {
     this.file = file;
     this.bounds = bounds;
@@ -86,7 +89,7 @@ final class BatchSearch {
     int first = nextBatch(position + 1, limit);
     long kept = bounds.keptOffset();
     if (first == limit) {
-      return first;
+      return hasReasonToEndAt(header, statedEnd) ? limit : endBeyond(header, position, limit);
     }
     // A producer can give a prefix the checksum of the whole batch, and then wait for a fault.
     int checked =
@@ -107,6 +110,15 @@ final class BatchSearch {
       at = nextBatch(batches.endPosition(), limit);
     }
     return limit;
+  }
+
+  /** Where a batch ends whose length is too small, by its checksum; else its stated end. */
+  private int endBeyond(RecordBatch header, int position, int statedEnd) throws IOException {
+    if (statedEnd < triedUpTo) {
+      return statedEnd;
+    }
+    triedUpTo = nextBatch(statedEnd, end);
+    return Math.max(statedEnd, endByChecksum(header, position, triedUpTo));
   }
 
   /**

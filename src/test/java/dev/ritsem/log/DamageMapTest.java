@@ -268,6 +268,11 @@ class DamageMapTest {
   }
 
   @Test
+  void aBatchWithAShortenedLengthStillConfirmsTheNextOffset() throws IOException {
+    assertThat(intact(lengthened(segment("100 101 102"), 69, -4), OPEN, BASE)).isEqualTo("100 102");
+  }
+
+  @Test
   void aLengthThatNoProducerCanHaveSentHidesNoBatch() throws IOException {
     assertThat(intact(lengthened(segment("100! 101 102"), 0, 1 << 20), OPEN, BASE))
         .isEqualTo("101 102");

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.testing.OldMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -294,6 +296,7 @@ class ManifestCheckTest extends LogFixture {
             0, 0, END, 0, manifest.epochs(), sealed, List.of(0L), LogManifest.NO_REPLAY));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
+    assertThat(closed(0).isSizeKnown()).isFalse();
   }
 
   @Test
@@ -334,6 +337,86 @@ class ManifestCheckTest extends LogFixture {
             0, 6, END, 0, manifest.epochs(), List.of(), List.of(), LogManifest.NO_REPLAY));
 
     assertThat(log.view().localLogStartOffset()).isEqualTo(6);
+  }
+
+  @Test
+  void anOldCopyOfATruncatedSegmentIsSetAside() throws IOException {
+    disk.put(segment(4), OldMessages.join(disk.content(segment(4)), disk.content(segment(6))));
+
+    openWith(manifest(END, 2));
+
+    assertThat(log.published().segments()).map(Segment::baseOffset).containsExactly(0L, 2L, 4L);
+    assertThat(values(0)).hasSize((int) END);
+  }
+
+  @Test
+  void aSealedSegmentDoesNotBecomeTheActiveOne() {
+    disk.lose(segment(6));
+
+    openWith(manifest);
+
+    assertThat(log.published().segments()).map(Segment::baseOffset).endsWith(4L, 6L);
+    assertNoFileStaysOpen();
+  }
+
+  @Test
+  void theEmptyFileOfAMissingSegmentIsNoGapAfterTheJournalIsLost() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    disk.put(segment(2), new byte[0]);
+
+    openWith(LogManifest.lost(0));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+  }
+
+  @Test
+  void aRepairedSegmentLacksNothing() {
+    openWith(unsealed(0, END, List.of(2L)));
+
+    assertThat(closed(1).isSizeKnown()).isTrue();
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "compact, 9, 5, 3, 0",
+    "compact, 7, 5, 3, 7",
+    "delete,  9, 5, 3, 7",
+    "compact, 9, 0, 3, 7",
+    "compact, 9, 5, 0, 7"
+  })
+  void anOldCopyOfACompactedLogMayEndWithRecordsThatALaterEpochHasReplaced(
+      String policy, long checkpoint, long generation, int laterEpoch, long highWatermark) {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of(policy));
+    List<OffsetAndEpoch> epochs =
+        List.of(new OffsetAndEpoch(0, 0), new OffsetAndEpoch(8, laterEpoch));
+    LogManifest newer =
+        new LogManifest(
+            0, 0, END, 0, epochs, manifest.segments(), List.of(), LogManifest.NO_REPLAY);
+
+    log = open(new OpenState(true, END, 0, checkpoint).with(newer.withGeneration(generation), 3));
+
+    assertThat(log.highWatermark()).isEqualTo(highWatermark);
+  }
+
+  @Test
+  void withoutItsEpochFileALogBeginsWhereTheManifestSays() {
+    disk.lose(segment(0));
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+
+    openWith(unsealed(2, 2, List.of()));
+
+    assertThat(closed(0).baseOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void theSnapshotBeforeADamagedSegmentStays() {
+    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+    Stream.of(0, 2).forEach(baseOffset -> disk.lose(segment(baseOffset)));
+
+    openWith(new LogManifest(0, 4, END, 0, manifest.epochs(), List.of(), List.of(), 4));
+
+    assertThat(closed(0).health().lacksSnapshot()).isFalse();
   }
 
   private void openWith(LogManifest journaled) {

@@ -64,8 +64,14 @@ final class LogSelection {
   }
 
   private static boolean mayReplace(LogReport report, LogReport candidate, int uncleanEpoch) {
-    return report.continues(candidate)
-        || report.hasCommittedAfter(Math.max(candidate.lastEpoch(), uncleanEpoch - 1));
+    // A log whose records are all deleted has no epoch that could expose another history.
+    boolean isComparable =
+        !candidate.epochs().isEmpty()
+            || candidate.isShort()
+            || report.highWatermark() >= candidate.endOffset();
+    return isComparable
+        && (report.continues(candidate)
+            || report.hasCommittedAfter(Math.max(candidate.lastEpoch(), uncleanEpoch - 1)));
   }
 
   /** The offset before which any of the replicas has deleted the records. */

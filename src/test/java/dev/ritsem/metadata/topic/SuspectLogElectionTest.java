@@ -98,6 +98,22 @@ class SuspectLogElectionTest {
         .contains(longer);
   }
 
+  @ParameterizedTest
+  @CsvSource({"63, 0, false", "64, 0, true", "63, 70, true"})
+  void aLogContinuesDeletedRecordsOnlyIfItKnowsThatTheyWereCommitted(
+      long highWatermark, long requiredEnd, boolean wins) {
+    LogReport emptied =
+        new LogReport(
+            new BrokerId(0), 1, 6, 64, 64, 64, List.of(), requiredEnd, List.of(), null, false);
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
+    LogReport stopped =
+        new LogReport(
+            new BrokerId(1), 1, 6, 0, highWatermark, 74, epochs, 0, List.of(), null, false);
+
+    assertThat(LogSelection.best(List.of(emptied, stopped), List.of(emptied.broker()), 0))
+        .contains(wins ? stopped : emptied);
+  }
+
   @Test
   void aCandidateFromABackupLosesToCommittedRecordsOfANewerEpoch() {
     LogReport restored = logWithEpochs(0, 100, new OffsetAndEpoch(0, 3));

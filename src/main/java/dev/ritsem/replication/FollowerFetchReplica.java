@@ -92,9 +92,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.StartMoved) {
         tellOwner(follower, request);
-      } else if (answer instanceof FollowerFetchResponse.Purged
-          && !log.integrity().damage().isEmpty()
-          && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH) {
+      } else if (discardsUncontradicted(answer, request) && !log.integrity().damage().isEmpty()) {
         // The follower keeps its log while the leader may need it for a repair.
         return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
@@ -107,6 +105,15 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       }
       return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
     }
+  }
+
+  /** Whether a response makes the follower give up records that may be committed ones. */
+  private static boolean discardsUncontradicted(
+      FollowerFetchResponse response, FollowerFetchRequest request) {
+    return response instanceof FollowerFetchResponse.Diverging diverging
+        ? diverging.isUnsureOf(request.lastFetchedEpoch(), request.fetchOffset())
+        : response instanceof FollowerFetchResponse.Purged
+            && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH;
   }
 
   /** Only an open log has a follower truncate: opening checks that no records are missing. */

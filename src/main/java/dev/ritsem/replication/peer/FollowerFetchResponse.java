@@ -95,6 +95,14 @@ public sealed interface FollowerFetchResponse {
    */
   record Diverging(TopicId topicId, int partition, int leaderEpoch, int epoch, long endOffset)
       implements FollowerFetchResponse {
+    /**
+     * Whether the epochs show no difference from a log with this end. Compaction has then removed
+     * the batches that would tell, and the follower gives up its uncommitted records.
+     */
+    public boolean isUnsureOf(int lastEpoch, long logEndOffset) {
+      return epoch >= 0 && epoch == lastEpoch && endOffset >= logEndOffset;
+    }
+
     @Override
     public boolean endsFetch() {
       return true;

@@ -391,7 +391,14 @@ public final class FollowerReplica implements ReplicaRole {
   private void truncate(FollowerFetchResponse.Diverging response) {
     LogView before = log.view();
     Repair repair = FollowerTruncation.repair(before, response);
-    if (repair instanceof Repair.StartAt start) {
+    if (response.isUnsureOf(before.latestEpoch(), before.logEndOffset())) {
+      logger.info(
+          "{}: compaction on the leader removed the end of epoch {}; setting the records from offset {} aside and replicating them again",
+          log.id().topicPartition(),
+          response.epoch(),
+          before.highWatermark());
+      truncate(() -> log.setAsideFrom(before.highWatermark()));
+    } else if (repair instanceof Repair.StartAt start) {
       logger.warn(
           "{}: the log ends at offset {}, and the leader's begins at {}; replacing the whole log",
           log.id().topicPartition(),

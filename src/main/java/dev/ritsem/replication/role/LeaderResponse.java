@@ -65,11 +65,9 @@ public final class LeaderResponse {
       OffsetAndEpoch end = view.endOffsetFor(request.lastFetchedEpoch());
       if (end.leaderEpoch() != UNKNOWN_EPOCH
           && (end.leaderEpoch() < request.lastFetchedEpoch()
-              || end.offset() < request.fetchOffset())) {
+              || end.offset() < request.fetchOffset()
+              || endsInUnknownEpoch(view, request, end.offset()))) {
         return diverging(request, end.leaderEpoch(), end.offset());
-      }
-      if (endsInUnknownEpoch(view, request, end.offset())) {
-        return diverging(request, end.leaderEpoch(), request.seenHighWatermark());
       }
     }
     if (request.fetchOffset() < view.logStartOffset() || hasUnverifiableRecords(view, request)) {

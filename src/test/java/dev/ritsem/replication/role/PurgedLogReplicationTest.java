@@ -80,6 +80,7 @@ class PurgedLogReplicationTest {
     follower.follow(leader, ALL);
 
     assertThat(follower.read(0)).isEqualTo(leader.read(0));
+    assertThat(follower.log.integrity().takeAsideDirectories()).hasSize(1);
   }
 
   @Test

@@ -46,6 +46,11 @@ public final class SegmentPatch {
   private int bytes;
   private boolean hasGaps;
 
+  /**
+   * Whether the damage begins with deleted records, so that the patch's end has no known position.
+   */
+  private boolean skipsDeleted;
+
   /** Where the last result of {@link #readEnclosed} ends in the patch; 0 before the first. */
   private int enclosedEnd;
 
@@ -77,6 +82,7 @@ public final class SegmentPatch {
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
     enclosedEnd = 0;
+    skipsDeleted = nextOffset > endOffset;
   }
 
   /** The damaged offsets. */
@@ -218,7 +224,8 @@ public final class SegmentPatch {
       int position = damage.position() + bytes;
       int end = (int) Math.min(damage.endPosition(), own.size());
       BatchScanner batches = SegmentLookup.scanner(own, position, end);
-      if (position >= end
+      if (skipsDeleted
+          || position >= end
           || !BadSectors.areAbsent(own, position, end)
           || !batches.next()
           || batches.batch().baseOffset() != nextOffset

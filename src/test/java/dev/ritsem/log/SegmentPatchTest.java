@@ -241,6 +241,17 @@ class SegmentPatchTest extends LogFixture {
   }
 
   @Test
+  void aPatchWithoutTheDeletedBatchesConfirmsNoPosition() throws IOException {
+    log.deleteRecordsBefore(4);
+    disk.put(SEGMENT, join(batch(0), batch(2), batch(6), batch(6), batch(8)));
+    SegmentPatch patch = patchOf(2, 8);
+
+    add(patch, batch(4));
+
+    assertThat(patch.readEnclosed().remaining()).isZero();
+  }
+
+  @Test
   void anEnclosedBatchDoesNotConfirmTheNextOne() {
     SegmentPatch patch = patchOf(2, 8);
     add(patch, batch(2));

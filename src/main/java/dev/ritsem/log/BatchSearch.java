@@ -118,7 +118,7 @@ final class BatchSearch {
       return statedEnd;
     }
     triedUpTo = nextBatch(statedEnd, end);
-    return Math.max(statedEnd, endByChecksum(header, position, triedUpTo));
+    return endByChecksum(header, position, triedUpTo) == triedUpTo ? triedUpTo : statedEnd;
   }
 
   /**

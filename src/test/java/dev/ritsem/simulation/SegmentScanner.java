@@ -204,9 +204,16 @@ final class SegmentScanner {
     byte[] content = content(disk, file);
     int end = content.length;
     long from = Long.MAX_VALUE;
-    for (var stored : new TreeMap<>(batchesIn(content)).descendingMap().entrySet()) {
+    TreeMap<Integer, StoredBatch> batches = new TreeMap<>(batchesIn(content));
+    for (var stored : batches.descendingMap().entrySet()) {
       StoredBatch batch = stored.getValue();
-      if (stored.getKey() + batch.sizeInBytes() != end || batch.nextOffset() > from) {
+      boolean isOldCopyAtEnd =
+          end == content.length
+              && batches.values().stream()
+                  .anyMatch(other -> other.nextOffset() > batch.nextOffset());
+      if (stored.getKey() + batch.sizeInBytes() != end
+          || batch.nextOffset() > from
+          || isOldCopyAtEnd) {
         break;
       }
       end = stored.getKey();

@@ -283,10 +283,11 @@ class ManifestCheckTest extends LogFixture {
     }
   }
 
-  @Test
-  void theMissingEndOfADamagedSegmentDoesNotBecomeAGap() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theMissingEndOfADamagedSegmentDoesNotBecomeAGap(int batches) throws IOException {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
-    int bytes = disk.content(segment(0)).length / 2;
+    int bytes = batches * disk.content(segment(0)).length / 2;
     disk.put(segment(0), Arrays.copyOf(disk.content(segment(0)), bytes));
     List<SealedSegment> sealed = new ArrayList<>(manifest.segments());
     sealed.set(0, new SealedSegment(0, 2, bytes, Segment.UNKNOWN_CHECKSUM));
@@ -295,7 +296,7 @@ class ManifestCheckTest extends LogFixture {
         new LogManifest(
             0, 0, END, 0, manifest.epochs(), sealed, List.of(0L), LogManifest.NO_REPLAY));
 
-    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(batches, 2));
     assertThat(closed(0).isSizeKnown()).isFalse();
   }
 
@@ -349,6 +350,48 @@ class ManifestCheckTest extends LogFixture {
     assertThat(values(0)).hasSize((int) END);
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 7", "4, 6"})
+  void aSegmentAtAJournaledBoundaryStaysAlthoughTheOneBeforeHasItsBatches(
+      long earlier, long flushedOffset) throws IOException {
+    disk.put(
+        segment(earlier),
+        OldMessages.join(disk.content(segment(earlier)), disk.content(segment(earlier + 2))));
+
+    openWith(manifest(flushedOffset, 2));
+
+    assertThat(log.published().segments()).map(Segment::baseOffset).contains(earlier + 2);
+  }
+
+  @Test
+  void aDamagedSegmentWithTheLogStartStays() throws IOException {
+    disk.lose(segment(0));
+    disk.corrupt(segment(2), RecordBatch.LENGTH_AT);
+
+    openWith(unsealed(3, END, List.of(2L)));
+
+    assertThat(closed(0).baseOffset()).isEqualTo(2);
+    assertThat(disk.content(segment(2))).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 10, false", "true, 0, false", "true, 10, true"})
+  void aGapIsDoubtedIfADamagedSegmentHadMoreBytesThanItsBatchesExplain(
+      boolean wasDamaged, int sealedExcess, boolean isDamaged) throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    byte[] both = disk.content(segment(0));
+    int bytes = both.length / 2;
+    disk.put(segment(0), Arrays.copyOfRange(both, bytes, both.length + 20));
+    List<SealedSegment> sealed = new ArrayList<>(manifest.segments());
+    sealed.set(0, new SealedSegment(0, 2, bytes + sealedExcess, Segment.UNKNOWN_CHECKSUM));
+    List<Long> damaged = wasDamaged ? List.of(0L) : List.of();
+
+    openWith(
+        new LogManifest(0, 0, END, 0, manifest.epochs(), sealed, damaged, LogManifest.NO_REPLAY));
+
+    assertThat(log.integrity().damage()).hasSize(isDamaged ? 1 : 0);
+  }
+
   @Test
   void aSealedSegmentDoesNotBecomeTheActiveOne() {
     disk.lose(segment(6));
@@ -389,7 +432,7 @@ class ManifestCheckTest extends LogFixture {
       String policy, long checkpoint, long generation, int laterEpoch, long highWatermark) {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of(policy));
     List<OffsetAndEpoch> epochs =
-        List.of(new OffsetAndEpoch(0, 0), new OffsetAndEpoch(8, laterEpoch));
+        List.of(new OffsetAndEpoch(0, 0), new OffsetAndEpoch(END, laterEpoch));
     LogManifest newer =
         new LogManifest(
             0, 0, END, 0, epochs, manifest.segments(), List.of(), LogManifest.NO_REPLAY);

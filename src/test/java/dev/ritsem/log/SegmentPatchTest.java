@@ -10,6 +10,7 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
+import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -249,6 +250,21 @@ class SegmentPatchTest extends LogFixture {
     add(patch, batch(4));
 
     assertThat(patch.readEnclosed().remaining()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, -1, true", "true, 5, false", "false, -1, false"})
+  void aMarkerWithoutATimestampStandsForAnAcceptedLoss(
+      boolean isMarker, long timestampMs, boolean isLoss) {
+    ByteBuffer copy =
+        isMarker
+            ? BatchBuilder.endTransaction(ControlRecordType.ABORT, 0, 7, (short) 0, timestampMs)
+            : TestBatches.placed(2, 0, timestampMs, "a");
+    RecordBatch.at(copy, copy.position()).assign(2, 0);
+    SegmentPatch patch = patchOf(2, 4);
+
+    assertThat(patch.add(copy)).isTrue();
+    assertThat(patch.copiesLoss()).isEqualTo(isLoss);
   }
 
   @Test

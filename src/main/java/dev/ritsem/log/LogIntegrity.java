@@ -153,7 +153,13 @@ public final class LogIntegrity {
 
   /** The end offset that the log must reach again if its records are set aside. */
   long reliedOnUpTo() {
-    return isLeftOver ? 0 : Math.max(log.highWatermark(), requiredEnd);
+    if (isLeftOver) {
+      return 0;
+    }
+    // A copy that has not reached its inherited purge mark was never in sync.
+    PublishedView view = log.published();
+    boolean isPartialCopy = view.logEndOffset() < view.purgeMark().offset();
+    return isPartialCopy ? requiredEnd : Math.max(view.highWatermark(), requiredEnd);
   }
 
   /** The log follows or leads with the records that it has. */

@@ -125,6 +125,23 @@ class PurgedLogReplicationTest {
   }
 
   @Test
+  void aNewReplicaLosesNothingWhenItsCopyStartsOver() {
+    leader.put("first", "value");
+    missTombstone();
+    follower.follow(leader, ALL);
+    leader.purge();
+    follower.purge();
+    Replica partial = new Replica();
+    partial.follow(leader, 2);
+    assertThat(partial.keys()).containsExactly("first");
+
+    partial.follow(follower, 1);
+
+    assertThat(partial.keys()).isEmpty();
+    assertThat(partial.log.integrity().isShort()).isFalse();
+  }
+
+  @Test
   void aCopyInheritsTheMark() {
     missTombstone();
     leader.purge();

@@ -43,7 +43,10 @@ final class SparedFiles {
    */
   private static boolean forgesFirstBatch(DamageTrial damage) {
     Path file = damage.changed().get(0);
-    if (damage.fault() != Fault.MISDIRECTED_WRITE || !SegmentScanner.isSegment(file)) {
+    // A lost write can bring back the file of a deleted topic with the same name.
+    boolean isLostWrite = damage.fault() == Fault.LOST_WRITE;
+    if (!(isLostWrite || damage.fault() == Fault.MISDIRECTED_WRITE)
+        || !SegmentScanner.isSegment(file)) {
       return false;
     }
     StoredBatch original = firstBatch(damage.before(), file);
@@ -51,6 +54,7 @@ final class SparedFiles {
     return original != null
         && forged != null
         && forged.crc() != original.crc()
+        && !(isLostWrite && forged.isAppendOf(original))
         && forged.baseOffset() == original.baseOffset()
         && forged.leaderEpoch() == original.leaderEpoch();
   }

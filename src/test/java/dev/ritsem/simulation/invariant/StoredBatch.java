@@ -93,7 +93,7 @@ public record StoredBatch(
   }
 
   /** Whether both are the same batch of the same producer, at the same offsets. */
-  boolean isAppendOf(StoredBatch other) {
+  public boolean isAppendOf(StoredBatch other) {
     return baseOffset == other.baseOffset
         && nextOffset == other.nextOffset
         && producerId == other.producerId

@@ -273,6 +273,11 @@ class DamageMapTest {
   }
 
   @Test
+  void theSearchPassesSeveralDamagedBatchesThatNothingContinues() throws IOException {
+    assertThat(intact(segment("100# 100! 107! 120 121"), OPEN, BASE)).isEqualTo("120 121");
+  }
+
+  @Test
   void aLengthThatNoProducerCanHaveSentHidesNoBatch() throws IOException {
     assertThat(intact(lengthened(segment("100! 101 102"), 0, 1 << 20), OPEN, BASE))
         .isEqualTo("101 102");

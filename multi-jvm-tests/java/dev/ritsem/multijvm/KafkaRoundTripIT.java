@@ -190,7 +190,7 @@ class KafkaRoundTripIT {
     StartedNode node = StartedNode.of(NodeSettings.of(settings()));
     try {
       change();
-      return contents();
+      return ClusterContents.afterAbort(bootstrap());
     } finally {
       node.close();
     }
@@ -244,7 +244,7 @@ class KafkaRoundTripIT {
     RunningProgram kafka = startKafka(version);
     try {
       Deadline.in(START_LIMIT).await("Apache Kafka answers", this::answers, kafka::said);
-      return contents();
+      return ClusterContents.afterAbort(bootstrap());
     } finally {
       kafka.terminate();
     }
@@ -259,18 +259,6 @@ class KafkaRoundTripIT {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while Apache Kafka starts", e);
     }
-  }
-
-  /** The open transaction of the data is aborted soon after a start. */
-  private List<String> contents() {
-    List<List<String>> last = new ArrayList<>();
-    Patience.awaitAsserted(
-        () -> {
-          last.add(ClusterContents.of(bootstrap()));
-          assertThat(last.get(last.size() - 1))
-              .anyMatch(line -> line.startsWith("transaction pay-open state=CompleteAbort"));
-        });
-    return last.get(last.size() - 1);
   }
 
   private String bootstrap() {

@@ -1,5 +1,9 @@
 package dev.ritsem.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.testing.KafkaData;
+import dev.ritsem.testing.Patience;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -62,6 +66,22 @@ public final class ClusterContents implements AutoCloseable {
       contents.read();
       return contents.lines;
     }
+  }
+
+  /**
+   * The lines of a cluster on {@link KafkaData}, once it has aborted the transaction that is open
+   * there. That has timed out long ago, so its coordinator aborts it soon after a start.
+   */
+  public static List<String> afterAbort(String servers) {
+    List<String> lines = new ArrayList<>();
+    Patience.awaitAsserted(
+        () -> {
+          lines.clear();
+          lines.addAll(of(servers));
+          assertThat(lines)
+              .anyMatch(line -> line.startsWith("transaction pay-open state=CompleteAbort"));
+        });
+    return lines;
   }
 
   @Override

@@ -51,7 +51,7 @@ class KafkaTakeoverTest {
     new KafkaTakeover(NioDisk.INSTANCE, NodeSettings.of(settings)).approve();
 
     try (StartedNode node = StartedNode.with(settings)) {
-      assertThat(ClusterContents.of(node.bootstrapServers()))
+      assertThat(ClusterContents.afterAbort(node.bootstrapServers()))
           .containsExactlyElementsOf(kafka.contents());
     }
   }

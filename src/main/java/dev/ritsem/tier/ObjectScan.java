@@ -154,7 +154,15 @@ final class ObjectScan {
         header.remaining() < RecordBatch.HEADER_BYTES ? 0 : header.getInt(RecordBatch.LENGTH_AT);
     long next = (long) position + RecordBatch.LOG_OVERHEAD_BYTES + length;
     Found batch = length > 0 && next < segment.segmentSizeInBytes() ? intactAt((int) next) : null;
-    return batch != null ? batch : search(position + 1);
+    Found first = batch != null ? batch : search(position + 1);
+    return first != null && precedesGap(first) ? search(first.end()) : first;
+  }
+
+  /** Damage that reaches into a base offset can lower it, which leaves a gap behind its batch. */
+  private boolean precedesGap(Found batch) throws IOException, RemoteStorageException {
+    return batch.end() == segment.segmentSizeInBytes()
+        ? batch.nextOffset() <= segment.endOffset()
+        : isHeader(object.at(batch.end()), 0, batch.end(), batch.nextOffset() + 1);
   }
 
   private @Nullable Found search(int from) throws IOException, RemoteStorageException {

@@ -127,6 +127,21 @@ class DamagedObjectTest extends TieredPartitionInMemory {
     assertThat(unreadable(false)).containsExactly(6L, 7L);
   }
 
+  /** The checksum of that batch is valid, and its offset seems to be the first of the object. */
+  @Test
+  void zerosThatEndWithABaseOffsetCostThatBatch() throws Exception {
+    RemoteLogSegmentMetadata first = remote.segments().get(0);
+    remote.damageRecords(
+        first,
+        records -> {
+          Arrays.fill(records, 0, 2 * batchBytes + Long.BYTES, (byte) 0);
+          return records;
+        });
+
+    assertThat(ObjectScan.of(remote.storage, first).damaged())
+        .containsExactly(new OffsetRange(0, 3));
+  }
+
   @Test
   void theSearchForAnIntactBatchGivesUpAmongForgedHeaders() throws Exception {
     remote.damageRecords(

@@ -100,9 +100,7 @@ public final class LogTiering {
     PublishedView view = log.published();
     int index = view.floor(closed.baseOffset());
     try {
-      SegmentVerifier verifier = view.verifier(index);
-      verifier.verify(Integer.MAX_VALUE);
-      view.verified(index, verifier);
+      SegmentVerifier verifier = view.verify(index);
       if (view.segments().get(index).baseOffset() != closed.baseOffset()
           || !verifier.damage().isEmpty()) {
         throw new CorruptFileException(

@@ -55,13 +55,9 @@ final class LogTruncation {
       // is unknown. So a tiered log starts over as a new replica.
       restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);
     } else {
-      // A short or damaged log may not know which of its records were committed.
-      boolean isUnsure =
-          log.integrity().isShort()
-              || chain.list().stream()
-                  .anyMatch(segment -> segment.health().damageFrom(offset) != null);
+      boolean isShort = log.integrity().isShort();
       log.integrity().truncatingFrom(offset);
-      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isUnsure));
+      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isShort));
     }
   }
 
@@ -137,7 +133,14 @@ final class LogTruncation {
     if (log.config().compacts() && offset < chain.active().baseOffset()) {
       gaps.extendTo(chain.active());
     }
-    long endOffset = chain.cut(offset, aside(setsAside), log.config(), log.nowMs());
+    if (chain.isSuspectAt(offset)) {
+      // The position of the offset is unknown until the damage is located.
+      log.published().verify(log.published().floor(offset));
+    }
+    // Like a short log, a damaged one may not know which of its records were committed.
+    boolean isDamaged =
+        chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
+    long endOffset = chain.cut(offset, aside(setsAside || isDamaged), log.config(), log.nowMs());
     snapshots.removeAfter(endOffset);
     return endOffset;
   }

@@ -434,6 +434,14 @@ record PublishedView(
             .withBatchBytesMax(config.batchBytesMax()));
   }
 
+  /** Verifies a whole segment at once, and notes the result. Blocks. */
+  SegmentVerifier verify(int index) throws IOException {
+    SegmentVerifier verifier = verifier(index);
+    verifier.verify(Integer.MAX_VALUE);
+    verified(index, verifier);
+    return verifier;
+  }
+
   /** Notes the result of a verifier that has read a whole segment. */
   void verified(int index, SegmentVerifier done) {
     Segment segment = segments.get(index);
@@ -445,7 +453,6 @@ record PublishedView(
       segment.setChecksum(done.checksum());
     }
     // A newer view may have found damage in what was appended since.
-
     segment.health().damage().stream()
         .filter(known -> known.position() >= bytesOf(index))
         .forEach(damage::add);

@@ -168,6 +168,13 @@ final class SegmentChain {
     }
   }
 
+  /** Looks an offset up, and returns whether its segment has damage that is not located yet. */
+  boolean isSuspectAt(long offset) throws IOException {
+    Segment segment = segments.get(floor(offset));
+    positionOf(segment, offset);
+    return segment.health().isSuspect();
+  }
+
   /**
    * Removes everything from an offset on; a batch that holds it goes as a whole. The offset is not
    * before the first segment. Waits for the disk.

@@ -60,9 +60,7 @@ final class VerifiedPrefetch {
   private void locateDamage(long offset, int bytes) throws IOException {
     synchronized (segment.health()) {
       if (verifyWindow(offset, bytes) < 0) {
-        SegmentVerifier whole = view.verifier(index);
-        whole.verify(Integer.MAX_VALUE);
-        view.verified(index, whole);
+        view.verify(index);
       }
     }
   }

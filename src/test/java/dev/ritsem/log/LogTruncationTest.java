@@ -35,6 +35,21 @@ class LogTruncationTest extends LogFixture {
   }
 
   @Test
+  void unknownDamageBeforeTheOffsetDoesNotKeepTheTruncatedBatches() throws IOException {
+    append("damaged");
+    append("kept");
+    Path segment = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+    long keptBytes = disk.sizeOf(segment);
+    append("truncated");
+    disk.corrupt(segment, RecordBatch.MAGIC_AT);
+
+    log.truncateTo(2);
+
+    assertThat(disk.sizeOf(segment)).isEqualTo(keptBytes);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
+  }
+
+  @Test
   void theDeletionOfAMissingSegmentSparesALaterOneOfItsName() {
     append("a");
     log.roll();

@@ -35,7 +35,10 @@ enum Exclusion {
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
   /** No replica of a compacted log loses both segments and its journal. */
   GAPS_WITHOUT_MANIFEST("Without a journal, missing segments can go unnoticed"),
-  /** An object is damaged only if no broker has just verified it. */
+  /**
+   * An object is damaged only if no broker has just verified it, and a replica has never deleted
+   * its records.
+   */
   VERIFIED_OBJECTS("Offloaded records are as durable as the storage backend"),
   /**
    * Records that a broker has just written or verified are damaged only in ways that a client

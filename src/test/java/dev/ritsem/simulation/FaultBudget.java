@@ -103,6 +103,7 @@ final class FaultBudget {
 
   private void take(ObservedPartition partition, DamageTrial damage) {
     BrokerId victim = damage.victim().id();
+    partition.noteLocalStart(victim, damage.before());
     if (partition.losesActiveSegment(damage)) {
       unlinked.put(partition.id(), Life.of(damage.victim()));
     }
@@ -148,6 +149,10 @@ final class FaultBudget {
     List<BrokerId> removed = observer.registration(partition).removingReplicas();
     holders(partition).stream()
         .filter(broker -> !(Exclusion.REASSIGNED_COPIES.applies() && removed.contains(broker)))
+        .filter(
+            broker ->
+                !(Exclusion.VERIFIED_OBJECTS.applies()
+                    && partition.hasDeleted(broker, offsets.from())))
         .forEach(broker -> lost.andNot(survivors(partition, broker).offsets()));
     if (!lost.isEmpty()) {
       return false;

@@ -38,6 +38,9 @@ final class ObservedPartition {
 
   private final BitSet harmedInTier = new BitSet();
 
+  /** The highest offset at which each replica's files began when a fault hit its disk. */
+  private final Map<BrokerId, Long> localStarts = new TreeMap<>();
+
   /** The newest epoch in which each broker was seen to lead. */
   private final Map<BrokerId, Integer> ledEpochs = new TreeMap<>();
 
@@ -165,6 +168,19 @@ final class ObservedPartition {
    */
   void harmTier(OffsetRange offsets) {
     harmedInTier.set((int) offsets.from(), (int) offsets.to());
+  }
+
+  /** A fault is about to hit a disk, and may bring back segments that the replica has deleted. */
+  void noteLocalStart(BrokerId broker, SimulatedDisk disk) {
+    scanner(broker).segments(disk).stream()
+        .mapToLong(SegmentScanner::baseOffsetOf)
+        .min()
+        .ifPresent(start -> localStarts.merge(broker, start, Math::max));
+  }
+
+  /** Whether a replica had deleted a record before a fault, whatever its disk has now. */
+  boolean hasDeleted(BrokerId broker, long offset) {
+    return offset < localStarts.getOrDefault(broker, 0L);
   }
 
   /** Whether an object that a fault has damaged is not replaced yet. */

@@ -91,6 +91,11 @@ final class LeaderEpochs {
     return known;
   }
 
+  /** With an epoch that begins at an earlier offset than these entries say. */
+  LeaderEpochs withEarlierStart(int epoch, long startOffset) {
+    return truncatedTo(startOffset).with(epoch, startOffset).continuedAt(startOffset + 1, this);
+  }
+
   /** Whether the epoch in force at an offset is known. */
   boolean cover(long offset) {
     return !entries.isEmpty() && entries.get(0).startOffset() <= offset;

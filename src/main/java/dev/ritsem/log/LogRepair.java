@@ -30,6 +30,7 @@ public sealed interface LogRepair {
     @Override
     public void run(Log log) {
       patches.forEach(patch -> log.copyMark().add(patch.offsets()));
+      patches.forEach(SegmentPatch::correctEpochs);
       log.close();
       for (int i = patches.size() - 1; i >= 0; i--) {
         patches.get(i).apply();

@@ -31,13 +31,15 @@ public final class SegmentPatch {
 
   private final Disk disk;
   private final Log log;
-  private final LeaderEpochs epochs;
   private final Segment segment;
   private final Damage damage;
   private final Path file;
 
   /** False for an intact batch that gives its place to an abort marker. */
   private final boolean isOfDamage;
+
+  /** Those of the log, as the collected batches have corrected them. */
+  private LeaderEpochs epochs;
 
   /** The offset after the last collected batch. */
   private long endOffset;
@@ -153,6 +155,9 @@ public final class SegmentPatch {
       if (batch.baseOffset() >= damage.offsets().to()) {
         nextOffset = damage.offsets().to();
       } else {
+        if (!epochs.agreeWith(batch)) {
+          epochs = epochs.withEarlierStart(batch.partitionLeaderEpoch(), batch.baseOffset());
+        }
         boolean hasNoTime = batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP;
         hasSubstituteMarkers |= batch.isControl() && hasNoTime;
         copiesLoss |= hasNoTime && (batch.isControl() || batch.isEmpty());
@@ -249,8 +254,29 @@ public final class SegmentPatch {
         && batch.baseOffset() >= endOffset
         && batch.nextOffset() > nextOffset
         && !crossesEnd
-        && epochs.agreeWith(batch)
+        && (epochs.agreeWith(batch) || hasEpochOfSuccessor(batch))
         && batch.hasValidCrc();
+  }
+
+  /**
+   * A log that has read its epochs from the batches does not know where one has begun within
+   * damage. Each epoch has one leader, so an earlier batch of it is of the same history.
+   */
+  private boolean hasEpochOfSuccessor(RecordBatch batch) {
+    long end = damage.offsets().to();
+    return batch.baseOffset() < end && batch.partitionLeaderEpoch() == epochs.epochAt(end);
+  }
+
+  /** Corrects the start of an epoch that the damage has hidden. For the writer of the open log. */
+  void correctEpochs() {
+    LeaderEpochs known = log.published().epochs();
+    for (LeaderEpochs.Entry entry : epochs.entries()) {
+      if (damage.offsets().contains(entry.startOffset())
+          && known.epochAt(entry.startOffset()) < entry.epoch()) {
+        log.writeEpochs(known.withEarlierStart(entry.epoch(), entry.startOffset()));
+        log.publish();
+      }
+    }
   }
 
   /**

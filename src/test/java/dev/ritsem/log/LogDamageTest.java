@@ -365,6 +365,28 @@ class LogDamageTest extends TwinLogFixture {
     assertThat(log.integrity().damage()).isEmpty();
   }
 
+  /** Without the journal and the checkpoint file, the epoch seems to begin behind the damage. */
+  @Test
+  void aRepairRestoresTheStartOfALeaderEpoch() throws IOException {
+    Path segment = log.published().segments().get(log.published().floor(15)).file().path();
+    int position = 0;
+    while (RecordBatch.at(ByteBuffer.wrap(disk.content(segment)), position).baseOffset() < 15) {
+      position += RecordBatch.at(ByteBuffer.wrap(disk.content(segment)), position).sizeInBytes();
+    }
+    log.close();
+    disk.corrupt(segment, position + RecordBatch.MAGIC_AT);
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+    log = open(new OpenState(false, 0, 0, RECORDS).with(LogManifest.lost(0), 2));
+    run(log.integrity().verification(/* suspectOnly= */ false));
+    log.integrity().acceptEnd();
+    assertThat(log.view().epochAt(15)).isZero();
+
+    repair();
+
+    assertThat(log.published().epochs()).isEqualTo(twin.published().epochs());
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
   @Test
   void batchesOfAnotherHistoryAreNoRepair() throws IOException {
     disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);

@@ -231,14 +231,15 @@ final class ManifestCheck {
   }
 
   /**
-   * Finds the segments that are missing among those that a lost or older manifest does not list.
+   * Finds what is missing behind the segments that the manifest does not list, because it is lost
+   * or older, or because they are from before a compaction.
    */
   private void fillUnsealedGaps(long contiguousUpTo) throws IOException {
     for (Segment segment : List.copyOf(segments.headMap(segments.lastKey()).values())) {
       long baseOffset = segment.baseOffset();
       long nextBase = segments.higherKey(baseOffset);
       if (nextBase <= contiguousUpTo
-          && nextBase > manifest.sealedEnd()
+          && nextBase > manifest.localStartOffset()
           && !sealed.containsKey(baseOffset)
           && !doubtful.contains(baseOffset)
           && !contains(segment, nextBase - 1)) {

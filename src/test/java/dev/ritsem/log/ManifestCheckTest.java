@@ -402,6 +402,20 @@ class ManifestCheckTest extends LogFixture {
     assertNoFileStaysOpen();
   }
 
+  /** The backup was taken while the second segment was the active one. */
+  @Test
+  void theEndOfABackupWithinAMergedSegmentIsNoGap() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    byte[] second = disk.content(segment(2));
+    disk.put(segment(2), Arrays.copyOf(second, second.length / 2));
+
+    openWith(
+        manifest.withSegments(
+            List.of(new SealedSegment(0, 4, 2 * second.length, 0), manifest.segments().get(2))));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 4));
+  }
+
   @Test
   void theEmptyFileOfAMissingSegmentIsNoGapAfterTheJournalIsLost() {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));

@@ -80,6 +80,8 @@ public final class LogTiering {
       // records.
       log.advanceHighWatermark(end);
     }
+    // The objects of deleted records are gone, and must not be reported as missing.
+    log.deleteRecordsBefore(Math.min(start.logStartOffset(), log.highWatermark()));
     PublishedView view = log.published();
     long from = Math.max(view.localLogStartOffset(), start.logStartOffset());
     long to = Math.min(view.highWatermark(), start.startOffset());

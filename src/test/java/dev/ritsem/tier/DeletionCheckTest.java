@@ -173,6 +173,18 @@ class DeletionCheckTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void aLaggingFollowerGivesUpTheRecordsThatItsLeaderHasDeleted() throws Exception {
+    Log replica = open("follower", 2 * PER_SEGMENT + 2);
+    assertThat(log.applyRetention()).isEqualTo(copied.size());
+    log.deleteRecordsBefore(PER_SEGMENT);
+    followOnAnotherNode(replica);
+
+    replica.tiering().prepareRestart(log.tiering().start().orElseThrow());
+
+    assertThat(replica.logStartOffset()).isEqualTo(PER_SEGMENT);
+  }
+
+  @Test
   void aLaggingFollowerReplacesADamagedObjectBeforeItRestarts() throws Exception {
     Log replica = open("follower", 2 * PER_SEGMENT + 2);
     assertThat(log.applyRetention()).isEqualTo(copied.size());

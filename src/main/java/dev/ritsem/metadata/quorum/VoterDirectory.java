@@ -38,7 +38,7 @@ final class VoterDirectory {
    * The result of a recovery.
    *
    * @param segments may be empty
-   * @param setAside the intact entries of damaged files, if the log lacks entries
+   * @param setAside the intact entries of all damaged files
    */
   record Recovered(
       VoterState state,
@@ -85,7 +85,8 @@ final class VoterDirectory {
       if (!damaged && end.isBefore(flushed())) {
         onDamage(tooShort(), List.of());
       }
-      Map<LogEnd, Found> entries = damaged ? setAside.intactEntries() : Map.of();
+      // Also without damage: a crash may have interrupted a repair before its last entries.
+      Map<LogEnd, Found> entries = setAside.intactEntries();
       VoterState known = state == null ? newIncarnation(ids, entries) : state;
       stateFile.restore(known);
       return new Recovered(known, start, segments, entries);

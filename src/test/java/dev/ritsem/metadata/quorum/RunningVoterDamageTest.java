@@ -88,6 +88,20 @@ class RunningVoterDamageTest extends VoterFixture {
     assertThat(log.end()).isEqualTo(new LogEnd(1, 3));
   }
 
+  @Test
+  void thatEntryIsAlsoKeptIfTheVoterCrashesOnceItHasTheConfirmedOnes() throws IOException {
+    fill(2, 0);
+    log.append(entries(1, 3, 3), 0);
+    disk.corrupt(segment(), 0);
+    voter.repair();
+    log.append(entries(1, 1, 2), 0);
+    log.force();
+
+    restartAfterPowerCut();
+
+    assertThat(log.end()).isEqualTo(new LogEnd(1, 3));
+  }
+
   /** The source may be damaged too, and no longer know that its entries are committed. */
   @Test
   void aDamagedVoterThatCatchesUpAsksForAnyEntriesAfterItsEnd() throws IOException {

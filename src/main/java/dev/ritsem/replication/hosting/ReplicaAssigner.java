@@ -120,12 +120,19 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     }
   }
 
-  /** Whether replicas were deleted since this last returned true, and the image is up to date. */
+  /**
+   * Whether replicas were deleted since this last returned true, and the image is up to date. Not
+   * while one is being deleted or a log directory is offline: a log that is still there would miss
+   * its journal entries.
+   */
   boolean takeDeletions() {
-    boolean isDue = hasDeletions && straysSetAside && parts.placement().isOf(image);
-    if (isDue) {
-      hasDeletions = replicas.isDeletingAny();
-    }
+    boolean isDue =
+        hasDeletions
+            && straysSetAside
+            && parts.placement().isOf(image)
+            && !replicas.isDeletingAny()
+            && !parts.placement().isAnyOffline();
+    hasDeletions &= !isDue;
     return isDue;
   }
 

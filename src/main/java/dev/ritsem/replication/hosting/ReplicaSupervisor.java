@@ -529,12 +529,19 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       idle.startExpired();
       idle.closeUnused(replicas.assigned().stream());
       if (assigner.takeDeletions()) {
+        // A topic that is deleted before the journal acts still has its replicas.
+        TopicsImage assigned = topics();
         PartitionReplica.dropDeletedTopics(
             getContext().getSystem(),
-            topic -> TopicsImage.of(Objects.requireNonNull(image.get())).find(topic) != null);
+            topic -> assigned.find(topic) != null || topics().find(topic) != null);
       }
     }
     return this;
+  }
+
+  /** Any thread. */
+  private TopicsImage topics() {
+    return TopicsImage.of(Objects.requireNonNull(image.get()));
   }
 
   private Behavior<Command> onShutdown(Shutdown request) {

@@ -110,10 +110,9 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   /** Whether a response makes the follower give up records that may be committed ones. */
   private static boolean discardsUncontradicted(
       FollowerFetchResponse response, FollowerFetchRequest request) {
-    return response instanceof FollowerFetchResponse.Diverging diverging
-        ? diverging.isUnsureOf(request.lastFetchedEpoch(), request.fetchOffset())
-        : response instanceof FollowerFetchResponse.Purged
-            && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH;
+    return response instanceof FollowerFetchResponse.Unverifiable
+        || (response instanceof FollowerFetchResponse.Purged
+            && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH);
   }
 
   /** Only an open log has a follower truncate: opening checks that no records are missing. */

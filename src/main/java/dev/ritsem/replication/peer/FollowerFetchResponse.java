@@ -95,14 +95,19 @@ public sealed interface FollowerFetchResponse {
    */
   record Diverging(TopicId topicId, int partition, int leaderEpoch, int epoch, long endOffset)
       implements FollowerFetchResponse {
-    /**
-     * Whether the epochs show no difference from a log with this end. Compaction has then removed
-     * the batches that would tell, and the follower gives up its uncommitted records.
-     */
-    public boolean isUnsureOf(int lastEpoch, long logEndOffset) {
-      return epoch >= 0 && epoch == lastEpoch && endOffset >= logEndOffset;
+    @Override
+    public boolean endsFetch() {
+      return true;
     }
+  }
 
+  /**
+   * The leader cannot tell whether the logs diverge, because compaction has removed the batches
+   * with which the follower's last epoch ends. The follower sets its uncommitted records aside and
+   * fetches again.
+   */
+  record Unverifiable(TopicId topicId, int partition, int leaderEpoch)
+      implements FollowerFetchResponse {
     @Override
     public boolean endsFetch() {
       return true;

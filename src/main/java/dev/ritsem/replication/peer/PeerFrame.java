@@ -38,6 +38,7 @@ import java.nio.ByteBuffer;
  *                  23 digest     fetch id i64 | leader epoch i32 | from i64 | to i64
  *                                | copied from i64 | keys end i64 | was compacted u8
  *                                | compacted before i64 | value i64
+ *                  24 unverifiable  fetch id i64 | leader epoch i32
  *  both ways       32 ping
  * </pre>
  *
@@ -59,6 +60,7 @@ public sealed interface PeerFrame {
   byte START_MOVED = 21;
   byte PURGED = 22;
   byte DIGEST = 23;
+  byte UNVERIFIABLE = 24;
   byte PING = 32;
 
   int LENGTH_BYTES = 4;
@@ -70,6 +72,7 @@ public sealed interface PeerFrame {
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
+  int UNVERIFIABLE_BYTES = 1 + 8 + 4;
   int PURGED_BYTES = 1 + 8 + 4 + 8 + 8;
   int REFUSED_BYTES = 1 + 8 + 4 + 2;
   int PING_BYTES = 1;
@@ -130,6 +133,14 @@ public sealed interface PeerFrame {
     @Override
     public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
       return new FollowerFetchResponse.Diverging(topicId, partition, leaderEpoch, epoch, endOffset);
+    }
+  }
+
+  /** {@link FollowerFetchResponse.Unverifiable}. */
+  record Unverifiable(long fetchId, int leaderEpoch) implements Answer {
+    @Override
+    public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
+      return new FollowerFetchResponse.Unverifiable(topicId, partition, leaderEpoch);
     }
   }
 
@@ -202,6 +213,7 @@ public sealed interface PeerFrame {
       case PROGRESS -> readRecords(exactly(frame, PROGRESS_BYTES));
       case START_MOVED -> new StartMoved(readRecords(exactly(frame, PROGRESS_BYTES)));
       case DIVERGING -> readDiverging(exactly(frame, DIVERGING_BYTES));
+      case UNVERIFIABLE -> readUnverifiable(exactly(frame, UNVERIFIABLE_BYTES));
       case PURGED -> readPurged(exactly(frame, PURGED_BYTES));
       case DIGEST -> readDigest(exactly(frame, DIGEST_BYTES));
       case REFUSED -> readRefused(exactly(frame, REFUSED_BYTES));
@@ -303,6 +315,10 @@ public sealed interface PeerFrame {
         notNegative("leader epoch", frame.getInt()),
         atLeastNone("epoch", frame.getInt()),
         notNegative("end offset", frame.getLong()));
+  }
+
+  private static PeerFrame readUnverifiable(ByteBuffer frame) {
+    return new Unverifiable(frame.getLong(), notNegative("leader epoch", frame.getInt()));
   }
 
   private static PeerFrame readPurged(ByteBuffer frame) {
@@ -433,6 +449,8 @@ public sealed interface PeerFrame {
           .putInt(diverging.leaderEpoch())
           .putInt(diverging.epoch())
           .putLong(diverging.endOffset());
+    } else if (answer instanceof FollowerFetchResponse.Unverifiable) {
+      to.putInt(UNVERIFIABLE_BYTES).put(UNVERIFIABLE).putLong(fetchId).putInt(answer.leaderEpoch());
     } else if (answer instanceof FollowerFetchResponse.Purged purged) {
       to.putInt(PURGED_BYTES).put(PURGED).putLong(fetchId).putInt(purged.leaderEpoch());
       writePurgeMark(to, purged.mark());

@@ -243,6 +243,8 @@ public final class FollowerReplica implements ReplicaRole {
       beginAfterCopied(restart.start());
     } else if (response instanceof FollowerFetchResponse.Purged purged) {
       continueFrom(purged.mark());
+    } else if (response instanceof FollowerFetchResponse.Unverifiable) {
+      setUncommittedAside(log.view());
     } else if (!isOutdated((FollowerFetchResponse.Diverging) response)) {
       truncate((FollowerFetchResponse.Diverging) response);
     }
@@ -388,17 +390,19 @@ public final class FollowerReplica implements ReplicaRole {
         && reportedHighWatermark < log.view().highWatermark();
   }
 
+  private void setUncommittedAside(LogView before) {
+    logger.info(
+        "{}: compaction on the leader removed the end of epoch {}; setting the records from offset {} aside and replicating them again",
+        log.id().topicPartition(),
+        before.latestEpoch(),
+        before.highWatermark());
+    truncate(() -> log.setAsideFrom(before.highWatermark()));
+  }
+
   private void truncate(FollowerFetchResponse.Diverging response) {
     LogView before = log.view();
     Repair repair = FollowerTruncation.repair(before, response);
-    if (response.isUnsureOf(before.latestEpoch(), before.logEndOffset())) {
-      logger.info(
-          "{}: compaction on the leader removed the end of epoch {}; setting the records from offset {} aside and replicating them again",
-          log.id().topicPartition(),
-          response.epoch(),
-          before.highWatermark());
-      truncate(() -> log.setAsideFrom(before.highWatermark()));
-    } else if (repair instanceof Repair.StartAt start) {
+    if (repair instanceof Repair.StartAt start) {
       logger.warn(
           "{}: the log ends at offset {}, and the leader's begins at {}; replacing the whole log",
           log.id().topicPartition(),

@@ -28,7 +28,7 @@ public final class LeaderResponse {
    *     view was taken
    */
   public static FollowerFetchResponse to(FollowerFetchRequest request, LogView view, int maxBytes) {
-    FollowerFetchResponse.Diverging parted = parted(view, request);
+    FollowerFetchResponse parted = parted(view, request);
     if (parted != null) {
       return parted;
     }
@@ -58,16 +58,19 @@ public final class LeaderResponse {
         found);
   }
 
-  /** The offset at which the follower continues; null for its fetch offset. */
-  private static FollowerFetchResponse.@Nullable Diverging parted(
+  /** Null if the follower can continue at its fetch offset. */
+  private static @Nullable FollowerFetchResponse parted(
       LogView view, FollowerFetchRequest request) {
     if (request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH) {
       OffsetAndEpoch end = view.endOffsetFor(request.lastFetchedEpoch());
       if (end.leaderEpoch() != UNKNOWN_EPOCH
           && (end.leaderEpoch() < request.lastFetchedEpoch()
-              || end.offset() < request.fetchOffset()
-              || endsInUnknownEpoch(view, request, end.offset()))) {
+              || end.offset() < request.fetchOffset())) {
         return diverging(request, end.leaderEpoch(), end.offset());
+      }
+      if (end.leaderEpoch() != UNKNOWN_EPOCH && endsInUnknownEpoch(view, request, end.offset())) {
+        return new FollowerFetchResponse.Unverifiable(
+            request.topicId(), request.partition(), request.leaderEpoch());
       }
     }
     if (request.fetchOffset() < view.logStartOffset() || hasUnverifiableRecords(view, request)) {

@@ -136,6 +136,13 @@ class PeerFrameTest {
   }
 
   @Test
+  void aResponseAboutUnverifiableRecordsIsReadAsItWasWritten() {
+    FollowerFetchResponse unverifiable = new FollowerFetchResponse.Unverifiable(TOPIC, 3, 4);
+
+    assertThat(readAnswer(unverifiable)).isEqualTo(unverifiable);
+  }
+
+  @Test
   void recordsAreTheBytesAfterTheHeader() throws Exception {
     ByteBuffer bytes = ByteBuffer.allocate(100);
     PeerFrame.writeAnswer(bytes, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, slice(2)));

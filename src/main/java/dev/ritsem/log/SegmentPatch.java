@@ -53,8 +53,8 @@ public final class SegmentPatch {
    */
   private boolean skipsDeleted;
 
-  /** Where the last result of {@link #readEnclosed} ends in the patch; 0 before the first. */
-  private int enclosedEnd;
+  /** Whether {@link #readEnclosed} has supplied a batch. */
+  private boolean hasEnclosed;
 
   /** Whether the batches were written for an accepted loss on another replica. */
   private boolean hasSubstituteMarkers;
@@ -83,7 +83,7 @@ public final class SegmentPatch {
     endOffset = damage.offsets().from();
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
-    enclosedEnd = 0;
+    hasEnclosed = false;
     skipsDeleted = nextOffset > endOffset;
   }
 
@@ -207,18 +207,16 @@ public final class SegmentPatch {
   /**
    * The next batch, if the damaged range itself has it. An intact batch between damaged ones counts
    * as damage, because nothing confirms its offset. The batches of another copy do that, if they
-   * end at its position and at its offset. It confirms no further batch.
+   * end at its position and at its offset. Other copies are the better source.
    *
    * @return no bytes if there is none, or if the log is compacted and its batches may be outdated
    */
   public ByteBuffer readEnclosed() {
-    if (bytes == enclosedEnd || log.config().compacts()) {
+    if (bytes == 0 || log.config().compacts()) {
       return ByteBuffer.allocate(0);
     }
     ByteBuffer batch = readBatchBehindPatch();
-    if (batch.hasRemaining()) {
-      enclosedEnd = bytes + batch.remaining();
-    }
+    hasEnclosed |= batch.hasRemaining();
     return batch;
   }
 
@@ -364,9 +362,9 @@ public final class SegmentPatch {
       }
       Removal.delete(disk, file);
       disk.forceDirectory(log.directory());
-      if (skippedFrom < Long.MAX_VALUE
-          || hasSubstituteMarkers
-          || (damage.position() == 0 && damage.endPosition() == segment.sizeInBytes())) {
+      boolean replacesAll =
+          damage.position() == 0 && damage.endPosition() == segment.sizeInBytes() && !hasEnclosed;
+      if (skippedFrom < Long.MAX_VALUE || hasSubstituteMarkers || replacesAll) {
         // The checksum is that of other batches, or of damaged headers that a compaction has
         // copied.
         segment.setChecksum(Segment.UNKNOWN_CHECKSUM);

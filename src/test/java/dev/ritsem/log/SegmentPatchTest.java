@@ -268,12 +268,17 @@ class SegmentPatchTest extends LogFixture {
   }
 
   @Test
-  void anEnclosedBatchDoesNotConfirmTheNextOne() {
-    SegmentPatch patch = patchOf(2, 8);
-    add(patch, batch(2));
+  void aSegmentKeepsItsChecksumIfItSuppliesEnclosedBatchesItself() {
+    Segment segment = log.published().segments().get(0);
+    SegmentPatch patch = patchOf(0, 10);
+    add(patch, batch(0));
+    while (!patch.isComplete()) {
+      assertThat(patch.add(patch.readEnclosed())).isTrue();
+    }
 
-    assertThat(patch.add(patch.readEnclosed())).isTrue();
-    assertThat(patch.readEnclosed().remaining()).isZero();
+    apply(patch);
+
+    assertThat(segment.checksum()).isNotEqualTo(Segment.UNKNOWN_CHECKSUM);
   }
 
   @Test

@@ -188,10 +188,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
         copied.progress() == Progress.REJECTED
             && sources.get(source) instanceof RepairSource.Replica other
             && other.broker().equals(intactLeader());
-    if (copied.progress() == Progress.ADDED) {
-      failuresInARow = 0;
-    } else {
-      failuresInARow++;
+    failuresInARow = copied.progress() == Progress.ADDED ? 0 : failuresInARow + 1;
+    // The damaged segment supplies a batch only if no other source has it.
+    if (failuresInARow > 0 || sources.get(source) instanceof RepairSource.Enclosed) {
       source = (source + 1) % sources.size();
     }
     return copyNext();

@@ -82,12 +82,14 @@ final class LogSelection {
   /**
    * Whether the best log may have lost its end, or lacks records that another one has lost or has
    * behind damage.
+   *
+   * @param isCandidate if not, its uncommitted records may be others than the lost ones
    */
-  static boolean mayLackRecords(LogReport best, List<LogReport> reports) {
+  static boolean mayLackRecords(LogReport best, boolean isCandidate, List<LogReport> reports) {
     boolean isEndConfirmed =
         reports.stream().anyMatch(one -> !one.isShort() && one.endOffset() >= best.endOffset());
     return !isEndConfirmed
-        || missingFrom(best, reports) != null
+        || lostUpTo(reports) > (isCandidate ? best.endOffset() : best.highWatermark())
         || reports.stream()
             .anyMatch(
                 other ->
@@ -98,13 +100,16 @@ final class LogSelection {
 
   /** The offsets that a replica is known to have had and the best log lacks; null if none. */
   static @Nullable OffsetRange missingFrom(LogReport best, List<LogReport> reports) {
-    long required =
-        reports.stream()
-            .filter(report -> report.lostEnd() != null)
-            .mapToLong(LogReport::requiredEnd)
-            .max()
-            .orElse(0);
+    long required = lostUpTo(reports);
     return required > best.endOffset() ? new OffsetRange(best.endOffset(), required) : null;
+  }
+
+  private static long lostUpTo(List<LogReport> reports) {
+    return reports.stream()
+        .filter(report -> report.lostEnd() != null)
+        .mapToLong(LogReport::requiredEnd)
+        .max()
+        .orElse(0);
   }
 
   private static Optional<LogReport> longest(Stream<LogReport> reports) {

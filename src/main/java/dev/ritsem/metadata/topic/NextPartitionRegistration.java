@@ -324,7 +324,9 @@ final class NextPartitionRegistration {
   private boolean needsAllLogs() {
     List<LogReport> current = currentReports();
     Optional<LogReport> best = bestOf(current);
-    return best.filter(log -> LogSelection.mayLackRecords(log, current)).isPresent()
+    return best.filter(
+                log -> LogSelection.mayLackRecords(log, candidates.contains(log.broker()), current))
+            .isPresent()
         || reports.stream()
             .filter(report -> report.isShort() && !current.contains(report))
             .anyMatch(report -> best.isEmpty() || candidates.contains(report.broker()));

@@ -7,7 +7,9 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.simulation.invariant.ScannedReplica;
+import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -133,10 +135,16 @@ final class Convergence {
     }
     // A misplaced copy of later batches can hide that garbage lies among deleted records.
     SimulatedDisk disk = cluster.machine(broker).disk();
-    files
-        .garbage()
-        .removeIf(
-            garbage -> SegmentScanner.intactFrom(disk, garbage.file()) <= view.logStartOffset());
+    for (Path file : files.garbage().stream().map(Garbage::file).distinct().toList()) {
+      List<StoredBatch> tail = partition.scanner(broker).intactTail(disk, file);
+      if (!tail.isEmpty() && tail.get(0).baseOffset() <= view.logStartOffset()) {
+        files.garbage().removeIf(garbage -> garbage.file().equals(file));
+        tail.stream()
+            .filter(partition.log()::contains)
+            .flatMap(batch -> batch.records().stream())
+            .forEach(record -> files.intact().set((int) record.offset()));
+      }
+    }
     // Like garbage, a damaged base offset is not repaired below the log start offset.
     return files.uncommitted().stream()
             .anyMatch(batch -> batch.nextOffset() > view.logStartOffset())

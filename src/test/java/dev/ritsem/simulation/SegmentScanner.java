@@ -199,8 +199,15 @@ final class SegmentScanner {
     return batches;
   }
 
-  /** The first offset of the valid, ordered batches that end a file; the largest one if none do. */
-  static long intactFrom(SimulatedDisk disk, Path file) {
+  /** The valid, ordered batches that end a file. */
+  List<StoredBatch> intactTail(SimulatedDisk disk, Path file) {
+    long nextSegment =
+        segments(disk).stream()
+            .mapToLong(SegmentScanner::baseOffsetOf)
+            .filter(baseOffset -> baseOffset > baseOffsetOf(file))
+            .min()
+            .orElse(Long.MAX_VALUE);
+    List<StoredBatch> tail = new ArrayList<>();
     byte[] content = content(disk, file);
     int end = content.length;
     long from = Long.MAX_VALUE;
@@ -210,6 +217,7 @@ final class SegmentScanner {
       boolean isOldCopyAtEnd =
           end == content.length
               && batches.values().stream()
+                  .filter(other -> other.baseOffset() < nextSegment)
                   .anyMatch(other -> other.nextOffset() > batch.nextOffset());
       if (stored.getKey() + batch.sizeInBytes() != end
           || batch.nextOffset() > from
@@ -218,8 +226,9 @@ final class SegmentScanner {
       }
       end = stored.getKey();
       from = batch.baseOffset();
+      tail.add(0, batch);
     }
-    return from;
+    return tail;
   }
 
   static byte[] content(SimulatedDisk disk, Path file) {

@@ -33,7 +33,10 @@ enum Exclusion {
    * it.
    */
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
-  /** No replica of a compacted log loses both segments and its journal. */
+  /**
+   * No replica of a compacted log loses both segments and its journal. A journal is not restored on
+   * its own while a log has records that a later leader has replaced.
+   */
   GAPS_WITHOUT_MANIFEST("Without a journal, missing segments can go unnoticed"),
   /**
    * An object is damaged only if no broker has just verified it, and a replica has never deleted

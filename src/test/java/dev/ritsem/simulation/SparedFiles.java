@@ -19,7 +19,8 @@ final class SparedFiles {
     return (Exclusion.FAILED_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
         || (Exclusion.FAILED_DIRECTORY.applies() && losesNoteOfFailedFlush(damage))
         || (Exclusion.PAGE_CACHE.applies() && forgesFirstBatch(damage))
-        || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage));
+        || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage))
+        || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && hidesReplacedRecords(damage));
   }
 
   static boolean mayHaveIoErrors(Path file) {
@@ -71,6 +72,21 @@ final class SparedFiles {
         && Set.of(Fault.LOST_FILE, Fault.CUT_FILE, Fault.LOST_WRITE).stream()
             .anyMatch(faults::contains)
         && cluster.observer().partitions().stream().anyMatch(one -> one.log().isCompacted());
+  }
+
+  /**
+   * Only the journal shows that a later leader epoch has replaced the end of a restored log. By a
+   * newer high watermark checkpoint, these records are committed.
+   */
+  private boolean hidesReplacedRecords(DamageTrial damage) {
+    return damage.fault() == Fault.RESTORED_BACKUP
+        && damage.changes(BrokerProcess.JOURNAL)
+        && damage.changed().stream().noneMatch(SegmentScanner::isSegment)
+        && cluster.observer().partitions().stream()
+            .anyMatch(
+                partition ->
+                    partition.files(damage.victim().id()).uncommitted().stream()
+                        .anyMatch(batch -> batch.baseOffset() < partition.log().endOffset()));
   }
 
   private static boolean isOfFiles(DamageTrial damage) {

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ final class FileRanges {
 
   /**
    * Copies the bytes between two positions, as far as the source has them; returns where they end
-   * in the target. Blocks.
+   * in the target. Unreadable sectors become damaged bytes. Blocks.
    */
   static long copy(DiskFile from, long start, long end, DiskFile to, long position)
       throws IOException {
@@ -18,7 +19,8 @@ final class FileRanges {
     long copied = 0;
     while (start + copied < end) {
       int read =
-          from.read(
+          BadSectors.read(
+              from,
               buffer.clear().limit((int) Math.min(buffer.capacity(), end - start - copied)),
               start + copied);
       if (read == 0) {

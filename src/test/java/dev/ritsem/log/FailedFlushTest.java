@@ -3,11 +3,13 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class FailedFlushTest extends LogFixture {
@@ -43,6 +45,21 @@ class FailedFlushTest extends LogFixture {
     log.flush();
 
     assertThat(disk.durableCopy().content(file)).isEqualTo(intact);
+  }
+
+  @Test
+  void aRemovedSegmentIsRescuedAroundASectorThatCannotBeRead() throws IOException {
+    fill(10);
+    Path file = log.published().segments().get(0).file().path();
+    byte[] intact = disk.content(file);
+    disk.breakSector(file, 0);
+    disk.lose(file);
+
+    ActiveFile.rescue(log);
+
+    assertThat(disk.content(file))
+        .hasSameSizeAs(intact)
+        .endsWith(Arrays.copyOfRange(intact, BadSectors.SECTOR_BYTES, intact.length));
   }
 
   @Test

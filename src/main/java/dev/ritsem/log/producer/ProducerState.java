@@ -192,6 +192,10 @@ public final class ProducerState {
   void add(RecordBatch batch) {
     moveToEpoch(batch.producerEpoch());
     moveToLeaderEpoch(batch.partitionLeaderEpoch());
+    if (count > 0 && !isSequenceBefore(lastSequence(), batch.baseSequence())) {
+      // The leader has stored a repeated batch, because the producer had expired there.
+      forgetBatches();
+    }
     add(batch.lastSequence(), batch.lastOffset(), batch.lastOffsetDelta(), batch.maxTimestamp());
     if (batch.isTransactional() && !hasOpenTransaction()) {
       transactionFirstOffset = batch.baseOffset();
@@ -261,10 +265,14 @@ public final class ProducerState {
   private void moveToEpoch(short newEpoch) {
     if (newEpoch != epoch) {
       epoch = newEpoch;
-      oldest = 0;
-      count = 0;
-      ofEarlierLeaders = List.of();
+      forgetBatches();
     }
+  }
+
+  private void forgetBatches() {
+    oldest = 0;
+    count = 0;
+    ofEarlierLeaders = List.of();
   }
 
   private void moveToLeaderEpoch(int newEpoch) {

@@ -59,6 +59,19 @@ class ProducerStatesTest {
             WireException.class, refused -> assertThat(refused.error()).isEqualTo(error));
   }
 
+  /** Otherwise the next batch would count as stored, and a later one as out of order. */
+  @Test
+  void aFollowerForgetsAProducerThatHasExpiredOnItsLeader() {
+    IntStream.range(0, 3).forEach(sequence -> append(batch(0, sequence, 1)));
+    RecordBatch storedAgain = RecordBatch.at(batch(0, 1, 1), 0);
+    storedAgain.assign(nextOffset++, leaderEpoch);
+
+    producers.update(storedAgain, null);
+
+    append(batch(0, 2, 1));
+    append(batch(0, 3, 1));
+  }
+
   @Test
   void anUnknownProducerMayStartWithAnySequenceAfterARepeat() {
     assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(0, 42, 1)));

@@ -251,6 +251,7 @@ final class FaultBudget {
   private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {
     return brokers.stream()
         .filter(broker -> partition.files(broker).garbage().isEmpty())
+        .filter(broker -> !partition.scanner(broker).hasCutSegment(cluster.machine(broker).disk()))
         .anyMatch(broker -> lacked(partition, broker).isEmpty());
   }
 

@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -156,6 +158,17 @@ final class SegmentScanner {
       }
     }
     return null;
+  }
+
+  /** Whether a closed segment ends before the next one begins. Compaction keeps the ends. */
+  boolean hasCutSegment(SimulatedDisk disk) {
+    Set<Long> ends = new HashSet<>();
+    segments(disk).forEach(file -> ends.add(scan(disk, file).nextOffset));
+    return segments(disk).stream()
+        .map(SegmentScanner::baseOffsetOf)
+        .sorted()
+        .skip(1)
+        .anyMatch(baseOffset -> !ends.contains(baseOffset));
   }
 
   long emptyBatches(SimulatedDisk disk) {

@@ -390,6 +390,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     return strays.setAside(id, files);
   }
 
+  /** Whether files of a partition were set aside, and are still kept. */
+  public boolean hasStrayOf(TopicIdPartition id) {
+    return strays.contains(id);
+  }
+
   /** Treats the records that a truncation has set aside as a stray partition. */
   public void adoptStray(Path aside) {
     try {

@@ -85,6 +85,19 @@ public final class StrayPartitions {
     }
   }
 
+  /** Whether files of a partition were set aside, and are still kept. */
+  boolean contains(TopicIdPartition id) {
+    synchronized (removable) {
+      return removable.entrySet().stream()
+          .anyMatch(
+              stray ->
+                  stray
+                      .getKey()
+                      .endsWith(
+                          LogFileNames.strayDirectory(id, Long.toHexString(stray.getValue()))));
+    }
+  }
+
   void add(Path stray) throws IOException {
     OptionalLong since = setAsideMs(stray.getFileName().toString());
     if (since.isPresent() && !ForeignPartitions.isForeign(disk, stray)) {

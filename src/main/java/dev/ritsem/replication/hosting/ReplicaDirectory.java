@@ -351,6 +351,12 @@ final class ReplicaDirectory implements LogHome {
             ? OpenState.UNKNOWN.with(
                 LogManifest.EMPTY.withGeneration(manifest.generation()), leaderEpoch)
             : state.with(manifest, leaderEpoch);
+    // An old metadata image can still assign a replica that was moved away and set aside.
+    boolean wasStray =
+        failedLog == null
+            && !directory.hasLost(id.topicPartition())
+            && directory.hasStrayOf(id)
+            && !isThere(directory.pathOf(id.topicPartition()));
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
@@ -365,7 +371,9 @@ final class ReplicaDirectory implements LogHome {
     log.integrity().journaled(decided.log());
     adoptSetAside(log);
 
-    reportLosses(log, manifest, failedLog);
+    if (!wasStray) {
+      reportLosses(log, manifest, failedLog);
+    }
     noteOwner(id);
     if (decided.role() instanceof Leader leader) {
       // Mostly it leads in the same epoch again; then its owner has nothing to write on its loop.

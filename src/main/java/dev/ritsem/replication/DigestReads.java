@@ -40,7 +40,7 @@ final class DigestReads implements FollowerFetchTarget {
     }
     if (!digest.isDone()) {
       return new FollowerFetchResponse.Records(
-          fetch.topicId(), fetch.partition(), fetch.leaderEpoch(), 0, 0, RecordsSlice.EMPTY);
+          fetch.topicId(), fetch.partition(), fetch.leaderEpoch(), 0, 0, 0, RecordsSlice.EMPTY);
     }
     LogDigest result = digest.getNow(Optional.empty()).orElse(null);
     return result == null

@@ -60,7 +60,8 @@ final class RepairReads implements FollowerFetchTarget {
   }
 
   private static FollowerFetchResponse records(FollowerFetchRequest fetch, RecordsSlice records) {
-    return new FollowerFetchResponse.Records(fetch.topicId(), fetch.partition(), 0, 0, 0, records);
+    return new FollowerFetchResponse.Records(
+        fetch.topicId(), fetch.partition(), 0, 0, 0, 0, records);
   }
 
   private CompletableFuture<ByteBuffer> begin(long from, int maxBytes) {

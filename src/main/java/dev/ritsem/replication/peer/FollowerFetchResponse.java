@@ -28,11 +28,12 @@ public sealed interface FollowerFetchResponse {
   }
 
   /**
-   * The records from the fetch offset on. Without a record it only has the two offsets: the request
+   * The records from the fetch offset on. Without a record it only has the offsets: the request
    * <em>stays</em> at the leader, and the follower must not send another one.
    *
    * @param highWatermark the leader's; may be higher than the last record here
    * @param logStartOffset the leader's
+   * @param logEndOffset the leader's
    * @param records complete batches; the receiver releases them
    */
   record Records(
@@ -41,6 +42,7 @@ public sealed interface FollowerFetchResponse {
       int leaderEpoch,
       long highWatermark,
       long logStartOffset,
+      long logEndOffset,
       RecordsSlice records)
       implements FollowerFetchResponse {
     @Override

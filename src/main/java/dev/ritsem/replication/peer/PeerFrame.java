@@ -26,19 +26,21 @@ import java.nio.ByteBuffer;
  *                                | keys from i64 | keys to i64 | compacted before i64 | ignores keyless u8
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
- *                                | log start offset i64 | batches, at least one byte
+ *                                | log start offset i64 | log end offset i64 | batches, at least one byte
  *                  17 progress   fetch id i64 | leader epoch i32 | high watermark i64
- *                                | log start offset i64
+ *                                | log start offset i64 | log end offset i64
  *                  18 diverging  fetch id i64 | leader epoch i32 | epoch i32 | end offset i64
  *                  19 refused    fetch id i64 | leader epoch i32 | error i16
  *                  20 restart    fetch id i64 | leader epoch i32 | log start offset i64
  *                                | start offset i64 | state of the records before it
- *                  21 start      as progress, but it ends the fetch; since version 2
+ *                  21 start      fetch id i64 | leader epoch i32 | high watermark i64
+ *                                | log start offset i64
  *                  22 purged     fetch id i64 | leader epoch i32 | purge offset i64 | purge id i64
  *                  23 digest     fetch id i64 | leader epoch i32 | from i64 | to i64
  *                                | copied from i64 | keys end i64 | was compacted u8
  *                                | compacted before i64 | value i64
- *                  24 unverifiable  fetch id i64 | leader epoch i32
+ *                  24 unverifiable
+ *                                fetch id i64 | leader epoch i32
  *  both ways       32 ping
  * </pre>
  *
@@ -70,7 +72,8 @@ public sealed interface PeerFrame {
   int DIGEST_FETCH_BYTES = LONG_FETCH_BYTES + 1 + 8 + 8 + 8 + 8 + 8 + 8 + 1;
   int DIGEST_BYTES = 1 + 8 + 4 + 8 + 8 + 8 + 8 + 1 + 8 + 8;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
-  int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8;
+  int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8 + 8;
+  int START_MOVED_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
   int UNVERIFIABLE_BYTES = 1 + 8 + 4;
   int PURGED_BYTES = 1 + 8 + 4 + 8 + 8;
@@ -78,7 +81,7 @@ public sealed interface PeerFrame {
   int PING_BYTES = 1;
 
   /** Without the state. */
-  int RESTART_BYTES = PROGRESS_BYTES;
+  int RESTART_BYTES = 1 + 8 + 4 + 8 + 8;
 
   /** The longest frame that a follower sends. */
   int TO_LEADER_BYTES_MAX = DIGEST_FETCH_BYTES;
@@ -101,30 +104,27 @@ public sealed interface PeerFrame {
 
   /** {@link FollowerFetchResponse.Records}, with or without a record. */
   record Records(
-      long fetchId, int leaderEpoch, long highWatermark, long logStartOffset, RecordsSlice records)
+      long fetchId,
+      int leaderEpoch,
+      long highWatermark,
+      long logStartOffset,
+      long logEndOffset,
+      RecordsSlice records)
       implements Answer {
     @Override
     public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
       return new FollowerFetchResponse.Records(
-          topicId, partition, leaderEpoch, highWatermark, logStartOffset, records);
+          topicId, partition, leaderEpoch, highWatermark, logStartOffset, logEndOffset, records);
     }
   }
 
   /** {@link FollowerFetchResponse.StartMoved}. */
-  record StartMoved(Records offsets) implements Answer {
-    @Override
-    public long fetchId() {
-      return offsets.fetchId();
-    }
-
+  record StartMoved(long fetchId, int leaderEpoch, long highWatermark, long logStartOffset)
+      implements Answer {
     @Override
     public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
       return new FollowerFetchResponse.StartMoved(
-          topicId,
-          partition,
-          offsets.leaderEpoch(),
-          offsets.highWatermark(),
-          offsets.logStartOffset());
+          topicId, partition, leaderEpoch, highWatermark, logStartOffset);
     }
   }
 
@@ -211,7 +211,7 @@ public sealed interface PeerFrame {
     return switch (type) {
       case RECORDS -> readRecords(atLeast(frame, PROGRESS_BYTES + 1));
       case PROGRESS -> readRecords(exactly(frame, PROGRESS_BYTES));
-      case START_MOVED -> new StartMoved(readRecords(exactly(frame, PROGRESS_BYTES)));
+      case START_MOVED -> readStartMoved(exactly(frame, START_MOVED_BYTES));
       case DIVERGING -> readDiverging(exactly(frame, DIVERGING_BYTES));
       case UNVERIFIABLE -> readUnverifiable(exactly(frame, UNVERIFIABLE_BYTES));
       case PURGED -> readPurged(exactly(frame, PURGED_BYTES));
@@ -304,9 +304,18 @@ public sealed interface PeerFrame {
     int leaderEpoch = notNegative("leader epoch", frame.getInt());
     long highWatermark = notNegative("high watermark", frame.getLong());
     long logStartOffset = notNegative("log start offset", frame.getLong());
+    long logEndOffset = notNegative("log end offset", frame.getLong());
     RecordsSlice records =
         frame.hasRemaining() ? new MemoryRecordsSlice(frame) : RecordsSlice.EMPTY;
-    return new Records(fetchId, leaderEpoch, highWatermark, logStartOffset, records);
+    return new Records(fetchId, leaderEpoch, highWatermark, logStartOffset, logEndOffset, records);
+  }
+
+  private static PeerFrame readStartMoved(ByteBuffer frame) {
+    return new StartMoved(
+        frame.getLong(),
+        notNegative("leader epoch", frame.getInt()),
+        notNegative("high watermark", frame.getLong()),
+        notNegative("log start offset", frame.getLong()));
   }
 
   private static PeerFrame readDiverging(ByteBuffer frame) {
@@ -427,9 +436,10 @@ public sealed interface PeerFrame {
           .putLong(fetchId)
           .putInt(records.leaderEpoch())
           .putLong(records.highWatermark())
-          .putLong(records.logStartOffset());
+          .putLong(records.logStartOffset())
+          .putLong(records.logEndOffset());
     } else if (answer instanceof FollowerFetchResponse.StartMoved moved) {
-      to.putInt(PROGRESS_BYTES)
+      to.putInt(START_MOVED_BYTES)
           .put(START_MOVED)
           .putLong(fetchId)
           .putInt(moved.leaderEpoch())

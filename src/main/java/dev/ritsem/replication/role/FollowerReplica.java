@@ -91,6 +91,8 @@ public final class FollowerReplica implements ReplicaRole {
   /** That of the leader's last response; {@code Long.MAX_VALUE} before the first. */
   private long leaderHighWatermark = Long.MAX_VALUE;
 
+  private long leaderEndOffset;
+
   /** This log's high watermark in the last request. */
   private long reportedHighWatermark;
 
@@ -142,6 +144,8 @@ public final class FollowerReplica implements ReplicaRole {
     if (log.integrity().isShort()
         && !truncating
         && end >= leaderHighWatermark
+        // The high watermark of a new leader may be from an old checkpoint.
+        && end >= Math.min(leaderEndOffset, log.integrity().requiredEnd())
         && reported != null
         && reported.covers(reported.brokerEpoch(), end)) {
       log.integrity().acceptEnd();
@@ -237,7 +241,7 @@ public final class FollowerReplica implements ReplicaRole {
       append(records);
       failures = 0;
     } else if (response instanceof FollowerFetchResponse.StartMoved moved) {
-      followOffsets(moved.highWatermark(), moved.logStartOffset());
+      followOffsets(moved.highWatermark(), moved.logStartOffset(), log.view().logEndOffset());
       awaitedLogStart = log.view().logStartOffset();
     } else if (response instanceof FollowerFetchResponse.Restart restart) {
       beginAfterCopied(restart.start());
@@ -277,7 +281,7 @@ public final class FollowerReplica implements ReplicaRole {
         throw new UncheckedIOException("the records of a fetch response cannot be read", e);
       }
     }
-    followOffsets(response.highWatermark(), response.logStartOffset());
+    followOffsets(response.highWatermark(), response.logStartOffset(), response.logEndOffset());
   }
 
   /**
@@ -312,7 +316,7 @@ public final class FollowerReplica implements ReplicaRole {
     }
   }
 
-  private void followOffsets(long highWatermark, long logStartOffset) {
+  private void followOffsets(long highWatermark, long logStartOffset, long logEndOffset) {
     // Records that await their flush must not look lost after a power loss.
     log.advanceHighWatermark(
         tooManyUnflushed() ? Math.min(highWatermark, log.recoveryPoint()) : highWatermark);
@@ -321,6 +325,7 @@ public final class FollowerReplica implements ReplicaRole {
       log.deleteRecordsBefore(Math.min(logStartOffset, view.highWatermark()));
     }
     leaderHighWatermark = highWatermark;
+    leaderEndOffset = logEndOffset;
     log.integrity().setDiverged(null);
     acceptEndIfCaughtUp();
   }

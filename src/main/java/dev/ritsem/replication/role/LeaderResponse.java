@@ -55,6 +55,7 @@ public final class LeaderResponse {
         request.leaderEpoch(),
         view.highWatermark(),
         view.logStartOffset(),
+        view.logEndOffset(),
         found);
   }
 

@@ -334,6 +334,7 @@ class LeaderLinkCoreTest {
         5,
         3,
         0,
+        3,
         bytes == 0 ? RecordsSlice.EMPTY : new MemoryRecordsSlice(ByteBuffer.allocate(bytes)));
   }
 

@@ -89,6 +89,7 @@ final class ModelPartition implements FollowerFetchTarget {
         leaderEpoch,
         highWatermark(),
         logStart,
+        highWatermark(),
         words == 0 ? RecordsSlice.EMPTY : new Words(fetch.fetchOffset(), (int) words));
   }
 

@@ -54,28 +54,31 @@ class PeerFrameTest {
             hex(
                 to ->
                     PeerFrame.writeAnswer(
-                        to, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, slice(2)))))
+                        to, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, slice(2)))))
         .isEqualTo(
-            "0000001f"
+            "00000027"
                 + "10"
                 + "0000000000000009"
                 + "00000004"
                 + "0000000000000005"
-                + "0000000000000006");
+                + "0000000000000006"
+                + "0000000000000007");
     assertThat(
             hex(
                 to ->
                     PeerFrame.writeAnswer(
                         to,
                         9,
-                        new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, RecordsSlice.EMPTY))))
+                        new FollowerFetchResponse.Records(
+                            TOPIC, 3, 4, 5, 6, 7, RecordsSlice.EMPTY))))
         .isEqualTo(
-            "0000001d"
+            "00000025"
                 + "11"
                 + "0000000000000009"
                 + "00000004"
                 + "0000000000000005"
-                + "0000000000000006");
+                + "0000000000000006"
+                + "0000000000000007");
     assertThat(
             hex(
                 to ->
@@ -118,7 +121,7 @@ class PeerFrameTest {
     PeerFrame.Answer read = (PeerFrame.Answer) PeerFrame.readAtFollower(whole);
     assertThat(read.toAnswer(TOPIC, 3)).isEqualTo(restart);
     FollowerFetchResponse.Records progress =
-        new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, RecordsSlice.EMPTY);
+        new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, RecordsSlice.EMPTY);
     assertThat(readAnswer(progress)).isEqualTo(progress);
   }
 
@@ -145,7 +148,8 @@ class PeerFrameTest {
   @Test
   void recordsAreTheBytesAfterTheHeader() throws Exception {
     ByteBuffer bytes = ByteBuffer.allocate(100);
-    PeerFrame.writeAnswer(bytes, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, slice(2)));
+    PeerFrame.writeAnswer(
+        bytes, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, slice(2)));
     bytes.put((byte) 7).put((byte) 8).flip().getInt();
 
     PeerFrame.Records read = (PeerFrame.Records) PeerFrame.readAtFollower(bytes);

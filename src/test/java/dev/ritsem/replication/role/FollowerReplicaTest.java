@@ -240,7 +240,7 @@ class FollowerReplicaTest {
     FollowerFetchResponse.Records answer =
         (FollowerFetchResponse.Records) LeaderResponse.to(fetch, leader.view(), MUCH);
     FollowerFetchResponse.Records older =
-        new FollowerFetchResponse.Records(ID.topicId(), 0, 2, 1, 0, answer.records());
+        new FollowerFetchResponse.Records(ID.topicId(), 0, 2, 1, 0, 1, answer.records());
     following.responded(older);
     assertThat(follower.view().logEndOffset()).isZero();
   }
@@ -255,7 +255,7 @@ class FollowerReplicaTest {
     damaged.put(damaged.limit() - 1, (byte) (damaged.get(damaged.limit() - 1) + 1));
     following.responded(
         new FollowerFetchResponse.Records(
-            ID.topicId(), 0, 3, 0, 0, new MemoryRecordsSlice(damaged)));
+            ID.topicId(), 0, 3, 0, 0, 0, new MemoryRecordsSlice(damaged)));
     assertThat(follower.view().logEndOffset()).isZero();
     assertThat(link.take()).as("it pauses").isNull();
     following.timeReached();
@@ -340,7 +340,7 @@ class FollowerReplicaTest {
 
     following.responded(
         new FollowerFetchResponse.Records(
-            ID.topicId(), 0, 3, 0, 0, leader.view().read(0, MUCH, true, 1).records()));
+            ID.topicId(), 0, 3, 0, 0, 0, leader.view().read(0, MUCH, true, 1).records()));
     link.take();
     following.timeReached();
 
@@ -490,7 +490,7 @@ class FollowerReplicaTest {
 
   private static FollowerFetchResponse.Records progress(long highWatermark) {
     return new FollowerFetchResponse.Records(
-        ID.topicId(), 0, EPOCH.value(), highWatermark, 0, RecordsSlice.EMPTY);
+        ID.topicId(), 0, EPOCH.value(), highWatermark, 0, highWatermark, RecordsSlice.EMPTY);
   }
 
   private static Log open() {

@@ -90,7 +90,8 @@ class FollowerResponsesTest {
     RecordsSlice first = log.view().read(0, 1, true, 2).records();
 
     assertThatThrownBy(
-            () -> respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 0, first)))
+            () ->
+                respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 0, 2, first)))
         .hasMessageContaining("cannot be applied");
   }
 
@@ -196,6 +197,19 @@ class FollowerResponsesTest {
     assertThat(link.isCancelled()).isTrue();
   }
 
+  /** An election would take it for proof that the leader's later records were never committed. */
+  @Test
+  void aShortLogIsNotCompleteAtTheOldHighWatermarkOfANewLeader() {
+    Log lost = open(new OpenState(false, 0, 0, 5));
+    link.take();
+    following = follow(lost);
+    following.assigned(0, report(0, 5, null, false));
+
+    respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 0, 0, 5, RecordsSlice.EMPTY));
+
+    assertThat(lost.integrity().isShort()).isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aShortLogIsCompleteWhenTheControllerKnowsAndTheLeaderHasNoMore(boolean reportFirst) {
@@ -221,7 +235,7 @@ class FollowerResponsesTest {
     assertThat(LeaderResponse.to(request, log.view(), 0))
         .as("without a byte to spare")
         .isEqualTo(
-            new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 1, RecordsSlice.EMPTY));
+            new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 1, 2, RecordsSlice.EMPTY));
   }
 
   @ParameterizedTest
@@ -232,7 +246,9 @@ class FollowerResponsesTest {
     leaders.appendAsLeader(Batches.of("a"), epoch);
     RecordsSlice records = leaders.view().read(0, 1, true, 1).records();
 
-    respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, highWatermark, 0, records));
+    respond(
+        new FollowerFetchResponse.Records(
+            ID.topicId(), 0, EPOCH, highWatermark, 0, highWatermark, records));
 
     assertThat(log.copyMark().exists()).isEqualTo(isCopy);
   }
@@ -281,7 +297,7 @@ class FollowerResponsesTest {
 
   private static FollowerFetchResponse progress(long highWatermark) {
     return new FollowerFetchResponse.Records(
-        ID.topicId(), 0, EPOCH, highWatermark, 0, RecordsSlice.EMPTY);
+        ID.topicId(), 0, EPOCH, highWatermark, 0, highWatermark, RecordsSlice.EMPTY);
   }
 
   private static FollowerFetchResponse diverging(int epoch, long endOffset) {

@@ -77,6 +77,7 @@ final class FilePartition implements FollowerFetchTarget {
         fetch.leaderEpoch(),
         followerEnd.get(),
         0,
+        followerEnd.get(),
         bytes <= 0 ? RecordsSlice.EMPTY : new Slice(at, (int) bytes));
   }
 

@@ -55,6 +55,12 @@ final class DamageMap {
         && intact.get(intact.size() - 1).endPosition() < bounds.sizeInBytes();
   }
 
+  /** Whether intact batches follow damage that has an offset or later ones. */
+  boolean resumesAfter(long offset) {
+    return damage().stream()
+        .anyMatch(one -> one.offsets().to() > offset && one.endPosition() < bounds.sizeInBytes());
+  }
+
   /** Whether a damaged range has a valid batch that may be flushed or committed. */
   boolean mayHideKeptBatch(Damage damage) {
     return found.stream()

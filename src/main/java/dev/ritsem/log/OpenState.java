@@ -64,6 +64,14 @@ public record OpenState(
     return Math.max(flushedOffset(), Math.max(highWatermark, logStartOffset));
   }
 
+  /** Whether the log ended at {@link #keptOffset}: two files say so, after a clean shutdown. */
+  boolean isEndCertain() {
+    return cleanShutdown
+        && recoveryPoint > 0
+        && recoveryPoint == manifest.flushedOffset()
+        && recoveryPoint == keptOffset();
+  }
+
   /** The end offset that the log is known to have had. */
   long requiredEnd() {
     return isEndUnknown() ? keptOffset() : Math.max(keptOffset(), manifest.requiredEnd());

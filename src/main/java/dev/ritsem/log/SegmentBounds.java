@@ -31,6 +31,10 @@ record SegmentBounds(
     return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, compacted, bytes);
   }
 
+  SegmentBounds endingAtKeptOffset() {
+    return new SegmentBounds(sizeInBytes, keptOffset, keptOffset, epochs, compacted, batchBytesMax);
+  }
+
   SegmentBounds withoutGaps() {
     return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, false, batchBytesMax);
   }

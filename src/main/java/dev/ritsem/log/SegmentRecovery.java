@@ -99,11 +99,7 @@ final class SegmentRecovery {
     DiskFile file = segment.file().acquire();
     try {
       OldMessageFormats.refuse(file, segment.baseOffset());
-      DamageMap map = DamageMap.of(file, segment.baseOffset(), bounds(bytes));
-      if (compacted && map.endsEarly()) {
-        // The last batch may have been misdirected, and its gap may hide lost records.
-        map = DamageMap.of(file, segment.baseOffset(), bounds(bytes).withoutGaps());
-      }
+      DamageMap map = mapOf(file, bounds(bytes));
       for (Damage damage : map.damage()) {
         if (!stays(damage, map, file)) {
           size = damage.position();
@@ -126,6 +122,20 @@ final class SegmentRecovery {
       segment.sizeIsUnknown();
     }
     return size;
+  }
+
+  private DamageMap mapOf(DiskFile file, SegmentBounds bounds) throws IOException {
+    DamageMap map = DamageMap.of(file, segment.baseOffset(), bounds);
+    if (compacted && map.endsEarly()) {
+      // The last batch may have been misdirected, and its gap may hide lost records.
+      return DamageMap.of(file, segment.baseOffset(), bounds.withoutGaps());
+    }
+    if (state.isEndCertain()
+        && segment.baseOffset() <= state.keptOffset()
+        && map.resumesAfter(state.keptOffset())) {
+      return DamageMap.of(file, segment.baseOffset(), bounds.endingAtKeptOffset());
+    }
+    return map;
   }
 
   private boolean stays(Damage damage, DamageMap map, DiskFile file) throws IOException {

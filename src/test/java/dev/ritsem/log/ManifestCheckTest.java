@@ -426,6 +426,20 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
   }
 
+  /** No replica could repair the offsets in between, and no follower could pass them. */
+  @Test
+  void misdirectedBatchesDoNotContinueALogThatWasClosedCleanly() throws IOException {
+    ByteBuffer content = ByteBuffer.allocate(1_000).put(disk.content(segment(6)));
+    content.put(TestBatches.placed(80, 0, NOW_MS, "a")).put(TestBatches.placed(81, 0, NOW_MS, "b"));
+    disk.put(segment(6), Arrays.copyOf(content.array(), content.position()));
+    disk.corrupt(segment(6), RecordBatch.MAGIC_AT);
+
+    openWith(manifest);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(END);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(6, END));
+  }
+
   @Test
   void aRepairedSegmentLacksNothing() {
     openWith(unsealed(0, END, List.of(2L)));

@@ -11,10 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -351,16 +352,19 @@ public final class LogIntegrity {
     }
   }
 
-  /** Blocks. On another thread than the writer's, the result can include a new segment. */
+  /**
+   * Blocks. On another thread than the writer's, the result can include a new or an expired
+   * segment.
+   */
   List<Path> unknownSegments() {
-    TreeSet<Long> known = new TreeSet<>();
+    Set<Long> known = new HashSet<>();
     log.published().segments().forEach(segment -> known.add(segment.baseOffset()));
     try {
       return disk.list(log.directory()).stream()
           .filter(
               file -> {
                 long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(-1);
-                return baseOffset > known.first() && !known.contains(baseOffset);
+                return baseOffset >= 0 && !known.contains(baseOffset);
               })
           .map(Disk.Entry::path)
           .toList();

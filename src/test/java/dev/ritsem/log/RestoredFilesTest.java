@@ -59,6 +59,18 @@ class RestoredFilesTest extends LogFixture {
   }
 
   @Test
+  void aSegmentThatAppearsBeforeTheFirstOneIsSetAside() {
+    log.truncateFullyAndStartAt(10);
+    Path old = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+    restore(old);
+
+    log.integrity().setAsideUnknownSegments();
+
+    assertThat(disk.files()).doesNotContain(old);
+    assertThat(log.integrity().takeAsideDirectories()).hasSize(1);
+  }
+
+  @Test
   void theOldContentOfASegmentIsDamage() {
     appendAt(1, 1, "next");
     log.close();

@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.log.Log;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.topic.ContentDifference;
 import dev.ritsem.metadata.topic.ElectionType;
@@ -30,13 +31,21 @@ final class DifferenceRemedy {
   static boolean hasCopies(Cluster cluster, ObservedPartition partition) {
     for (BrokerId broker : cluster.observer().registration(partition).replicas()) {
       SimulatedDisk disk = cluster.machine(broker).disk();
-      if (partition.scanner(broker).directories(disk).stream()
-          .flatMap(directory -> disk.filesBelow(directory).stream())
-          .anyMatch(file -> file.toString().endsWith(".copied"))) {
+      if (remembersCopies(cluster, partition, broker)
+          || partition.scanner(broker).directories(disk).stream()
+              .flatMap(directory -> disk.filesBelow(directory).stream())
+              .anyMatch(file -> file.toString().endsWith(".copied"))) {
         return true;
       }
     }
     return false;
+  }
+
+  /** A fault may have removed the file. */
+  private static boolean remembersCopies(
+      Cluster cluster, ObservedPartition partition, BrokerId broker) {
+    Log log = PageCache.openLog(cluster, partition, broker);
+    return log != null && log.copyMark().exists();
   }
 
   private static void decide(Cluster cluster, ObservedPartition partition) {

@@ -53,16 +53,16 @@ final class LogPurges {
     return PurgeMark.NONE;
   }
 
-  /** The offset from which on a segment has a record for each offset. */
+  /** The offset from which on a segment has an intact record for each offset. */
   private static long endOfLastGap(Segment segment, long endOffset) throws IOException {
-    if (segment.sizeInBytes() == 0 || !segment.health().damage().isEmpty()) {
+    if (segment.sizeInBytes() == 0) {
       return endOffset;
     }
     long gapEnd = segment.baseOffset();
     long nextOffset = segment.baseOffset();
     DiskFile records = segment.file().acquire();
     try {
-      BatchScanner batches = SegmentLookup.scanner(records, 0, segment.sizeInBytes());
+      BatchScanner batches = SegmentLookup.scanner(segment, records, 0, segment.sizeInBytes());
       while (batches.next()) {
         RecordBatch batch = batches.batch();
         if (batch.recordsCount() != batch.nextOffset() - batch.baseOffset()) {

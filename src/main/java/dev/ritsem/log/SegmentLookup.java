@@ -129,7 +129,8 @@ final class SegmentLookup {
     return new BatchScanner(file, start, end, HEADERS.get());
   }
 
-  private static BatchScanner scanner(Segment segment, DiskFile file, int start, int end) {
+  /** The same, but it passes over the known damage of the segment. */
+  static BatchScanner scanner(Segment segment, DiskFile file, int start, int end) {
     return segment.scanner(file, start, end, HEADERS.get());
   }
 

@@ -440,6 +440,21 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(6, END));
   }
 
+  /** A follower that ends below the mark gives up its log, which may be the last intact one. */
+  @Test
+  void aDerivedPurgeMarkEndsWithTheDamage() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log = open(new OpenState(true, END, 0, END));
+    fill(3);
+    disk.corrupt(segment(6), RecordBatch.HEADER_BYTES);
+    disk.killProcess();
+
+    log = open(new OpenState(false, 0, 0, END));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(6, END));
+    assertThat(log.view().purgeMark().offset()).isEqualTo(END);
+  }
+
   @Test
   void aRepairedSegmentLacksNothing() {
     openWith(unsealed(0, END, List.of(2L)));

@@ -142,6 +142,10 @@ final class LogTruncation {
         chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
     long endOffset = chain.cut(offset, aside(setsAside || isDamaged), log.config(), log.nowMs());
     snapshots.removeAfter(endOffset);
+    if (isDamaged && endOffset < offset) {
+      // The damage has taken earlier records with it, which may be committed.
+      log.integrity().requireEnd(Math.max(log.integrity().requiredEnd(), offset));
+    }
     return endOffset;
   }
 

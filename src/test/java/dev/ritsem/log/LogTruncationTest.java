@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,22 @@ class LogTruncationTest extends LogFixture {
 
     assertThat(disk.sizeOf(segment)).isEqualTo(keptBytes);
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
+  }
+
+  @Test
+  void aLogIsShortIfTheTruncatedDamageBeginsBeforeTheOffset() throws IOException {
+    append("kept");
+    Path segment = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+    int keptBytes = disk.content(segment).length;
+    append("committed");
+    append("truncated");
+    byte[] bytes = disk.content(segment);
+    Arrays.fill(bytes, keptBytes, bytes.length, (byte) 0);
+    disk.put(segment, bytes);
+
+    log.truncateTo(2);
+
+    assertThat(log.integrity().lostEnd()).isEqualTo(new OffsetRange(1, 2));
   }
 
   @Test

@@ -91,7 +91,8 @@ public final class FollowerReplica implements ReplicaRole {
   /** That of the leader's last response; {@code Long.MAX_VALUE} before the first. */
   private long leaderHighWatermark = Long.MAX_VALUE;
 
-  private long leaderEndOffset;
+  /** That of the first response. Later records cannot be those that a short log has lost. */
+  private long leaderEndOffset = Long.MAX_VALUE;
 
   /** This log's high watermark in the last request. */
   private long reportedHighWatermark;
@@ -325,7 +326,7 @@ public final class FollowerReplica implements ReplicaRole {
       log.deleteRecordsBefore(Math.min(logStartOffset, view.highWatermark()));
     }
     leaderHighWatermark = highWatermark;
-    leaderEndOffset = logEndOffset;
+    leaderEndOffset = Math.min(leaderEndOffset, logEndOffset);
     log.integrity().setDiverged(null);
     acceptEndIfCaughtUp();
   }

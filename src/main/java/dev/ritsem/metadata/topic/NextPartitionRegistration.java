@@ -304,17 +304,18 @@ final class NextPartitionRegistration {
     }
   }
 
+  private Optional<LogReport> bestOf(List<LogReport> logs) {
+    return LogSelection.best(logs, lastCandidates(), before.recovery().uncleanEpoch());
+  }
+
   /**
    * Records may have been committed after an earlier candidate had left, but not after the last
    * ones. Their order means nothing once all of them have registered with new disks.
    */
-  private Optional<LogReport> bestOf(List<LogReport> logs) {
-    return LogSelection.best(
-        logs,
-        isEndUnknown()
-            ? candidates
-            : candidates.stream().limit(minInSyncReplicas - emptied).toList(),
-        before.recovery().uncleanEpoch());
+  private List<BrokerId> lastCandidates() {
+    return isEndUnknown()
+        ? candidates
+        : candidates.stream().limit(minInSyncReplicas - emptied).toList();
   }
 
   private boolean isEndUnknown() {
@@ -325,7 +326,9 @@ final class NextPartitionRegistration {
     List<LogReport> current = currentReports();
     Optional<LogReport> best = bestOf(current);
     return best.filter(
-                log -> LogSelection.mayLackRecords(log, candidates.contains(log.broker()), current))
+                log ->
+                    LogSelection.mayLackRecords(
+                        log, lastCandidates().contains(log.broker()), current))
             .isPresent()
         || reports.stream()
             .filter(report -> report.isShort() && !current.contains(report))

@@ -189,13 +189,16 @@ class SuspectLogElectionTest extends ElectionFixture {
   }
 
   /** Its records beyond the high watermark may be those of a deposed leader. */
-  @Test
-  void aLongerLogThatWasOutOfSyncDoesNotEndTheWaitForTheStoppedReplica() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLongerLogThatWasOutOfSyncDoesNotEndTheWaitForTheStoppedReplica(boolean isEarlierCandidate) {
     cluster.create(
         new NewTopic("b", -1, -1, List.of(new ReplicaAssignment(0, List.of(0, 1, 2))), Map.of()));
     cluster.fence(2);
-    cluster.fence(1);
-    cluster.unfence(cluster.commit(cluster.restarted(1, RecordLoss.NONE)));
+    if (!isEarlierCandidate) {
+      cluster.fence(1);
+    }
+    crash(1);
     report("b", 0, 440, 900, List.of());
     report("b", 0, 440, 900, List.of());
 

@@ -1,7 +1,9 @@
 package dev.ritsem.metadata.quorum;
 
 import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.metadata.quorum.VoterSegment.Found;
 import dev.ritsem.metadata.quorum.VoterSegment.Name;
@@ -67,8 +69,10 @@ final class SetAsideFiles {
     for (Disk.Entry file : files.stream().sorted(Comparator.comparing(Disk.Entry::name)).toList()) {
       Name name = Name.of(file.name().substring(file.name().indexOf('.') + 1));
       if (name != null) {
-        VoterSegment.intactEntries(name, AtomicFile.read(disk, file.path()))
-            .forEach(found -> entries.put(found.previous(), found));
+        try (DiskFile segment = disk.openForReading(file.path())) {
+          VoterSegment.intactEntries(name, BadSectors.readAll(segment))
+              .forEach(found -> entries.put(found.previous(), found));
+        }
       }
     }
     return entries;

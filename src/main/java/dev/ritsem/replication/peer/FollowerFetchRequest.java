@@ -108,7 +108,7 @@ public record FollowerFetchRequest(
         null);
   }
 
-  /** A request as version 1 of the protocol has it. */
+  /** A request without the optional fields. */
   public FollowerFetchRequest(
       TopicId topicId,
       int partition,
@@ -158,18 +158,6 @@ public record FollowerFetchRequest(
         Purpose.DIGEST,
         PurgeMark.NONE,
         digest);
-  }
-
-  /** This request without the fields of version 2. */
-  public FollowerFetchRequest inVersion1() {
-    return new FollowerFetchRequest(
-        topicId,
-        partition,
-        leaderEpoch,
-        fetchOffset,
-        lastFetchedEpoch,
-        seenHighWatermark,
-        maxBytes);
   }
 
   FollowerFetchRequest withMaxBytes(int bytes) {

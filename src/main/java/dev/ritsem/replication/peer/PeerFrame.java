@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  *  to the leader    1 fetch       fetch id i64 | topic id 16 bytes | partition i32 | leader epoch i32
  *                                | fetch offset i64 | last fetched epoch i32 | high watermark i64
  *                                | max bytes i32
- *                                | since version 2, optional: log start offset i64 | purpose u8
+ *                                | optional: log start offset i64 | purpose u8
  *                                | then, optional: purge offset i64 | purge id i64
  *                                | or for a digest: occasion u8 | from i64 | to i64 | salt i64
  *                                | keys from i64 | keys to i64 | compacted before i64 | ignores keyless u8

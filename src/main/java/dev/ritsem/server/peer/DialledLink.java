@@ -89,14 +89,7 @@ final class DialledLink implements LinkTransport {
 
   @Override
   public void sendFetch(long fetchId, FollowerFetchRequest fetch) {
-    boolean isOld = connection != null && connection.version == 1;
-    if (isOld
-        && (fetch.purpose() == FollowerFetchRequest.Purpose.REPAIR || fetch.digest() != null)) {
-      // The request times out, and the other replicas are asked.
-      return;
-    }
-    FollowerFetchRequest sent = isOld ? fetch.inVersion1() : fetch;
-    send(PeerFrame.bytesOf(sent), to -> PeerFrame.writeFetch(to, fetchId, sent));
+    send(PeerFrame.bytesOf(fetch), to -> PeerFrame.writeFetch(to, fetchId, fetch));
   }
 
   @Override
@@ -162,8 +155,6 @@ final class DialledLink implements LinkTransport {
     /** Whether the leader has accepted the handshake. */
     private boolean accepted;
 
-    private short version;
-
     void begin() {
       BrokerAddress address = parts.addresses().find(leader);
       if (brokerEpoch < 0) {
@@ -226,7 +217,6 @@ final class DialledLink implements LinkTransport {
         return;
       }
       accepted = true;
-      version = response.version();
       if (lastFailure.isEmpty()) {
         log.debug("Fetching from broker {} (connection {})", leader, number);
       } else {

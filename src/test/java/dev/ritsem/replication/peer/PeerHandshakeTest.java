@@ -20,9 +20,9 @@ class PeerHandshakeTest {
     assertThat(request)
         .isEqualTo(
             new PeerHandshake.Request(
-                0, "the-cluster", LEADER, FOLLOWER, (short) 3, (short) 1, (short) 2));
+                0, "the-cluster", LEADER, FOLLOWER, (short) 3, (short) 3, (short) 3));
     assertThat(PeerHandshake.answer(request, "the-cluster", LEADER))
-        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 2));
+        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 3));
   }
 
   @Test
@@ -36,7 +36,7 @@ class PeerHandshakeTest {
         .isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
     PeerHandshake.Request newer =
         new PeerHandshake.Request(
-            5, "the-cluster", LEADER, FOLLOWER, (short) 0, (short) 3, (short) 9);
+            5, "the-cluster", LEADER, FOLLOWER, (short) 0, (short) 1, (short) 2);
     assertThat(PeerHandshake.answer(newer, "the-cluster", LEADER))
         .isEqualTo(new PeerHandshake.Response(5, ErrorCode.UNSUPPORTED_VERSION, (short) 0));
   }
@@ -55,7 +55,7 @@ class PeerHandshakeTest {
         new PeerHandshake.Response(4, ErrorCode.INCONSISTENT_CLUSTER_ID, (short) 0);
     assertThat(PeerHandshake.readResponse(bytes(response))).isEqualTo(response);
 
-    ByteBuffer strange = bytes(new PeerHandshake.Response(4, ErrorCode.NONE, (short) 3));
+    ByteBuffer strange = bytes(new PeerHandshake.Response(4, ErrorCode.NONE, (short) 4));
     assertThatThrownBy(() -> PeerHandshake.readResponse(strange))
         .isInstanceOf(PeerProtocolException.class);
   }

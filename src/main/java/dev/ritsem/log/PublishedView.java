@@ -312,13 +312,25 @@ record PublishedView(
     for (int index = floor(offsets.from()); index < segments.size(); index++) {
       OptionalLong next = baseOffsetFrom(index, offsets.from());
       if (next.isPresent()) {
-        return next.getAsLong() >= offsets.to();
+        return next.getAsLong() >= offsets.to() && mayBeginAt(index, next.getAsLong(), offsets);
       }
       if (segments.get(index).health().isSuspect()) {
         break;
       }
     }
     return false;
+  }
+
+  /** A damaged base offset looks like a gap. Then the segment becomes suspect. */
+  private boolean mayBeginAt(int index, long baseOffset, OffsetRange gap) {
+    Segment segment = segments.get(index);
+    boolean isPossible =
+        baseOffset < endOffsetOf(index)
+            && (segment.mayHaveGaps() || baseOffset <= Math.max(segment.baseOffset(), gap.from()));
+    if (!isPossible) {
+      segment.health().suspect();
+    }
+    return isPossible;
   }
 
   /** Where the batch or the damaged range with a local offset begins. Blocks. */

@@ -91,9 +91,18 @@ final class LeaderEpochs {
     return known;
   }
 
-  /** With an epoch that begins at an earlier offset than these entries say. */
+  /** With an epoch that these entries lack, or let begin at a later offset. */
   LeaderEpochs withEarlierStart(int epoch, long startOffset) {
     return truncatedTo(startOffset).with(epoch, startOffset).continuedAt(startOffset + 1, this);
+  }
+
+  /** The oldest epoch that is newer than the given one, or -1. */
+  int epochAfter(int epoch) {
+    return entries.stream()
+        .mapToInt(Entry::epoch)
+        .filter(later -> later > epoch)
+        .findFirst()
+        .orElse(UNKNOWN_EPOCH);
   }
 
   /** Whether the epoch in force at an offset is known. */

@@ -9,6 +9,7 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
@@ -149,7 +150,7 @@ public final class SegmentPatch {
     }
     long offsetBefore = nextOffset;
     int at = batches.position();
-    while (!isComplete() && RecordBatch.fits(batches, at) && isNext(RecordBatch.at(batches, at))) {
+    while (!isComplete() && RecordBatch.fits(batches, at) && isNext(batches, at)) {
       RecordBatch batch = RecordBatch.at(batches, at);
       hasGaps |= batch.baseOffset() > nextOffset;
       if (batch.baseOffset() >= damage.offsets().to()) {
@@ -229,8 +230,8 @@ public final class SegmentPatch {
       BatchScanner batches = SegmentLookup.scanner(own, position, end);
       if (skipsDeleted
           || position >= end
-          || !BadSectors.areAbsent(own, position, end)
           || !batches.next()
+          || !BadSectors.areAbsent(own, position, batches.endPosition())
           || batches.batch().baseOffset() != nextOffset
           || !batches.hasValidChecksum()) {
         return ByteBuffer.allocate(0);
@@ -245,30 +246,53 @@ public final class SegmentPatch {
     }
   }
 
-  private boolean isNext(RecordBatch batch) {
+  private boolean isNext(ByteBuffer batches, int position) {
+    RecordBatch batch = RecordBatch.at(batches, position);
     boolean crossesEnd =
         batch.baseOffset() < damage.offsets().to() && batch.nextOffset() > damage.offsets().to();
     return batch.magic() == RecordBatch.MAGIC_V2
         && batch.baseOffset() >= endOffset
         && batch.nextOffset() > nextOffset
         && !crossesEnd
-        && (epochs.agreeWith(batch) || hasEpochOfSuccessor(batch))
+        && (epochs.agreeWith(batch) || beginsHiddenEpoch(batches, position))
         && batch.hasValidCrc();
   }
 
   /**
-   * A log that has read its epochs from the batches does not know where one has begun within
-   * damage. Each epoch has one leader, so an earlier batch of it is of the same history.
+   * A log that has read its epochs from the batches does not know those that have begun within
+   * damage. Each epoch has one leader, so a copy that leads to this log's next epoch is of the same
+   * history.
    */
-  private boolean hasEpochOfSuccessor(RecordBatch batch) {
-    long end = damage.offsets().to();
-    return batch.baseOffset() < end && batch.partitionLeaderEpoch() == epochs.epochAt(end);
+  private boolean beginsHiddenEpoch(ByteBuffer batches, int position) {
+    RecordBatch first = RecordBatch.at(batches, position);
+    int known = epochs.epochAt(first.baseOffset());
+    int next = epochs.epochAfter(known);
+    if (first.baseOffset() >= damage.offsets().to()
+        || first.partitionLeaderEpoch() < known
+        || first.partitionLeaderEpoch() > next) {
+      return false;
+    }
+    for (RecordBatch batch : BatchIterator.over(batches.duplicate().position(position))) {
+      if (batch.partitionLeaderEpoch() == next) {
+        return isHiddenUpTo(epochs.endOffsetFor(known, Long.MAX_VALUE).offset());
+      }
+    }
+    return false;
   }
 
-  /** Corrects the start of an epoch that the damage has hidden. For the writer of the open log. */
+  /** Whether no intact batch lies between this damage and an offset. */
+  private boolean isHiddenUpTo(long offset) {
+    long end = damage.offsets().to();
+    for (OffsetRange later : log.integrity().damage()) {
+      end = later.contains(end) ? later.to() : end;
+    }
+    return offset <= end;
+  }
+
+  /** Corrects the epochs that the damage has hidden. For the writer of the open log. */
   void correctEpochs() {
-    LeaderEpochs known = log.published().epochs();
     for (LeaderEpochs.Entry entry : epochs.entries()) {
+      LeaderEpochs known = log.published().epochs();
       if (damage.offsets().contains(entry.startOffset())
           && known.epochAt(entry.startOffset()) < entry.epoch()) {
         log.writeEpochs(known.withEarlierStart(entry.epoch(), entry.startOffset()));

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -368,23 +369,67 @@ class LogDamageTest extends TwinLogFixture {
   /** Without the journal and the checkpoint file, the epoch seems to begin behind the damage. */
   @Test
   void aRepairRestoresTheStartOfALeaderEpoch() throws IOException {
-    Path segment = log.published().segments().get(log.published().floor(15)).file().path();
-    int position = 0;
-    while (RecordBatch.at(ByteBuffer.wrap(disk.content(segment)), position).baseOffset() < 15) {
-      position += RecordBatch.at(ByteBuffer.wrap(disk.content(segment)), position).sizeInBytes();
-    }
     log.close();
-    disk.corrupt(segment, position + RecordBatch.MAGIC_AT);
-    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
-    log = open(new OpenState(false, 0, 0, RECORDS).with(LogManifest.lost(0), 2));
-    run(log.integrity().verification(/* suspectOnly= */ false));
-    log.integrity().acceptEnd();
+    corruptMagicOf(15);
+    openWithoutEpochs();
     assertThat(log.view().epochAt(15)).isZero();
 
     repair();
 
     assertThat(log.published().epochs()).isEqualTo(twin.published().epochs());
     assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  /** A follower sets its records in a gap aside, and they may be the last copy. */
+  @Test
+  void aDamagedBaseOffsetOfTheLastBatchIsNoGap() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    restart(() -> {});
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "last"), 2);
+    disk.corrupt(segments().get(segments().size() - 1), 1);
+
+    assertThat(log.view().isGap(new OffsetRange(RECORDS, RECORDS + 1))).isFalse();
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  @Test
+  void aRepairRestoresALeaderEpochThatLiesWithinTheDamage() throws IOException {
+    log.close();
+    for (long offset = 15; offset < 30; offset++) {
+      corruptMagicOf(offset);
+    }
+    openWithoutEpochs();
+    assertThat(log.published().epochs().entries()).hasSize(2);
+
+    List<SegmentPatch> patches = log.integrity().patches();
+    for (SegmentPatch patch : patches) {
+      ByteBuffer rest = ByteBuffer.allocate(10_000);
+      LongStream.range(patch.nextOffset(), RECORDS).forEach(offset -> rest.put(fromTwin(offset)));
+      patch.add(rest.flip());
+    }
+    assertThat(patches).allMatch(SegmentPatch::isComplete);
+    reopenAfter(() -> new LogRepair.Patch(patches).run(log));
+
+    assertThat(log.published().epochs()).isEqualTo(twin.published().epochs());
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  private void corruptMagicOf(long offset) throws IOException {
+    Path segment = log.published().segments().get(log.published().floor(offset)).file().path();
+    ByteBuffer intact = ByteBuffer.wrap(twinDisk.content(segment));
+    int position = 0;
+    while (RecordBatch.at(intact, position).baseOffset() < offset) {
+      position += RecordBatch.at(intact, position).sizeInBytes();
+    }
+    disk.corrupt(segment, position + RecordBatch.MAGIC_AT);
+  }
+
+  private void openWithoutEpochs() {
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+    log = open(new OpenState(false, 0, 0, RECORDS).with(LogManifest.lost(0), 2));
+    run(log.integrity().verification(/* suspectOnly= */ false));
+    log.integrity().acceptEnd();
   }
 
   @Test

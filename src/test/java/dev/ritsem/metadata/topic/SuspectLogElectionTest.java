@@ -135,6 +135,22 @@ class SuspectLogElectionTest extends ElectionFixture {
         .contains(wins ? longer : other);
   }
 
+  /** Without its journal, a log does not know what was committed either. */
+  @ParameterizedTest
+  @CsvSource({"240, false", "9223372036854775807, true"})
+  void aLostEndDoesNotShowThatRecordsBehindDamageWereCommitted(long requiredEnd, boolean wins) {
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
+    List<OffsetRange> hole = List.of(new OffsetRange(11, 222));
+    LogReport longer =
+        new LogReport(new BrokerId(0), 1, 1, 0, 0, 231, epochs, requiredEnd, hole, null, false);
+    LogReport other =
+        new LogReport(new BrokerId(1), 1, 1, 0, 0, 23, epochs, 0, List.of(), null, false);
+
+    assertThat(
+            LogSelection.best(List.of(longer, other), List.of(longer.broker(), other.broker()), 0))
+        .contains(wins ? longer : other);
+  }
+
   @Test
   void theWinnerDeletesWhatAnotherReplicaHasDeleted() {
     crashAll();

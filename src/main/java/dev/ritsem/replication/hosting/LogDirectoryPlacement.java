@@ -89,9 +89,7 @@ final class LogDirectoryPlacement {
   private ReplicaDirectory choose(TopicIdPartition id) {
     List<ReplicaDirectory> holders = directories.stream().filter(one -> one.holds(id)).toList();
     List<ReplicaDirectory> naming = holders.stream().filter(one -> one.namesTopicOf(id)).toList();
-    if (naming.size() > 1) {
-      naming.get(0).markDuplicate(id, naming.get(1));
-    }
+    naming.stream().skip(1).forEach(other -> naming.get(0).markDuplicate(id, other));
     if (!holders.isEmpty()) {
       return (naming.isEmpty() ? holders : naming).get(0);
     }

@@ -94,6 +94,9 @@ final class ReplicaDirectory implements LogHome {
   /** Replicas with files in another directory as well, and the path of those. */
   private final Map<TopicIdPartition, Path> duplicates = new ConcurrentHashMap<>();
 
+  /** Whether the second log of such a replica is here. Nothing recovers or flushes it. */
+  private volatile boolean hasUnopenedLog;
+
   /** Logs that this process has used, here or in another directory, until they are open again. */
   private final Map<TopicIdPartition, OpenState> reopening = new ConcurrentHashMap<>();
 
@@ -233,6 +236,7 @@ final class ReplicaDirectory implements LogHome {
   /** Must be called before a replica is opened that another directory holds, too. */
   void markDuplicate(TopicIdPartition id, ReplicaDirectory other) {
     duplicates.put(id, other.directory.pathOf(id.topicPartition()));
+    other.hasUnopenedLog = true;
   }
 
   /** The log of an idle replica is opened next. */
@@ -707,7 +711,7 @@ final class ReplicaDirectory implements LogHome {
     // The controller may not know of the loss yet, and trusts a broker after a clean shutdown.
     boolean anyShort =
         logs.stream().anyMatch(one -> one instanceof Log log && log.integrity().isShort());
-    if (allClosed && !failed && !anyShort) {
+    if (allClosed && !failed && !anyShort && !hasUnopenedLog) {
       directory.closeCleanly(logs, brokerEpoch);
     } else {
       directory.close();

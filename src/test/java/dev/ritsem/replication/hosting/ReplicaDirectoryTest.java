@@ -168,6 +168,20 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void theDirectoryOfTheSecondLogIsNotMarkedAsClean() {
+    before(OLD);
+    open(home("/other"), OLD).close();
+    disk.killProcess();
+    ReplicaDirectory other = home("/other");
+    new LogDirectoryPlacement(SELF, List.of(home(), other), path -> false)
+        .place(new TopicIdPartition(OLD, NAME));
+
+    other.close(List.of(), /* allClosed= */ true, 1);
+
+    assertThat(disk.files()).doesNotContain(Path.of("/other/.kafka_cleanshutdown"));
+  }
+
+  @Test
   void aLogThatIsMovedIntoThePlaceOfADeletedOneKeepsItsRecords() {
     before(OLD);
     ReplicaDirectory home = home();

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replacement for one damaged range of a segment. It collects the batches from other copies of
@@ -33,11 +34,16 @@ public final class SegmentPatch {
   private final Disk disk;
   private final Log log;
   private final Segment segment;
-  private final Damage damage;
   private final Path file;
 
-  /** False for an intact batch that gives its place to an abort marker. */
-  private final boolean isOfDamage;
+  /**
+   * The damage that the segment must still have; null for an intact batch that gives way to an
+   * abort marker.
+   */
+  private final @Nullable Damage found;
+
+  /** What the patch replaces. */
+  private Damage damage;
 
   /** Those of the log, as the collected batches have corrected them. */
   private LeaderEpochs epochs;
@@ -54,8 +60,8 @@ public final class SegmentPatch {
    */
   private boolean skipsDeleted;
 
-  /** Whether {@link #readEnclosed} has supplied a batch. */
-  private boolean hasEnclosed;
+  /** The part of the damage before the last batch of {@link #readEnclosed}; null without one. */
+  private @Nullable Damage beforeEnclosed;
 
   /** Whether the batches were written for an accepted loss on another replica. */
   private boolean hasSubstituteMarkers;
@@ -75,7 +81,7 @@ public final class SegmentPatch {
     this.segment = segment;
     this.damage = damage;
     this.file = LogFileNames.file(log.directory(), damage.offsets().from(), SUFFIX);
-    this.isOfDamage = segment.health().damage().contains(damage);
+    this.found = segment.health().damage().contains(damage) ? damage : null;
     clear();
   }
 
@@ -84,7 +90,7 @@ public final class SegmentPatch {
     endOffset = damage.offsets().from();
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
-    hasEnclosed = false;
+    beforeEnclosed = null;
     skipsDeleted = nextOffset > endOffset;
   }
 
@@ -217,8 +223,25 @@ public final class SegmentPatch {
       return ByteBuffer.allocate(0);
     }
     ByteBuffer batch = readBatchBehindPatch();
-    hasEnclosed |= batch.hasRemaining();
+    if (batch.hasRemaining()) {
+      OffsetRange offsets = new OffsetRange(damage.offsets().from(), nextOffset);
+      beforeEnclosed = new Damage(offsets, damage.position(), damage.position() + bytes);
+    }
     return batch;
+  }
+
+  /**
+   * Makes an incomplete patch a complete one for the range before its last enclosed batch, if it
+   * has one. That batch then counts as intact, and another replica may need it to supply the rest.
+   */
+  public void endAtEnclosed() {
+    Damage part = beforeEnclosed;
+    if (part != null && !isComplete()) {
+      damage = part;
+      bytes = part.endPosition() - part.position();
+      endOffset = part.offsets().to();
+      nextOffset = endOffset;
+    }
   }
 
   /** The batch in the damaged range that continues the collected ones; no bytes if none does. */
@@ -357,7 +380,7 @@ public final class SegmentPatch {
   public boolean isCurrent(Log current) {
     return current == log
         && log.published().segments().contains(segment)
-        && (!isOfDamage || segment.health().damage().contains(damage));
+        && (found == null || segment.health().damage().contains(found));
   }
 
   /**
@@ -387,7 +410,9 @@ public final class SegmentPatch {
       Removal.delete(disk, file);
       disk.forceDirectory(log.directory());
       boolean replacesAll =
-          damage.position() == 0 && damage.endPosition() == segment.sizeInBytes() && !hasEnclosed;
+          damage.position() == 0
+              && damage.endPosition() == segment.sizeInBytes()
+              && beforeEnclosed == null;
       if (skippedFrom < Long.MAX_VALUE || hasSubstituteMarkers || replacesAll) {
         // The checksum is that of other batches, or of damaged headers that a compaction has
         // copied.

@@ -282,6 +282,23 @@ class SegmentPatchTest extends LogFixture {
   }
 
   @Test
+  void anIncompletePatchRepairsTheRangeBeforeAnEnclosedBatch() throws IOException {
+    damage(2, 6);
+    SegmentPatch patch = patchOf(2, 8);
+    add(patch, batch(2));
+    patch.add(patch.readEnclosed());
+
+    patch.endAtEnclosed();
+
+    assertThat(patch.isComplete() && patch.fits()).isTrue();
+    assertThat(patch.offsets()).isEqualTo(new OffsetRange(2, 4));
+    apply(patch);
+    assertThat(segmentBytes())
+        .hasSize(5 * BATCH_BYTES)
+        .startsWith(join(batch(0), batch(2), batch(4)));
+  }
+
+  @Test
   void aSegmentThatIsGoneEnclosesNoBatch() {
     SegmentPatch patch = patchOf(2, 8);
     disk.lose(SEGMENT);

@@ -199,6 +199,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   private Behavior<Command> applyPatches() {
     List<SegmentPatch> usable = new ArrayList<>();
     for (SegmentPatch one : patches) {
+      one.endAtEnclosed();
       if (one.isComplete() && one.fits()) {
         logger.info(
             one.copiesLoss()

@@ -29,7 +29,7 @@ final class DifferenceRemedy {
 
   /** Whether a replica has copied records that no comparison has confirmed yet. */
   static boolean hasCopies(Cluster cluster, ObservedPartition partition) {
-    for (BrokerId broker : cluster.observer().registration(partition).replicas()) {
+    for (BrokerId broker : voters(cluster.observer().registration(partition))) {
       SimulatedDisk disk = cluster.machine(broker).disk();
       if (remembersCopies(cluster, partition, broker)
           || partition.scanner(broker).directories(disk).stream()
@@ -39,6 +39,12 @@ final class DifferenceRemedy {
       }
     }
     return false;
+  }
+
+  private static List<BrokerId> voters(PartitionRegistration registration) {
+    return registration.replicas().stream()
+        .filter(broker -> !registration.addingReplicas().contains(broker))
+        .toList();
   }
 
   /** A fault may have removed the file. */
@@ -53,8 +59,7 @@ final class DifferenceRemedy {
     ContentDifference difference = now.recovery().difference();
     if (difference == null
         || difference.outvoted()
-        || !now.addingReplicas().isEmpty()
-        || (now.replicas().size() >= VOTERS_MIN && !hasCopies(cluster, partition))) {
+        || (voters(now).size() >= VOTERS_MIN && !hasCopies(cluster, partition))) {
       return;
     }
     List<BrokerId> intact =

@@ -2,11 +2,13 @@ package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
@@ -39,6 +41,9 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
 
   /** The last prefetched range for each follower; usually empty. */
   private final Map<BrokerId, ReadAhead> readAheads = new ConcurrentHashMap<>(2);
+
+  /** For each follower that waits to be told to give up records; usually empty. */
+  private final Map<BrokerId, DiscardCheck> discardChecks = new ConcurrentHashMap<>(2);
 
   private static final class ReadAhead {
     private final long offset;
@@ -92,7 +97,9 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.StartMoved) {
         tellOwner(follower, request);
-      } else if (discardsUncontradicted(answer, request) && !log.integrity().damage().isEmpty()) {
+      } else if (discardsUncontradicted(answer, request)
+          && !(isVerified(follower.id(), log, request, answer)
+              && log.integrity().damage().isEmpty())) {
         // The follower keeps its log while the leader may need it for a repair.
         return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
@@ -113,6 +120,24 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     return response instanceof FollowerFetchResponse.Unverifiable
         || (response instanceof FollowerFetchResponse.Purged
             && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH);
+  }
+
+  /** Whether the leader has just read its copy of the records that a response discards. */
+  private boolean isVerified(
+      BrokerId follower, Log log, FollowerFetchRequest request, FollowerFetchResponse response) {
+    boolean startsOver = response instanceof FollowerFetchResponse.Purged;
+    if (startsOver && !request.purgeMark().equals(PurgeMark.NONE)) {
+      // An incomplete copy was never in sync, and each purge would delay it further.
+      return true;
+    }
+    OffsetRange offsets =
+        new OffsetRange(startsOver ? 0 : request.seenHighWatermark(), request.fetchOffset());
+    DiscardCheck check = discardChecks.get(follower);
+    if (check == null || !check.covers(log, offsets)) {
+      discardChecks.put(follower, DiscardCheck.begin(log, offsets, partition.home().reads()));
+      return false;
+    }
+    return check.isDone() && discardChecks.remove(follower, check);
   }
 
   /** Only an open log has a follower truncate: opening checks that no records are missing. */

@@ -98,7 +98,9 @@ final class CrashSurvivors {
   private boolean isOffsetConfirmed(ByteBuffer bytes, Garbage garbage, int position) {
     RecordBatch damaged = RecordBatch.at(bytes, garbage.position());
     long offsets = RecordBatch.at(bytes, position).baseOffset() - garbage.afterOffset();
-    if (damaged.recordsCount() == offsets && damaged.lastOffsetDelta() + 1L == offsets) {
+    if (damaged.recordsCount() == offsets
+        && damaged.lastOffsetDelta() + 1L == offsets
+        && isOneBatch(bytes, garbage.position(), position)) {
       return true;
     }
     return SegmentScanner.baseOffsetOf(garbage.file()) < scanner.activeBaseOffset(disk)
@@ -109,6 +111,15 @@ final class CrashSurvivors {
                   return end + Long.BYTES <= bytes.limit()
                       && bytes.getLong(end) == stored.getValue().nextOffset();
                 });
+  }
+
+  /** Whether the length or the checksum of a damaged batch shows that it ends at a position. */
+  private static boolean isOneBatch(ByteBuffer bytes, int from, int to) {
+    RecordBatch header = RecordBatch.at(bytes, from);
+    CRC32C checksum = new CRC32C();
+    int covered = Math.min(to, from + RecordBatch.ATTRIBUTES_AT);
+    checksum.update(bytes.array(), covered, to - covered);
+    return header.sizeInBytes() == to - from || checksum.getValue() == header.storedCrc();
   }
 
   /**

@@ -172,8 +172,11 @@ final class Cluster {
                         0,
                         () -> {
                           if (machine(id).isAlive() && machine(id).life() == life) {
+                            boolean hasUsedLogDirectories = process.hasBroker();
                             end(id, "has stopped");
-                            observer.stopped(id);
+                            if (hasUsedLogDirectories) {
+                              observer.stopped(id);
+                            }
                             stopped.run();
                           }
                         })));

@@ -127,10 +127,7 @@ enum OldBug {
   DAMAGED_SEGMENT_UPLOADED(
       scenario -> scenario.tiered() && hasDamage(scenario) && !has(scenario, Fault.TIER_FAILURE),
       Symptoms.LOST_RECORDS,
-      new SourceEdit(
-          "log.LogTiering",
-          "verifier.verify(Integer.MAX_VALUE); view.verified(index, verifier);",
-          ""),
+      new SourceEdit("log.LogTiering", "view.verify(index);", "view.verifier(index);"),
       new SourceEdit("tier.SegmentTransfer", "scans.scan(uploaded).damaged();", "List.of();"),
       Edits.DELETED_WITHOUT_VERIFIED_COPY),
 

@@ -92,16 +92,18 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       boolean reads =
           maxBytes > 0 && isInMemory(follower.id(), view, request.fetchOffset(), maxBytes);
       FollowerFetchResponse answer = LeaderResponse.to(request, view, reads ? maxBytes : 0);
+      if (discardsUncontradicted(answer, request)) {
+        // The follower keeps its log while the leader may need it for a repair.
+        return hasIntactCopy(follower.id(), log, request, answer)
+            ? answer
+            : refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
+      }
+      discardChecks.remove(follower.id());
       if (answer instanceof FollowerFetchResponse.Records found) {
         partition.metrics().count(Event.REPLICATION_BYTES_OUT, found.records().sizeInBytes());
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.StartMoved) {
         tellOwner(follower, request);
-      } else if (discardsUncontradicted(answer, request)
-          && !(isVerified(follower.id(), log, request, answer)
-              && log.integrity().damage().isEmpty())) {
-        // The follower keeps its log while the leader may need it for a repair.
-        return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
       return answer;
     } catch (LogIoException | WireException e) {
@@ -122,13 +124,15 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
             && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH);
   }
 
-  /** Whether the leader has just read its copy of the records that a response discards. */
-  private boolean isVerified(
+  /**
+   * Whether the leader has read its copy of the records that a response discards, and is intact.
+   */
+  private boolean hasIntactCopy(
       BrokerId follower, Log log, FollowerFetchRequest request, FollowerFetchResponse response) {
     boolean startsOver = response instanceof FollowerFetchResponse.Purged;
     if (startsOver && !request.purgeMark().equals(PurgeMark.NONE)) {
       // An incomplete copy was never in sync, and each purge would delay it further.
-      return true;
+      return log.integrity().damage().isEmpty();
     }
     OffsetRange offsets =
         new OffsetRange(startsOver ? 0 : request.seenHighWatermark(), request.fetchOffset());
@@ -137,7 +141,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       discardChecks.put(follower, DiscardCheck.begin(log, offsets, partition.home().reads()));
       return false;
     }
-    return check.isDone() && discardChecks.remove(follower, check);
+    return check.isDone() && log.integrity().damage().isEmpty();
   }
 
   /** Only an open log has a follower truncate: opening checks that no records are missing. */
@@ -367,6 +371,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   public void linkLost(FollowerId follower) {
     reported.remove(follower.id());
     readAheads.remove(follower.id());
+    discardChecks.remove(follower.id());
     partition.tellOwner(new PartitionCommand.FollowerDisconnected(follower));
   }
 
@@ -385,6 +390,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
    */
   void leadershipBegins() {
     reported.clear();
+    discardChecks.clear();
   }
 
   /**

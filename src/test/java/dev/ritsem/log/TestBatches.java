@@ -42,7 +42,8 @@ public final class TestBatches {
   }
 
   /** A batch with its place in the log, as a follower gets it. */
-  static ByteBuffer placed(long baseOffset, int leaderEpoch, long timestampMs, String... values) {
+  public static ByteBuffer placed(
+      long baseOffset, int leaderEpoch, long timestampMs, String... values) {
     ByteBuffer batch = build(new BatchBuilder(Compression.NONE), timestampMs, values);
     RecordBatch.at(batch, batch.position()).assign(baseOffset, leaderEpoch);
     return batch;

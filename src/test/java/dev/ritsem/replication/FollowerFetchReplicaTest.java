@@ -1,0 +1,104 @@
+package dev.ritsem.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.Log;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.TestBatches;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.replication.peer.FollowerFetchRequest;
+import dev.ritsem.replication.peer.FollowerFetchResponse;
+import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.replication.role.VerificationGuards;
+import dev.ritsem.testing.ManualClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The follower's log ends in a gap of the leader's, so it must give up its records. */
+class FollowerFetchReplicaTest {
+  private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
+  private static final Path DIRECTORY = Path.of("/data/topic-0");
+  private static final FollowerId FOLLOWER = new FollowerId(new BrokerId(2), 1);
+  private static final long NOW_MS = 1_700_000_000_000L;
+  private static final int EPOCH = 3;
+  private static final LogConfig COMPACTED =
+      LogConfig.defaults().with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final Log log =
+      Log.open(disk, DIRECTORY, ID, COMPACTED, new ManualClock(NOW_MS), OpenState.UNKNOWN);
+  private final PartitionHandle partition =
+      new PartitionHandle(
+          ID,
+          COMPACTED,
+          new TestHome(null),
+          LeadershipLease.ALWAYS,
+          BrokerTopicMetrics.ofAllTopics());
+  private final FollowerFetchReplica leader = new FollowerFetchReplica(partition);
+
+  @BeforeEach
+  void lead() {
+    log.appendAsFollower(TestBatches.placed(0, 1, NOW_MS, "a"));
+    log.roll();
+    log.appendAsFollower(TestBatches.placed(5, EPOCH, NOW_MS, "b"));
+    partition.publish(
+        ReplicaStatus.leading(
+            new LeaderEpoch(EPOCH),
+            log,
+            COMPACTED,
+            List.of(FOLLOWER.id()),
+            0,
+            new VerificationGuards()));
+  }
+
+  @Test
+  void theFollowerWaitsUntilTheLeaderHasVerifiedItsCopy() {
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Unverifiable.class);
+  }
+
+  @Test
+  void aResponseThatAThrottleDropsDoesNotUseUpTheVerification() {
+    fetch();
+    fetch();
+
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Unverifiable.class);
+  }
+
+  @Test
+  void aFollowerThatReturnsNeedsANewVerification() {
+    fetch();
+    leader.linkLost(FOLLOWER);
+
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
+  }
+
+  @Test
+  void theFollowerKeepsItsRecordsWhileTheLeaderIsDamaged() throws IOException {
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
+
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
+    assertThat(log.integrity().damage()).isNotEmpty();
+  }
+
+  private FollowerFetchResponse fetch() {
+    return leader.answer(
+        FOLLOWER,
+        new FollowerFetchRequest(
+            ID.topicId(), 0, EPOCH, 3, 1, 0, 1_000, 0, FollowerFetchRequest.Purpose.REPLICATE),
+        0);
+  }
+}

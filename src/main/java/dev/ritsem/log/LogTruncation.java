@@ -64,8 +64,28 @@ final class LogTruncation {
   /** See {@link Log#prepareTruncation}. */
   void prepare(long offset) {
     log.integrity().truncatingFrom(offset);
+    try {
+      requireDamagedRecordsBefore(offset);
+    } catch (IOException e) {
+      throw log.breakDown("a truncation could not begin", e);
+    }
     log.hideFrom(offset);
     flusher.truncated(offset, chain.firstBase());
+  }
+
+  /** A cut in a damaged range takes the earlier records of that range, which may be committed. */
+  private void requireDamagedRecordsBefore(long offset) throws IOException {
+    if (offset < chain.firstBase()) {
+      return;
+    }
+    if (chain.isSuspectAt(offset)) {
+      // The position of the offset is unknown until the damage is located.
+      log.published().verify(log.published().floor(offset));
+    }
+    if (log.integrity().damage().stream()
+        .anyMatch(range -> range.from() < offset && offset < range.to())) {
+      log.integrity().requireEnd(Math.max(log.integrity().requiredEnd(), offset));
+    }
   }
 
   /** Removes all records and their leader epochs; the next record gets the given offset. */
@@ -133,19 +153,12 @@ final class LogTruncation {
     if (log.config().compacts() && offset < chain.active().baseOffset()) {
       gaps.extendTo(chain.active());
     }
-    if (chain.isSuspectAt(offset)) {
-      // The position of the offset is unknown until the damage is located.
-      log.published().verify(log.published().floor(offset));
-    }
+    requireDamagedRecordsBefore(offset);
     // Like a short log, a damaged one may not know which of its records were committed.
     boolean isDamaged =
         chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
     long endOffset = chain.cut(offset, aside(setsAside || isDamaged), log.config(), log.nowMs());
     snapshots.removeAfter(endOffset);
-    if (isDamaged && endOffset < offset) {
-      // The damage has taken earlier records with it, which may be committed.
-      log.integrity().requireEnd(Math.max(log.integrity().requiredEnd(), offset));
-    }
     return endOffset;
   }
 

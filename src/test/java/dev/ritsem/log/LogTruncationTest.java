@@ -52,6 +52,33 @@ class LogTruncationTest extends LogFixture {
 
   @Test
   void aLogIsShortIfTheTruncatedDamageBeginsBeforeTheOffset() throws IOException {
+    damageTheLastTwoOfThreeRecords();
+
+    log.truncateTo(2);
+
+    assertThat(log.integrity().lostEnd()).isEqualTo(new OffsetRange(1, 2));
+  }
+
+  @Test
+  void theManifestRequiresTheRecordsBeforeATruncationTakesThemWithTheDamage() throws IOException {
+    damageTheLastTwoOfThreeRecords();
+
+    log.prepareTruncation(2);
+
+    assertThat(log.integrity().manifest().requiredEnd()).isEqualTo(2);
+  }
+
+  @Test
+  void aLogIsNotShortIfTheTruncatedDamageBeginsAtTheOffset() throws IOException {
+    damageTheLastTwoOfThreeRecords();
+
+    log.prepareTruncation(1);
+    assertThat(log.integrity().isShort()).isFalse();
+    log.truncateTo(1);
+    assertThat(log.integrity().isShort()).isFalse();
+  }
+
+  private void damageTheLastTwoOfThreeRecords() throws IOException {
     append("kept");
     Path segment = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
     int keptBytes = disk.content(segment).length;
@@ -60,10 +87,6 @@ class LogTruncationTest extends LogFixture {
     byte[] bytes = disk.content(segment);
     Arrays.fill(bytes, keptBytes, bytes.length, (byte) 0);
     disk.put(segment, bytes);
-
-    log.truncateTo(2);
-
-    assertThat(log.integrity().lostEnd()).isEqualTo(new OffsetRange(1, 2));
   }
 
   @Test

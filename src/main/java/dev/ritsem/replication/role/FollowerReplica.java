@@ -491,7 +491,7 @@ public final class FollowerReplica implements ReplicaRole {
   }
 
   private void truncateUncommitted(long offset) {
-    if (offset < log.recoveryPoint()) {
+    if (offset < log.recoveryPoint() || log.integrity().isSuspect()) {
       nextTruncation = () -> log.truncateTo(offset);
       truncate(() -> log.prepareTruncation(offset));
     } else {

@@ -11,6 +11,7 @@ import java.util.Map;
  *
  * @param segments oldest first, at least one; the last is ready for appends
  * @param activeFile the last segment's file, open for writing
+ * @param hasDoubtfulEnd see {@link SegmentRecovery#hasDoubtfulEnd}
  * @param closedUpTo base of a segment; those before it are on the disk with all that belongs to
  *     them
  * @param replayFrom see {@link LogManifest}
@@ -24,6 +25,7 @@ record LoadedLog(
     long logStartOffset,
     long highWatermark,
     long logEndOffset,
+    boolean hasDoubtfulEnd,
     long recoveryPoint,
     long closedUpTo,
     IndexChecksums indexChecksums,

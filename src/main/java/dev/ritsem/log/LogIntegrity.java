@@ -36,6 +36,7 @@ public final class LogIntegrity {
 
   private volatile Runnable listener = () -> {};
   private volatile long requiredEnd;
+  private volatile int requiredEpoch;
   private volatile boolean isLeftOver;
   private volatile long truncatingFrom = Long.MAX_VALUE;
   private volatile @Nullable OffsetRange diverged;
@@ -59,11 +60,12 @@ public final class LogIntegrity {
     this.disk = disk;
     this.flusher = flusher;
     this.requiredEnd = state.requiredEnd() > loaded.logEndOffset() ? state.requiredEnd() : 0;
+    this.requiredEpoch = state.requiredEpoch();
     this.replayFrom = loaded.replayFrom();
     this.setAside = loaded.setAside();
     this.latest = state.manifest();
     this.mark = loaded.manifestMark();
-    if (state.isEndUnknown()) {
+    if (state.isEndUnknown() || loaded.hasDoubtfulEnd()) {
       doubtEnd();
     }
     this.awaitsVerification = state.manifest().isLost();
@@ -135,6 +137,11 @@ public final class LogIntegrity {
     return requiredEnd;
   }
 
+  /** See {@link LogManifest#requiredEpoch}. */
+  public int requiredEpoch() {
+    return isShort() ? requiredEpoch : 0;
+  }
+
   /** The log is complete as it is: its leader has no more, or no replica has. */
   public void acceptEnd() {
     requireEnd(0);
@@ -142,6 +149,7 @@ public final class LogIntegrity {
 
   void requireEnd(long offset) {
     if (offset != requiredEnd) {
+      requiredEpoch = 0;
       requiredEnd = offset;
       changed();
     }
@@ -466,6 +474,7 @@ public final class LogIntegrity {
         localStart,
         flushed,
         requiredEnd,
+        requiredEpoch(),
         view.epochs().startsBefore(view.logEndOffset()),
         sealed,
         damaged,

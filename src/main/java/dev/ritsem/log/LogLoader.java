@@ -61,6 +61,7 @@ final class LogLoader {
   private long journaledEpochsEnd;
 
   private long logEndOffset;
+  private boolean hasDoubtfulEnd;
 
   private final IndexChecksums indexChecksums;
 
@@ -226,6 +227,7 @@ final class LogLoader {
         logStartOffset,
         Math.min(Math.max(committedOffset(mark), logStartOffset), logEndOffset),
         logEndOffset,
+        hasDoubtfulEnd,
         Math.min(state.recoveryPoint(), logEndOffset),
         closedUpTo(),
         indexChecksums,
@@ -407,9 +409,10 @@ final class LogLoader {
         segment.health().suspect();
       }
       boolean hasGaps = endOffset == SegmentBounds.OPEN_END ? gaps.covers(segment) : mayHaveGaps();
-      logEndOffset =
-          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset, hasGaps)
-              .run(wasDamaged ? 0 : checksumsFrom);
+      SegmentRecovery recovery =
+          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset, hasGaps);
+      logEndOffset = recovery.run(wasDamaged ? 0 : checksumsFrom);
+      hasDoubtfulEnd |= recovery.hasDoubtfulEnd();
       setAside.addTail(segment, logEndOffset);
     }
     if (!segments.get(segments.size() - 1).isSizeKnown()) {

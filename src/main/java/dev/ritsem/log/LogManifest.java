@@ -14,6 +14,8 @@ import java.util.List;
  * @param flushedOffset everything below this offset was flushed
  * @param requiredEnd of a short log: the end offset that it has had, or {@link #UNKNOWN_END};
  *     otherwise 0
+ * @param requiredEpoch the last record that a short log has lost had this leader epoch or a later
+ *     one; otherwise 0
  * @param epochs the leader epochs with records, each with its first offset. Unlike the rest, they
  *     include unflushed records, whose headers nothing else could confirm
  * @param segments those that end after the local start offset, oldest first
@@ -30,6 +32,7 @@ public record LogManifest(
     long localStartOffset,
     long flushedOffset,
     long requiredEnd,
+    int requiredEpoch,
     List<OffsetAndEpoch> epochs,
     List<SealedSegment> segments,
     List<Long> damagedSegments,
@@ -68,6 +71,7 @@ public record LogManifest(
         localStartOffset,
         flushedOffset,
         requiredEnd,
+        /* requiredEpoch= */ 0,
         epochs,
         segments,
         damagedSegments,
@@ -129,6 +133,7 @@ public record LogManifest(
         localStartOffset,
         flushedOffset,
         requiredEnd,
+        requiredEpoch,
         epochs,
         otherSegments,
         damagedSegments,

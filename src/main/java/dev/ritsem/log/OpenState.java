@@ -77,6 +77,13 @@ public record OpenState(
     return isEndUnknown() ? keptOffset() : Math.max(keptOffset(), manifest.requiredEnd());
   }
 
+  /** The journaled leader epoch of the record before {@link #requiredEnd}; 0 if it is unknown. */
+  int requiredEpoch() {
+    return requiredEnd() == manifest.requiredEnd()
+        ? manifest.requiredEpoch()
+        : Math.max(0, LeaderEpochs.ofStarts(manifest.epochs()).epochAt(requiredEnd() - 1));
+  }
+
   /** Whether the log may have had records beyond {@link #requiredEnd}. */
   boolean isEndUnknown() {
     return manifest.requiredEnd() == LogManifest.UNKNOWN_END;

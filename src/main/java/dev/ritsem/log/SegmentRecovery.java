@@ -23,6 +23,7 @@ final class SegmentRecovery {
   private final KnownEpochs epochs;
   private final long endOffset;
   private final boolean compacted;
+  private boolean hasDoubtfulEnd;
 
   /**
    * @param endOffset the base offset of the next segment, or {@link SegmentBounds#OPEN_END}
@@ -63,6 +64,11 @@ final class SegmentRecovery {
     segment.writeIndexes();
     segment.indexesRebuilt();
     return end.offset();
+  }
+
+  /** Whether only the mark of a clean shutdown has spoken against valid batches behind the end. */
+  boolean hasDoubtfulEnd() {
+    return hasDoubtfulEnd;
   }
 
   private End index(int endPosition, SegmentIndexer.BatchCheck check) throws IOException {
@@ -133,6 +139,7 @@ final class SegmentRecovery {
     if (state.isEndCertain()
         && segment.baseOffset() <= state.keptOffset()
         && map.resumesAfter(state.keptOffset())) {
+      hasDoubtfulEnd = true;
       return DamageMap.of(file, segment.baseOffset(), bounds.endingAtKeptOffset());
     }
     return map;

@@ -45,7 +45,8 @@ import java.util.stream.LongStream;
  *  state-4            [as state-1 …, manifest]; for a manifest that requires records
  *  log-changed-3      [manifest, [removed base offset, …]]
  *  log-rebuilt-3      [manifest]
- *  manifest:          log start offset, local start offset, flushed offset, required end, replay from,
+ *  manifest:          log start offset, local start offset, flushed offset, required end,
+ *                     its leader epoch (unless that end is 0), replay from,
  *                     [epoch, first offset, …], [base offset, end offset, bytes, checksum, …],
  *                     [base offset of a damaged segment, …], copied from, generation
  * </pre>
@@ -177,6 +178,9 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
     out.writeNumber(manifest.localStartOffset());
     out.writeNumber(manifest.flushedOffset());
     out.writeNumber(manifest.requiredEnd());
+    if (manifest.requiredEnd() > 0) {
+      out.writeNumber(manifest.requiredEpoch());
+    }
     out.writeNumber(manifest.replayFrom());
     writeLongs(
         manifest.epochs().stream()
@@ -199,12 +203,14 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
     long localStartOffset = readLong(in);
     long flushedOffset = readLong(in);
     long requiredEnd = readLong(in);
+    int requiredEpoch = requiredEnd > 0 ? (int) readLong(in) : 0;
     long replayFrom = readLong(in);
     return new LogManifest(
         logStartOffset,
         localStartOffset,
         flushedOffset,
         requiredEnd,
+        requiredEpoch,
         readRows(in, EPOCH_FIELDS, row -> new OffsetAndEpoch(row[1], (int) row[0])),
         readRows(
             in, SEGMENT_FIELDS, row -> new SealedSegment(row[0], row[1], (int) row[2], row[3])),

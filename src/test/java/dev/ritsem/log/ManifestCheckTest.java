@@ -436,6 +436,7 @@ class ManifestCheckTest extends LogFixture {
 
     openWith(manifest);
 
+    assertThat(log.integrity().isShort()).as("the clean mark may be an old copy").isTrue();
     assertThat(log.view().logEndOffset()).isEqualTo(END);
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(6, END));
   }

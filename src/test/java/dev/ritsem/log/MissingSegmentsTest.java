@@ -154,6 +154,20 @@ class MissingSegmentsTest extends TwinLogFixture {
   }
 
   @Test
+  void aShortLogRemembersTheEpochOfItsLostEnd() {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "lost"), 7);
+    Path last = segments().get(segments().size() - 1);
+
+    restart(() -> disk.lose(last));
+    restart(() -> {});
+
+    assertThat(log.integrity().requiredEpoch()).isEqualTo(7);
+    log.integrity().acceptEnd();
+    assertThat(log.integrity().manifest().requiredEpoch()).isZero();
+  }
+
+  @Test
   void aCutSegmentThatIsAlsoDamagedLacksItsEnd() throws IOException {
     Path segment = segments().get(0);
     long end = log.published().endOffsetOf(0);

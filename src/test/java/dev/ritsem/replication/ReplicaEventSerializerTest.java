@@ -35,6 +35,7 @@ class ReplicaEventSerializerTest {
           2,
           20,
           0,
+          0,
           List.of(new OffsetAndEpoch(1, 7)),
           List.of(new SealedSegment(2, 10, 500, 3)),
           List.of(2L),
@@ -79,6 +80,16 @@ class ReplicaEventSerializerTest {
     assertThat(serializer.manifest(object)).isEqualTo(manifest);
     assertThat(HexFormat.of().formatHex(serializer.toBinary(object))).isEqualTo(hex);
     assertThat(serializer.fromBinary(HexFormat.of().parseHex(hex), manifest)).isEqualTo(object);
+  }
+
+  @Test
+  void aShortLogKeepsTheEpochOfItsLostEnd() throws Exception {
+    Object event =
+        new ReplicaEvent.LogRebuilt(
+            new LogManifest(0, 0, 2, 9, 7, List.of(), List.of(), List.of(), 2, 4, 5));
+
+    assertThat(serializer.fromBinary(serializer.toBinary(event), serializer.manifest(event)))
+        .isEqualTo(event);
   }
 
   @Test

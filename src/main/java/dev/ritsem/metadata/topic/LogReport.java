@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     first
  * @param requiredEnd the end offset that the log is known to have had; {@code Long.MAX_VALUE} if
  *     the replica cannot tell whether it has lost records
+ * @param requiredEpoch the last record that the log has lost had this leader epoch or a later one
  * @param damaged the offsets before the end that cannot be read
  * @param diverged committed offsets that the leader does not have; the replica refuses to truncate
  *     them
@@ -36,6 +37,7 @@ public record LogReport(
     @Stored("n") long endOffset,
     @Stored(value = "e", omittedIfEmpty = true) List<OffsetAndEpoch> epochs,
     @Stored(value = "r", omittedIfEmpty = true) long requiredEnd,
+    @Stored(value = "q", omittedIfEmpty = true) int requiredEpoch,
     @Stored(value = "d", omittedIfEmpty = true) List<OffsetRange> damaged,
     @Stored("v") @Nullable OffsetRange diverged,
     @Stored(value = "a", omittedIfEmpty = true) boolean lossAccepted) {
@@ -43,7 +45,7 @@ public record LogReport(
   /** The maximum number of leader epochs, and of damaged ranges, in a report. */
   public static final int ENTRIES_MAX = 8;
 
-  private static final int STORED_BYTES_MAX = 123;
+  private static final int STORED_BYTES_MAX = 136;
   private static final int ENTRY_BYTES_MAX = 36;
 
   public LogReport {
@@ -106,6 +108,21 @@ public record LogReport(
         && (other.epochs.isEmpty() || epochThere == other.lastEpoch());
   }
 
+  /**
+   * Whether the log has a deposed leader's record in place of the last one that another has lost.
+   */
+  boolean hasOlderRecordsThanLostBy(LogReport other) {
+    return other.lostEnd() != null
+        && other.requiredEnd > highWatermark
+        && epochs.stream()
+            .noneMatch(
+                start ->
+                    start.leaderEpoch() >= other.requiredEpoch
+                        && start.offset() < other.requiredEnd)
+        && !epochs.isEmpty()
+        && epochs.get(0).offset() < other.requiredEnd;
+  }
+
   /** Whether the log has a committed record of a later leader epoch than the given one. */
   boolean hasCommittedAfter(int epoch) {
     return epochs.stream()
@@ -126,6 +143,7 @@ public record LogReport(
         endOffset,
         epochs,
         requiredEnd,
+        requiredEpoch,
         damaged,
         diverged,
         accepted);

@@ -98,10 +98,21 @@ final class LogSelection {
                         && other.continues(best));
   }
 
-  /** The offsets that a replica is known to have had and the best log lacks; null if none. */
-  static @Nullable OffsetRange missingFrom(LogReport best, List<LogReport> reports) {
+  /**
+   * The offsets that a replica is known to have had, and at which the best log has no records or
+   * others; null if none.
+   *
+   * @param isCandidate if so, the records that it lacks before its end were never committed
+   */
+  static @Nullable OffsetRange missingFrom(
+      LogReport best, boolean isCandidate, List<LogReport> reports) {
+    long from =
+        reports.stream()
+            .filter(other -> !isCandidate && best.hasOlderRecordsThanLostBy(other))
+            .mapToLong(other -> Math.max(other.endOffset(), best.highWatermark()))
+            .reduce(best.endOffset(), Math::min);
     long required = lostUpTo(reports);
-    return required > best.endOffset() ? new OffsetRange(best.endOffset(), required) : null;
+    return required > from ? new OffsetRange(from, required) : null;
   }
 
   private static long lostUpTo(List<LogReport> reports) {

@@ -281,7 +281,8 @@ final class NextPartitionRegistration {
   private void compareLogs() {
     List<LogReport> current = currentReports();
     LogReport best = bestOf(current).orElse(null);
-    OffsetRange missing = best == null ? null : LogSelection.missingFrom(best, current);
+    OffsetRange missing =
+        best == null ? null : LogSelection.missingFrom(best, isLastCandidate(best), current);
     List<BrokerId> silent = silentReplicas();
     if (best != null && silent.isEmpty()) {
       lost =
@@ -318,6 +319,10 @@ final class NextPartitionRegistration {
         : candidates.stream().limit(minInSyncReplicas - emptied).toList();
   }
 
+  private boolean isLastCandidate(LogReport log) {
+    return lastCandidates().contains(log.broker());
+  }
+
   private boolean isEndUnknown() {
     return emptied >= requiredInSync();
   }
@@ -325,10 +330,7 @@ final class NextPartitionRegistration {
   private boolean needsAllLogs() {
     List<LogReport> current = currentReports();
     Optional<LogReport> best = bestOf(current);
-    return best.filter(
-                log ->
-                    LogSelection.mayLackRecords(
-                        log, lastCandidates().contains(log.broker()), current))
+    return best.filter(log -> LogSelection.mayLackRecords(log, isLastCandidate(log), current))
             .isPresent()
         || reports.stream()
             .filter(report -> report.isShort() && !current.contains(report))

@@ -183,7 +183,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
     if (log == null) {
       return idle == null || idle.isNeeded()
           ? null
-          : report(partition, epoch, idle.log().position(), 0, List.of(), null);
+          : report(partition, epoch, idle.log().position(), 0, 0, List.of(), null);
     }
     if (partition.recovery().comparing() && replica.status().role() != Role.OFFLINE) {
       return null;
@@ -194,6 +194,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
         epoch,
         integrity.position(),
         integrity.requiredEnd(),
+        integrity.requiredEpoch(),
         integrity.damage(),
         integrity.diverged());
   }
@@ -203,6 +204,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
       long epoch,
       LogPosition position,
       long requiredEnd,
+      int requiredEpoch,
       List<OffsetRange> damage,
       @Nullable OffsetRange diverged) {
     List<OffsetAndEpoch> epochs = position.epochsUpTo(partition.leaderEpoch());
@@ -215,6 +217,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
         position.endOffset(),
         epochs.subList(Math.max(0, epochs.size() - LogReport.ENTRIES_MAX), epochs.size()),
         requiredEnd,
+        requiredEpoch,
         merged(damage),
         diverged,
         /* lossAccepted= */ false);

@@ -243,6 +243,7 @@ public final class ClusterFixture {
         endOffset,
         endOffset == 0 ? List.of() : List.of(new OffsetAndEpoch(0, 0)),
         0,
+        0,
         List.of(),
         null,
         false);

@@ -148,7 +148,7 @@ class HistoryRecorderTest {
   private void report(List<OffsetRange> damaged) {
     BrokerId node = new BrokerId(1);
     long epoch = cluster.broker(1).epoch();
-    LogReport log = new LogReport(node, epoch, 0, 0, 0, 90, List.of(), 0, damaged, null, false);
+    LogReport log = new LogReport(node, epoch, 0, 0, 0, 90, List.of(), 0, 0, damaged, null, false);
     PartitionRef partition = new PartitionRef(cluster.topic("orders").id(), 0);
     by("node 1", new ReportLogs(node, epoch, List.of(new ReportedLog(partition, log))));
   }

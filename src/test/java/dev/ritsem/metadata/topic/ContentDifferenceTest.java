@@ -84,6 +84,7 @@ class ContentDifferenceTest {
             100,
             List.of(),
             0,
+            0,
             List.of(new OffsetRange(4, 5)),
             null,
             false));

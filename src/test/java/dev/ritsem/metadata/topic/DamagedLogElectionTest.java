@@ -75,6 +75,7 @@ class DamagedLogElectionTest extends ElectionFixture {
             40,
             List.of(),
             0,
+            0,
             List.of(),
             DAMAGE,
             false));
@@ -111,7 +112,8 @@ class DamagedLogElectionTest extends ElectionFixture {
     cluster.report(
         cluster.topic("a"),
         0,
-        new LogReport(new BrokerId(3), epoch, 0, 0, 0, 40, List.of(), 0, List.of(), DAMAGE, false));
+        new LogReport(
+            new BrokerId(3), epoch, 0, 0, 0, 40, List.of(), 0, 0, List.of(), DAMAGE, false));
 
     assertThat(reassign(null).error()).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
   }

@@ -73,6 +73,7 @@ abstract class ElectionFixture {
             end,
             List.of(new OffsetAndEpoch(0, 0)),
             requiredEnd,
+            0,
             damaged,
             null,
             false));
@@ -80,7 +81,7 @@ abstract class ElectionFixture {
 
   static LogReport logWithEpochs(int id, long end, OffsetAndEpoch... epochs) {
     return new LogReport(
-        new BrokerId(id), 1, 6, 0, 0, end, List.of(epochs), 0, List.of(), null, false);
+        new BrokerId(id), 1, 6, 0, 0, end, List.of(epochs), 0, 0, List.of(), null, false);
   }
 
   PartitionRegistration partition() {

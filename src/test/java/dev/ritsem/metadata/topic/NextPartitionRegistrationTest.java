@@ -144,7 +144,7 @@ class NextPartitionRegistrationTest {
   void aShortReportOfAnEarlierEpochMakesTheComparisonAwaitStoppedReplicas() {
     cluster.fence(1);
     LogReport earlier =
-        new LogReport(id(0), 0, 0, 0, 0, 100, List.of(), 900, List.of(), null, false);
+        new LogReport(id(0), 0, 0, 0, 0, 100, List.of(), 900, 0, List.of(), null, false);
 
     assertThat(comparing(ids(0), earlier).awaitedReplicas(cluster.image)).isEqualTo(ids(0, 1));
   }
@@ -230,7 +230,18 @@ class NextPartitionRegistrationTest {
   void aCandidateThatEndsBeforeAnotherLogStartsIsNotUsable() {
     LogReport restored =
         new LogReport(
-            id(0), 1, 0, 0, 0, 100, List.of(new OffsetAndEpoch(0, 5)), 0, List.of(), null, false);
+            id(0),
+            1,
+            0,
+            0,
+            0,
+            100,
+            List.of(new OffsetAndEpoch(0, 5)),
+            0,
+            0,
+            List.of(),
+            null,
+            false);
     LogReport emptied = report(1, 400, 400, 0, List.of(), null);
 
     assertThat(LogSelection.best(List.of(restored, emptied), ids(0), 0)).contains(emptied);
@@ -240,7 +251,7 @@ class NextPartitionRegistrationTest {
   void nothingIsMissingIfTheBestLogEndsWhereAShortOneHasEnded() {
     LogReport best = report(0, 900, 0);
 
-    assertThat(LogSelection.missingFrom(best, List.of(best, report(1, 100, 900)))).isNull();
+    assertThat(LogSelection.missingFrom(best, true, List.of(best, report(1, 100, 900)))).isNull();
   }
 
   @Test
@@ -288,7 +299,7 @@ class NextPartitionRegistrationTest {
   void aLogWhoseEndIsUnknownDoesNotHideWhatAnotherOneHasLost() {
     LogReport best = report(0, 100, 900);
 
-    assertThat(LogSelection.missingFrom(best, List.of(best, report(1, 50, Long.MAX_VALUE))))
+    assertThat(LogSelection.missingFrom(best, true, List.of(best, report(1, 50, Long.MAX_VALUE))))
         .isEqualTo(new OffsetRange(100, 900));
   }
 
@@ -363,7 +374,18 @@ class NextPartitionRegistrationTest {
     long brokerEpoch = cluster.broker(broker).epoch();
     List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(start, 0));
     return new LogReport(
-        id(broker), brokerEpoch, 0, start, 0, end, epochs, requiredEnd, damaged, diverged, false);
+        id(broker),
+        brokerEpoch,
+        0,
+        start,
+        0,
+        end,
+        epochs,
+        requiredEnd,
+        0,
+        damaged,
+        diverged,
+        false);
   }
 
   private OfflineReplica offline(int broker) {

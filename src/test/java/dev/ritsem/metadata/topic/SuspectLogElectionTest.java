@@ -12,6 +12,7 @@ import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,11 +83,11 @@ class SuspectLogElectionTest extends ElectionFixture {
       long highWatermark, long requiredEnd, boolean wins) {
     LogReport emptied =
         new LogReport(
-            new BrokerId(0), 1, 6, 64, 64, 64, List.of(), requiredEnd, List.of(), null, false);
+            new BrokerId(0), 1, 6, 64, 64, 64, List.of(), requiredEnd, 0, List.of(), null, false);
     List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
     LogReport stopped =
         new LogReport(
-            new BrokerId(1), 1, 6, 0, highWatermark, 74, epochs, 0, List.of(), null, false);
+            new BrokerId(1), 1, 6, 0, highWatermark, 74, epochs, 0, 0, List.of(), null, false);
 
     assertThat(LogSelection.best(List.of(emptied, stopped), List.of(emptied.broker()), 0))
         .contains(wins ? stopped : emptied);
@@ -97,7 +98,7 @@ class SuspectLogElectionTest extends ElectionFixture {
     LogReport restored = logWithEpochs(0, 100, new OffsetAndEpoch(0, 3));
     List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 3), new OffsetAndEpoch(90, 4));
     LogReport newer =
-        new LogReport(new BrokerId(1), 1, 6, 0, 91, 120, epochs, 0, List.of(), null, false);
+        new LogReport(new BrokerId(1), 1, 6, 0, 91, 120, epochs, 0, 0, List.of(), null, false);
     List<LogReport> reports = List.of(restored, newer);
     List<BrokerId> candidates = List.of(restored.broker());
 
@@ -125,9 +126,11 @@ class SuspectLogElectionTest extends ElectionFixture {
     List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
     List<OffsetRange> hole = List.of(new OffsetRange(from, to));
     LogReport longer =
-        new LogReport(new BrokerId(0), 1, 1, 0, highWatermark, 231, epochs, 0, hole, null, false);
+        new LogReport(
+            new BrokerId(0), 1, 1, 0, highWatermark, 231, epochs, 0, 0, hole, null, false);
     LogReport other =
-        new LogReport(new BrokerId(1), 1, 1, 0, 0, 23, epochs, requiredEnd, List.of(), null, false);
+        new LogReport(
+            new BrokerId(1), 1, 1, 0, 0, 23, epochs, requiredEnd, 0, List.of(), null, false);
     List<BrokerId> candidates =
         isCandidate ? List.of(longer.broker(), other.broker()) : List.of(longer.broker());
 
@@ -142,9 +145,9 @@ class SuspectLogElectionTest extends ElectionFixture {
     List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
     List<OffsetRange> hole = List.of(new OffsetRange(11, 222));
     LogReport longer =
-        new LogReport(new BrokerId(0), 1, 1, 0, 0, 231, epochs, requiredEnd, hole, null, false);
+        new LogReport(new BrokerId(0), 1, 1, 0, 0, 231, epochs, requiredEnd, 0, hole, null, false);
     LogReport other =
-        new LogReport(new BrokerId(1), 1, 1, 0, 0, 23, epochs, 0, List.of(), null, false);
+        new LogReport(new BrokerId(1), 1, 1, 0, 0, 23, epochs, 0, 0, List.of(), null, false);
 
     assertThat(
             LogSelection.best(List.of(longer, other), List.of(longer.broker(), other.broker()), 0))
@@ -166,6 +169,7 @@ class SuspectLogElectionTest extends ElectionFixture {
             400,
             900,
             List.of(new OffsetAndEpoch(400, 0)),
+            0,
             0,
             List.of(),
             null,
@@ -222,6 +226,49 @@ class SuspectLogElectionTest extends ElectionFixture {
 
     assertThat(cluster.topic("b").partitions().get(0).awaitedReplicas(cluster.image))
         .containsExactly(new BrokerId(2));
+  }
+
+  /** The winner's log has epoch 1 up to offset 600, and epoch 2 from there to 950. */
+  @ParameterizedTest
+  @CsvSource({
+    // required end, its epoch, the winner's high watermark, a candidate, the first lost offset
+    "900, 3,   0, false, 440",
+    "900, 3, 500, false, 500",
+    "600, 2,   0, false, 440",
+    "990, 3,   0, false, 440",
+    "990, 2,   0, false, 950",
+    "601, 2,   0, false,",
+    "900, 2,   0, false,",
+    "900, 3, 900, false,",
+    "900, 3,   0, true,"
+  })
+  void recordsAreLostIfThoseOfADeposedLeaderHaveTheirOffsets(
+      long requiredEnd,
+      int requiredEpoch,
+      long highWatermark,
+      boolean isCandidate,
+      @Nullable Long lostFrom) {
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 1), new OffsetAndEpoch(600, 2));
+    LogReport winner =
+        new LogReport(
+            new BrokerId(0), 1, 6, 0, highWatermark, 950, epochs, 0, 0, List.of(), null, false);
+    LogReport other =
+        new LogReport(
+            new BrokerId(1),
+            1,
+            6,
+            0,
+            440,
+            440,
+            epochs.subList(0, 1),
+            requiredEnd,
+            requiredEpoch,
+            List.of(),
+            null,
+            false);
+
+    assertThat(LogSelection.missingFrom(winner, isCandidate, List.of(winner, other)))
+        .isEqualTo(lostFrom == null ? null : new OffsetRange(lostFrom, requiredEnd));
   }
 
   @Test
@@ -434,6 +481,7 @@ class SuspectLogElectionTest extends ElectionFixture {
             0,
             end,
             List.of(epochs),
+            0,
             0,
             List.of(),
             null,

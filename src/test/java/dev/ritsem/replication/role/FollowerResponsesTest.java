@@ -290,6 +290,7 @@ class FollowerResponsesTest {
         end,
         List.of(),
         requiredEnd,
+        0,
         List.of(),
         diverged,
         accepted);

@@ -1,5 +1,6 @@
 package dev.ritsem.tier;
 
+import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.Clock;
@@ -9,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,10 @@ final class DeletionCheck {
       Supplier<Settings> settings,
       Clock clock) {}
 
-  private record Progress(long verifiedUpTo, long atNanos) {}
+  /**
+   * @param endedNanos when the pass that got this far found nothing more to verify; null before
+   */
+  private record Progress(long verifiedUpTo, @Nullable Long endedNanos) {}
 
   DeletionCheck(Services node, TieredLog log) {
     this.node = node;
@@ -65,20 +70,18 @@ final class DeletionCheck {
     if (nextObject() != null && running.compareAndSet(false, true)) {
       verifyLater();
     }
-    return firstUnverified(local);
+    return firstUnverified(local, this::isRecent);
   }
 
-  private long firstUnverified(OffsetRange range) {
+  private long firstUnverified(OffsetRange range, Predicate<RemoteLogSegmentMetadata> isVerified) {
     CopiesOfRange copies = log.copiesOf(range);
     if (copies == null) {
       return range.from();
     }
     Progress last = progress;
     long from =
-        last != null && node.clock().nanoTime() - last.atNanos() <= ageNanosMax()
-            ? Math.max(range.from(), last.verifiedUpTo())
-            : range.from();
-    return Math.min(copies.intactUpTo(), copies.intactUpTo(from, this::isRecent));
+        last != null && isValid(last) ? Math.max(range.from(), last.verifiedUpTo()) : range.from();
+    return Math.min(copies.intactUpTo(), copies.intactUpTo(from, isVerified));
   }
 
   /** Null if all are verified, or if the next records have to be uploaded again first. */
@@ -87,19 +90,31 @@ final class DeletionCheck {
     CopiesOfRange copies = log.copiesOf(range);
     return copies == null
         ? null
-        : copies.bestWith(firstUnverified(range), one -> !isRecent(one)).orElse(null);
+        : copies
+            .bestWith(firstUnverified(range, this::isRecent), one -> !isRecent(one))
+            .orElse(null);
   }
 
   private boolean isRecent(RemoteLogSegmentMetadata segment) {
-    return node.scans().isScannedWithin(segment, ageNanosMax());
+    return node.scans().isScannedWithin(segment, nanosOf(TierSettings.SCRUB_BEFORE_DELETE_MS));
   }
 
   /** A result must last until the next retention check, which uses it. */
-  private long ageNanosMax() {
-    Settings now = node.settings().get();
-    return Clock.later(
-        TimeUnit.MILLISECONDS.toNanos(now.get(TierSettings.SCRUB_BEFORE_DELETE_MS)),
-        TimeUnit.MILLISECONDS.toNanos(now.get(LogSettings.RETENTION_CHECK_INTERVAL_MS)));
+  private boolean isValid(Progress last) {
+    Long endedNanos = last.endedNanos();
+    return endedNanos == null
+        || node.clock().nanoTime() - endedNanos <= nanosOf(LogSettings.RETENTION_CHECK_INTERVAL_MS);
+  }
+
+  private long nanosOf(Setting<Long> millis) {
+    return TimeUnit.MILLISECONDS.toNanos(node.settings().get().get(millis));
+  }
+
+  private void endPass() {
+    Progress last = progress;
+    if (last != null && last.endedNanos() == null) {
+      progress = new Progress(last.verifiedUpTo(), node.clock().nanoTime());
+    }
   }
 
   /** Continues a check that the rate limit has interrupted. For the timer's thread. */
@@ -123,6 +138,9 @@ final class DeletionCheck {
     try {
       continues = verifyNext();
     } finally {
+      if (!continues && !throttled) {
+        endPass();
+      }
       running.set(continues);
     }
     if (continues) {
@@ -157,7 +175,8 @@ final class DeletionCheck {
     }
     failing = false;
     log.updateDamage();
-    progress = new Progress(firstUnverified(wanted), node.clock().nanoTime());
+    progress =
+        new Progress(firstUnverified(wanted, one -> one.equals(segment) || isRecent(one)), null);
     return true;
   }
 }

@@ -103,6 +103,18 @@ class DeletionCheckTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void aFinishedCheckDoesNotVouchForAnObjectBeyondTheNextRetentionCheck() {
+    waitForADay();
+    log.view().remote().verifiedUpTo(new OffsetRange(0, PER_SEGMENT));
+    clock.advanceMs(Duration.ofMinutes(59).toMillis());
+    log.view().remote().verifiedUpTo(new OffsetRange(0, 2 * PER_SEGMENT));
+    clock.advanceMs(Duration.ofMinutes(30).toMillis());
+    damage(0);
+
+    assertThat(log.applyRetention()).isZero();
+  }
+
+  @Test
   void aRepairThatCopiesTheWholeLogAgainReliesOnlyOnVerifiedObjects() {
     damage(1);
     waitForADay();

@@ -64,6 +64,11 @@ public record LogReport(
     return lost == null || lost.isOpenEnded() ? null : lost;
   }
 
+  /** False if the replica may have lost both its journal and its checkpoints. */
+  boolean knowsWhatIsCommitted() {
+    return !isShort() || lostEnd() != null || highWatermark > startOffset;
+  }
+
   public boolean isDamaged() {
     return !damaged.isEmpty();
   }

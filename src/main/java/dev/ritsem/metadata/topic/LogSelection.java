@@ -58,7 +58,7 @@ final class LogSelection {
     long end = others.stream().mapToLong(LogReport::endOffset).max().orElse(0);
     return log.damaged().stream().anyMatch(range -> range.from() <= end && end < range.to())
         && log.highWatermark() <= end
-        && (!log.isShort() || log.lostEnd() != null)
+        && log.knowsWhatIsCommitted()
         && others.stream().allMatch(other -> log.continues(other) && other.requiredEnd() <= end)
         && others.stream().anyMatch(other -> candidates.contains(other.broker()));
   }

@@ -138,14 +138,27 @@ class SuspectLogElectionTest extends ElectionFixture {
         .contains(wins ? longer : other);
   }
 
-  /** Without its journal, a log does not know what was committed either. */
+  /** Without its journal and its checkpoint, a log does not know what was committed either. */
   @ParameterizedTest
-  @CsvSource({"240, false", "9223372036854775807, true"})
-  void aLostEndDoesNotShowThatRecordsBehindDamageWereCommitted(long requiredEnd, boolean wins) {
+  @CsvSource({"240, 0, false", "9223372036854775807, 0, true", "9223372036854775807, 23, false"})
+  void aLostEndDoesNotShowThatRecordsBehindDamageWereCommitted(
+      long requiredEnd, long highWatermark, boolean wins) {
     List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0));
     List<OffsetRange> hole = List.of(new OffsetRange(11, 222));
     LogReport longer =
-        new LogReport(new BrokerId(0), 1, 1, 0, 0, 231, epochs, requiredEnd, 0, hole, null, false);
+        new LogReport(
+            new BrokerId(0),
+            1,
+            1,
+            0,
+            highWatermark,
+            231,
+            epochs,
+            requiredEnd,
+            0,
+            hole,
+            null,
+            false);
     LogReport other =
         new LogReport(new BrokerId(1), 1, 1, 0, 0, 23, epochs, 0, 0, List.of(), null, false);
 

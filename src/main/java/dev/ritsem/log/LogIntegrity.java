@@ -106,7 +106,7 @@ public final class LogIntegrity {
    */
   public void doubtEnd() {
     if (!isShort()) {
-      requireEnd(LogManifest.UNKNOWN_END);
+      requireEnd(LogManifest.UNKNOWN_END, 0);
     }
   }
 
@@ -144,12 +144,17 @@ public final class LogIntegrity {
 
   /** The log is complete as it is: its leader has no more, or no replica has. */
   public void acceptEnd() {
-    requireEnd(0);
+    requireEnd(0, 0);
   }
 
-  void requireEnd(long offset) {
+  /** The leader epoch of the record before an offset, which the log has or is required to have. */
+  int epochBefore(long offset) {
+    return offset == requiredEnd ? requiredEpoch : Math.max(0, log.published().epochAt(offset - 1));
+  }
+
+  void requireEnd(long offset, int lastEpoch) {
     if (offset != requiredEnd) {
-      requiredEpoch = 0;
+      requiredEpoch = lastEpoch;
       requiredEnd = offset;
       changed();
     }

@@ -50,6 +50,7 @@ final class LogTruncation {
       // The next leader may not know an epoch that began here and got no records.
       log.writeEpochs(epochs.epochs().truncatedTo(logEndOffset));
       log.publish();
+      log.integrity().truncatingFrom(Long.MAX_VALUE);
     } else if (offset < chain.firstBase()) {
       // The remote segments may be of the abandoned history, and the producer state at the offset
       // is unknown. So a tiered log starts over as a new replica.
@@ -65,7 +66,9 @@ final class LogTruncation {
   void prepare(long offset) {
     log.integrity().truncatingFrom(offset);
     try {
-      requireDamagedRecordsBefore(offset);
+      if (offset > Math.max(chain.firstBase(), log.logStartOffset())) {
+        requireDamagedRecordsBefore(offset);
+      }
     } catch (IOException e) {
       throw log.breakDown("a truncation could not begin", e);
     }
@@ -75,16 +78,14 @@ final class LogTruncation {
 
   /** A cut in a damaged range takes the earlier records of that range, which may be committed. */
   private void requireDamagedRecordsBefore(long offset) throws IOException {
-    if (offset < chain.firstBase()) {
-      return;
-    }
     if (chain.isSuspectAt(offset)) {
       // The position of the offset is unknown until the damage is located.
       log.published().verify(log.published().floor(offset));
     }
     if (log.integrity().damage().stream()
         .anyMatch(range -> range.from() < offset && offset < range.to())) {
-      log.integrity().requireEnd(Math.max(log.integrity().requiredEnd(), offset));
+      long end = Math.max(log.integrity().requiredEnd(), offset);
+      log.integrity().requireEnd(end, log.integrity().epochBefore(end));
     }
   }
 
@@ -114,6 +115,7 @@ final class LogTruncation {
   /** See {@link Log#setAsideAll}. */
   void setAsideAll() {
     long committed = log.integrity().reliedOnUpTo();
+    int lastEpoch = log.integrity().epochBefore(committed);
     long offset = log.published().localLogStartOffset();
     truncate(
         log.logStartOffset(),
@@ -127,7 +129,7 @@ final class LogTruncation {
           }
           return endOffset;
         });
-    log.integrity().requireEnd(committed > offset ? committed : 0);
+    log.integrity().requireEnd(committed > offset ? committed : 0, lastEpoch);
   }
 
   private void truncate(long firstRemoved, long nextLogStartOffset, FileChange change) {

@@ -78,6 +78,29 @@ class LogTruncationTest extends LogFixture {
     assertThat(log.integrity().isShort()).isFalse();
   }
 
+  @Test
+  void aPreparedTruncationThatRemovesNothingEnds() {
+    append("a");
+    log.prepareTruncation(1);
+    log.truncateTo(1);
+
+    append("b");
+
+    assertThat(log.integrity().confirmedEnd()).isEqualTo(2);
+  }
+
+  @Test
+  void aLogThatIsSetAsideRemembersTheEpochOfItsCommittedRecords() {
+    log.appendAsLeader(TestBatches.of(0, "committed"), 5);
+    log.appendAsLeader(TestBatches.of(0, "uncommitted"), 6);
+    log.advanceHighWatermark(1);
+
+    log.setAsideAll();
+    log.setAsideAll();
+
+    assertThat(log.integrity().requiredEpoch()).isEqualTo(5);
+  }
+
   private void damageTheLastTwoOfThreeRecords() throws IOException {
     append("kept");
     Path segment = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);

@@ -2,13 +2,11 @@ package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
-import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
@@ -42,8 +40,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   /** The last prefetched range for each follower; usually empty. */
   private final Map<BrokerId, ReadAhead> readAheads = new ConcurrentHashMap<>(2);
 
-  /** For each follower that waits to be told to give up records; usually empty. */
-  private final Map<BrokerId, DiscardCheck> discardChecks = new ConcurrentHashMap<>(2);
+  private final DiscardGate discards;
 
   private static final class ReadAhead {
     private final long offset;
@@ -61,6 +58,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
 
   FollowerFetchReplica(PartitionHandle partition) {
     this.partition = partition;
+    this.discards = new DiscardGate(task -> partition.home().reads().execute(task));
   }
 
   @Override
@@ -92,13 +90,9 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       boolean reads =
           maxBytes > 0 && isInMemory(follower.id(), view, request.fetchOffset(), maxBytes);
       FollowerFetchResponse answer = LeaderResponse.to(request, view, reads ? maxBytes : 0);
-      if (discardsUncontradicted(answer, request)) {
-        // The follower keeps its log while the leader may need it for a repair.
-        return hasIntactCopy(follower.id(), log, request, answer)
-            ? answer
-            : refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
+      if (!discards.allows(follower.id(), log, request, answer)) {
+        return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
-      discardChecks.remove(follower.id());
       if (answer instanceof FollowerFetchResponse.Records found) {
         partition.metrics().count(Event.REPLICATION_BYTES_OUT, found.records().sizeInBytes());
         tellOwner(follower, request);
@@ -114,34 +108,6 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       }
       return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
     }
-  }
-
-  /** Whether a response makes the follower give up records that may be committed ones. */
-  private static boolean discardsUncontradicted(
-      FollowerFetchResponse response, FollowerFetchRequest request) {
-    return response instanceof FollowerFetchResponse.Unverifiable
-        || (response instanceof FollowerFetchResponse.Purged
-            && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH);
-  }
-
-  /**
-   * Whether the leader has read its copy of the records that a response discards, and is intact.
-   */
-  private boolean hasIntactCopy(
-      BrokerId follower, Log log, FollowerFetchRequest request, FollowerFetchResponse response) {
-    boolean startsOver = response instanceof FollowerFetchResponse.Purged;
-    if (startsOver && !request.purgeMark().equals(PurgeMark.NONE)) {
-      // An incomplete copy was never in sync, and each purge would delay it further.
-      return log.integrity().damage().isEmpty();
-    }
-    OffsetRange offsets =
-        new OffsetRange(startsOver ? 0 : request.seenHighWatermark(), request.fetchOffset());
-    DiscardCheck check = discardChecks.get(follower);
-    if (check == null || !check.covers(log, offsets)) {
-      discardChecks.put(follower, DiscardCheck.begin(log, offsets, partition.home().reads()));
-      return false;
-    }
-    return check.isDone() && log.integrity().damage().isEmpty();
   }
 
   /** Only an open log has a follower truncate: opening checks that no records are missing. */
@@ -371,7 +337,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   public void linkLost(FollowerId follower) {
     reported.remove(follower.id());
     readAheads.remove(follower.id());
-    discardChecks.remove(follower.id());
+    discards.forget(follower.id());
     partition.tellOwner(new PartitionCommand.FollowerDisconnected(follower));
   }
 
@@ -390,7 +356,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
    */
   void leadershipBegins() {
     reported.clear();
-    discardChecks.clear();
+    discards.forgetAll();
   }
 
   /**

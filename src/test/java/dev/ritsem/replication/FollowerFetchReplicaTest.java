@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.config.LogConfig;
@@ -92,6 +93,50 @@ class FollowerFetchReplicaTest {
     assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
     assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
     assertThat(log.integrity().damage()).isNotEmpty();
+  }
+
+  /** The log may have been in sync, and have lost its end. */
+  @Test
+  void aLogBelowAnotherPurgeMarkStartsOverOnlyAfterAVerification() {
+    assertThat(fetchWith(new PurgeMark(9, 1))).isInstanceOf(FollowerFetchResponse.Refused.class);
+    assertThat(fetchWith(new PurgeMark(9, 1))).isInstanceOf(FollowerFetchResponse.Purged.class);
+  }
+
+  @Test
+  void aCopyThatThisLeaderHasBegunStartsOverAtOnce() {
+    DiscardGate gate = new DiscardGate(task -> {});
+    PurgeMark first = new PurgeMark(9, 1);
+    FollowerFetchResponse begin = new FollowerFetchResponse.Purged(ID.topicId(), 0, EPOCH, first);
+    FollowerFetchResponse again =
+        new FollowerFetchResponse.Purged(ID.topicId(), 0, EPOCH, new PurgeMark(9, 2));
+
+    assertThat(
+            gate.allows(
+                FOLLOWER.id(), log, request(FollowerFetchRequest.NO_EPOCH, PurgeMark.NONE), begin))
+        .isTrue();
+    assertThat(gate.allows(FOLLOWER.id(), log, request(1, first), again)).isTrue();
+
+    gate.forgetAll();
+    assertThat(gate.allows(FOLLOWER.id(), log, request(1, new PurgeMark(9, 2)), again)).isFalse();
+  }
+
+  private FollowerFetchResponse fetchWith(PurgeMark mark) {
+    return leader.answer(FOLLOWER, request(1, mark), 0);
+  }
+
+  private static FollowerFetchRequest request(int lastEpoch, PurgeMark mark) {
+    return new FollowerFetchRequest(
+        ID.topicId(),
+        0,
+        EPOCH,
+        1,
+        lastEpoch,
+        1,
+        1_000,
+        0,
+        FollowerFetchRequest.Purpose.REPLICATE,
+        mark,
+        null);
   }
 
   private FollowerFetchResponse fetch() {

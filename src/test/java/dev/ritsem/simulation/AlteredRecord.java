@@ -44,7 +44,7 @@ final class AlteredRecord {
       if (cluster.observer().registration(partition).replicas().size() >= REPLICAS_MIN
           && partition.tierBytes() == 0
           && last != null
-          && last.nextOffset() > partition.deletedBefore()
+          && last.nextOffset() > partition.log().deletionRequestedBefore()
           && last.kind() == StoredBatch.Kind.PLAIN
           && new AlteredRecord(cluster, partition, last).inject()) {
         return true;

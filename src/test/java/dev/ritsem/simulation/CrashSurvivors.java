@@ -1,6 +1,8 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.invariant.CommittedLog;
@@ -126,7 +128,7 @@ final class CrashSurvivors {
    * Whether a header has a possible length that reaches beyond the file, and no checksum disproves
    * that length. The batches behind it may then be part of a record's value.
    */
-  private static boolean looksTorn(ByteBuffer bytes, int position, long afterOffset) {
+  private boolean looksTorn(ByteBuffer bytes, int position, long afterOffset) {
     if (position + RecordBatch.HEADER_BYTES > bytes.limit()) {
       return false;
     }
@@ -134,7 +136,7 @@ final class CrashSurvivors {
     if (header.magic() != RecordBatch.MAGIC_V2
         || header.baseOffset() < afterOffset
         || header.sizeInBytes() <= bytes.limit() - position
-        || header.sizeInBytes() > ClusterScenario.SEGMENT_BYTES_MAX) {
+        || header.sizeInBytes() > batchBytesMax()) {
       return false;
     }
     CRC32C checksum = new CRC32C();
@@ -145,6 +147,13 @@ final class CrashSurvivors {
       }
     }
     return true;
+  }
+
+  /** The brokers create that topic themselves, with segments of the default size. */
+  private int batchBytesMax() {
+    return log.partition().topic().equals(SystemTopics.REMOTE_LOG_METADATA)
+        ? LogConfig.defaults().batchBytesMax()
+        : ClusterScenario.SEGMENT_BYTES_MAX;
   }
 
   private static boolean hasOnlyZeros(ByteBuffer bytes, int from, int to) {

@@ -67,11 +67,17 @@ final class SparedFiles {
   /** Without its manifest a compacted log cannot tell missing segments from Apache Kafka's gaps. */
   private boolean mayHideGaps(DamageTrial damage) {
     Set<Fault> faults = cluster.scenario().faults();
+    boolean losesSegments =
+        Set.of(Fault.LOST_FILE, Fault.CUT_FILE, Fault.LOST_WRITE).stream()
+            .anyMatch(faults::contains);
     return damage.changes(BrokerProcess.JOURNAL)
         && damage.after().files().stream().anyMatch(SegmentScanner::isSegment)
-        && Set.of(Fault.LOST_FILE, Fault.CUT_FILE, Fault.LOST_WRITE).stream()
-            .anyMatch(faults::contains)
-        && cluster.observer().partitions().stream().anyMatch(one -> one.log().isCompacted());
+        && cluster.observer().partitions().stream()
+            .filter(one -> one.log().isCompacted())
+            .anyMatch(
+                one ->
+                    losesSegments
+                        || one.scanner(damage.victim().id()).hasCutSegment(damage.after()));
   }
 
   /**

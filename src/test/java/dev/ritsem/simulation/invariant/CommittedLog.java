@@ -214,7 +214,8 @@ public final class CommittedLog {
     long restBytes = retainedBytes - oldest.sizeInBytes() + UNCOMMITTED_BYTES_MAX;
     // A batch that compaction has removed does not keep its segment young.
     boolean compacted = newest.get((int) oldest.baseOffset(), (int) oldest.nextOffset()).isEmpty();
-    return (cleanup.retentionMs() >= 0
+    return oldest.nextOffset() <= deletionRequestedBefore
+        || (cleanup.retentionMs() >= 0
             && (compacted || nowMs - oldest.timestampMs() > cleanup.retentionMs()))
         || (cleanup.retentionBytes() >= 0 && restBytes >= cleanup.retentionBytes());
   }

@@ -51,7 +51,7 @@ class ClosedLogsTest {
         ID,
         config,
         clock,
-        directory.stateOf(ID.topicPartition()));
+        directory.stateOf(ID.topicPartition(), false));
   }
 
   private static void stop(LogDirectory directory, Checkpointed log) {

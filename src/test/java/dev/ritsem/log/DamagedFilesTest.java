@@ -104,7 +104,7 @@ class DamagedFilesTest {
    * @param journaledStart where records were deleted up to, which the replica's journal knows
    */
   private Log open(SimulatedDisk disk, LogDirectory directory, long journaledStart) {
-    OpenState state = directory.stateOf(ID.topicPartition());
+    OpenState state = directory.stateOf(ID.topicPartition(), false);
     return Log.open(
         disk,
         directory.pathOf(ID.topicPartition()),

@@ -93,7 +93,7 @@ class LogMoveTest {
         ID,
         CONFIG,
         clock,
-        directory.stateOf(ID.topicPartition()));
+        directory.stateOf(ID.topicPartition(), false));
   }
 
   @Test

@@ -257,22 +257,28 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** The state of a log that need not be opened before its first use. Returned once. */
   public @Nullable ClosedLog takeClosed(TopicIdPartition id) {
-    ClosedLog closed = closedLogs.take(id, offsetsOf(id.topicPartition()));
+    ClosedLog closed =
+        closedLogs.take(id, offsetsOf(id.topicPartition(), /* isJournaled= */ false));
     return interruptedMoves.contains(id.topicPartition()) ? null : closed;
   }
 
-  /** The checkpoints of a partition, for {@link Log#open}. */
-  public OpenState stateOf(TopicPartition partition) {
+  /**
+   * The checkpoints of a partition, for {@link Log#open}.
+   *
+   * @param isJournaled whether the log has a manifest. Kafka has not written its log start offset
+   *     since then, so one without a checksum is outdated or damaged
+   */
+  public OpenState stateOf(TopicPartition partition, boolean isJournaled) {
     closedLogs.forget(partition);
     prepare(partition);
-    return offsetsOf(partition);
+    return offsetsOf(partition, isJournaled);
   }
 
-  private OpenState offsetsOf(TopicPartition partition) {
+  private OpenState offsetsOf(TopicPartition partition, boolean isJournaled) {
     return new OpenState(
         cleanShutdown,
         recoveryPoints.offset(partition),
-        logStartOffsets.offset(partition),
+        isJournaled ? logStartOffsets.checkedOffset(partition) : logStartOffsets.offset(partition),
         highWatermarks.offset(partition));
   }
 
@@ -440,7 +446,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** The offsets that the checkpoints have of a log that could not be opened. */
   public Checkpointed lastCheckpoint(TopicIdPartition id) {
-    OpenState state = offsetsOf(id.topicPartition());
+    OpenState state = offsetsOf(id.topicPartition(), /* isJournaled= */ false);
     return new Unopened(id, state.recoveryPoint(), state.highWatermark(), state.logStartOffset());
   }
 

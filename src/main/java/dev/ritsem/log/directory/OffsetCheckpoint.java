@@ -38,27 +38,36 @@ final class OffsetCheckpoint {
    */
   private final Set<TopicPartition> forgotten = new HashSet<>();
 
-  private OffsetCheckpoint(Disk disk, Path file, Map<TopicPartition, Long> offsets) {
+  /** The offsets that were read from a file without a checksum. */
+  private final Map<TopicPartition, Long> unchecked;
+
+  private OffsetCheckpoint(Disk disk, Path file, CheckpointFile.Offsets read) {
     this.disk = disk;
     this.file = file;
-    this.offsets = new HashMap<>(offsets);
+    this.offsets = new HashMap<>(read.byPartition());
+    this.unchecked = read.isChecked() ? Map.of() : read.byPartition();
   }
 
   static OffsetCheckpoint read(Disk disk, Path file) throws IOException {
-    Map<TopicPartition, Long> offsets;
+    CheckpointFile.Offsets offsets = new CheckpointFile.Offsets(Map.of(), false);
     try {
       offsets = CheckpointFile.readOffsets(disk, file);
     } catch (NoSuchFileException e) {
-      offsets = Map.of();
+      LOG.debug("{} does not exist", file);
     } catch (CorruptFileException e) {
       LOG.warn("{}; ignoring its offsets, so recovery may take longer", e.getMessage());
-      offsets = Map.of();
     }
     return new OffsetCheckpoint(disk, file, offsets);
   }
 
   synchronized long offset(TopicPartition partition) {
     return offsets.getOrDefault(partition, 0L);
+  }
+
+  /** Like {@link #offset}, but 0 in place of one that was read without a checksum. */
+  synchronized long checkedOffset(TopicPartition partition) {
+    long offset = offset(partition);
+    return offset == unchecked.getOrDefault(partition, 0L) ? 0 : offset;
   }
 
   /** Replaces all offsets, if any has changed or the file is missing. Durable on return. */

@@ -45,16 +45,21 @@ public final class CheckpointFile {
   }
 
   /**
+   * @param isChecked false for a file of Kafka, or one whose checksum damage has removed
+   */
+  public record Offsets(Map<TopicPartition, Long> byPartition, boolean isChecked) {}
+
+  /**
    * Reads offsets per partition.
    *
    * @throws CorruptFileException if the text is not one that {@link #ofOffsets} or Kafka makes
    */
-  public static Map<TopicPartition, Long> readOffsets(Disk disk, Path file) throws IOException {
+  public static Offsets readOffsets(Disk disk, Path file) throws IOException {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
     String text = AtomicFile.readDerivedText(disk, file);
     if (text.isEmpty()) {
       // Kafka makes the file before it has offsets.
-      return offsets;
+      return new Offsets(offsets, false);
     }
     List<String> lines = lines(file, text);
     // No topic name has the first character of the checksum, and only Kafka writes no checksum.
@@ -63,7 +68,7 @@ public final class CheckpointFile {
       offsets.put(
           new TopicPartition(parts[0], smallNumber(file, parts[1])), number(file, parts[2]));
     }
-    return offsets;
+    return new Offsets(offsets, !isKafkas);
   }
 
   /** Whether a line resembles the checksum, and names no partition in the file's directory. */

@@ -340,7 +340,10 @@ final class ReplicaDirectory implements LogHome {
       failedLog.abandon();
     }
     OpenState used = reopening.get(id);
-    OpenState last = used == null ? directory.stateOf(id.topicPartition()) : used;
+    OpenState last =
+        used == null
+            ? directory.stateOf(id.topicPartition(), decided.log().generation() > 0)
+            : used;
     OpenState state = recovering.contains(id) ? last.afterCrash() : last;
     boolean beginsEmpty =
         arriving.contains(id) && !hasRecords(directory.pathOf(id.topicPartition()));

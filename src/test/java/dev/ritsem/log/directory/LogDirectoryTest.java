@@ -10,6 +10,7 @@ import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LockProbe;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +55,7 @@ class LogDirectoryTest {
         ID,
         LogConfig.defaults(),
         clock,
-        directory.stateOf(ID.topicPartition()));
+        directory.stateOf(ID.topicPartition(), false));
   }
 
   private String text(String name) throws Exception {
@@ -308,7 +310,7 @@ class LogDirectoryTest {
     assertThat(text("a-b-7/partition.metadata"))
         .startsWith("version: 0\ntopic_id: " + ID.topicId() + "\nchecksum: ");
     LogDirectory again = open();
-    assertThat(again.stateOf(ID.topicPartition())).isEqualTo(new OpenState(true, 3, 1, 2));
+    assertThat(again.stateOf(ID.topicPartition(), false)).isEqualTo(new OpenState(true, 3, 1, 2));
     assertThat(again.partitions())
         .containsExactly(
             new PartitionDirectory(
@@ -324,7 +326,7 @@ class LogDirectoryTest {
     disk.put(
         DATA.resolve("recovery-point-offset-checkpoint"),
         "0\n1\na-b 7 3\n".getBytes(StandardCharsets.UTF_8));
-    assertThat(open().stateOf(ID.topicPartition()).recoveryPoint()).isEqualTo(3);
+    assertThat(open().stateOf(ID.topicPartition(), false).recoveryPoint()).isEqualTo(3);
   }
 
   @ParameterizedTest
@@ -336,7 +338,24 @@ class LogDirectoryTest {
         DATA.resolve("log-start-offset-checkpoint"),
         ("0\n2\na-b 7 3\n" + name + " 0 1031620334\n").getBytes(StandardCharsets.UTF_8));
 
-    assertThat(open().stateOf(ID.topicPartition()).logStartOffset()).isZero();
+    assertThat(open().stateOf(ID.topicPartition(), false).logStartOffset()).isZero();
+  }
+
+  /** A misdirected write can replace the line of the checksum with a copy of another one. */
+  @Test
+  void aJournaledLogIgnoresALogStartOffsetWithoutAChecksum() {
+    open().close();
+    disk.createDirectories(DATA.resolve("a-b-7"));
+    Path file = DATA.resolve("log-start-offset-checkpoint");
+
+    disk.put(file, "0\n1\na-b 7 3\n".getBytes(StandardCharsets.UTF_8));
+    try (LogDirectory directory = open()) {
+      assertThat(directory.stateOf(ID.topicPartition(), true).logStartOffset()).isZero();
+    }
+
+    String checked = CheckpointFile.ofOffsets(file, Map.of(ID.topicPartition(), 3L));
+    disk.put(file, checked.getBytes(StandardCharsets.UTF_8));
+    assertThat(open().stateOf(ID.topicPartition(), true).logStartOffset()).isEqualTo(3);
   }
 
   @Test
@@ -348,7 +367,7 @@ class LogDirectoryTest {
         DATA.resolve("log-start-offset-checkpoint"),
         "0\n2\na-b 7 3\nxcrc32c 0 5\n".getBytes(StandardCharsets.UTF_8));
 
-    assertThat(open().stateOf(ID.topicPartition()).logStartOffset()).isEqualTo(3);
+    assertThat(open().stateOf(ID.topicPartition(), false).logStartOffset()).isEqualTo(3);
   }
 
   @Test
@@ -362,7 +381,7 @@ class LogDirectoryTest {
         DATA.resolve("recovery-point-offset-checkpoint"),
         "0\n2\na-b 7 1\n".getBytes(StandardCharsets.UTF_8));
 
-    assertThat(open().stateOf(ID.topicPartition()).recoveryPoint()).isZero();
+    assertThat(open().stateOf(ID.topicPartition(), false).recoveryPoint()).isZero();
   }
 
   @Test
@@ -376,7 +395,7 @@ class LogDirectoryTest {
     directory.delete(log);
 
     assertThat(directory.partitions()).isEmpty();
-    assertThat(directory.stateOf(ID.topicPartition()).recoveryPoint()).isZero();
+    assertThat(directory.stateOf(ID.topicPartition(), false).recoveryPoint()).isZero();
     assertThat(directory.removeDeleted()).isZero();
     clock.advanceMs(60_000);
     assertThat(directory.removeDeleted()).isOne();
@@ -437,11 +456,11 @@ class LogDirectoryTest {
     directory.close();
 
     LogDirectory next = open();
-    assertThat(next.stateOf(ID.topicPartition()).recoveryPoint()).isZero();
+    assertThat(next.stateOf(ID.topicPartition(), false).recoveryPoint()).isZero();
     assertThat(text("recovery-point-offset-checkpoint")).doesNotContain("a-b");
     log(next).close();
     next.close();
-    assertThat(open().stateOf(ID.topicPartition()).recoveryPoint()).isZero();
+    assertThat(open().stateOf(ID.topicPartition(), false).recoveryPoint()).isZero();
   }
 
   @Test

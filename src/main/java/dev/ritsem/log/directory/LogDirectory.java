@@ -257,8 +257,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** The state of a log that need not be opened before its first use. Returned once. */
   public @Nullable ClosedLog takeClosed(TopicIdPartition id) {
-    ClosedLog closed =
-        closedLogs.take(id, offsetsOf(id.topicPartition(), /* isJournaled= */ false));
+    ClosedLog closed = closedLogs.take(id, offsetsOf(id.topicPartition()));
     return interruptedMoves.contains(id.topicPartition()) ? null : closed;
   }
 
@@ -271,14 +270,17 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   public OpenState stateOf(TopicPartition partition, boolean isJournaled) {
     closedLogs.forget(partition);
     prepare(partition);
-    return offsetsOf(partition, isJournaled);
+    if (isJournaled) {
+      logStartOffsets.ignoreUnchecked(partition);
+    }
+    return offsetsOf(partition);
   }
 
-  private OpenState offsetsOf(TopicPartition partition, boolean isJournaled) {
+  private OpenState offsetsOf(TopicPartition partition) {
     return new OpenState(
         cleanShutdown,
         recoveryPoints.offset(partition),
-        isJournaled ? logStartOffsets.checkedOffset(partition) : logStartOffsets.offset(partition),
+        logStartOffsets.offset(partition),
         highWatermarks.offset(partition));
   }
 
@@ -446,7 +448,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** The offsets that the checkpoints have of a log that could not be opened. */
   public Checkpointed lastCheckpoint(TopicIdPartition id) {
-    OpenState state = offsetsOf(id.topicPartition(), /* isJournaled= */ false);
+    OpenState state = offsetsOf(id.topicPartition());
     return new Unopened(id, state.recoveryPoint(), state.highWatermark(), state.logStartOffset());
   }
 

@@ -64,10 +64,9 @@ final class OffsetCheckpoint {
     return offsets.getOrDefault(partition, 0L);
   }
 
-  /** Like {@link #offset}, but 0 in place of one that was read without a checksum. */
-  synchronized long checkedOffset(TopicPartition partition) {
-    long offset = offset(partition);
-    return offset == unchecked.getOrDefault(partition, 0L) ? 0 : offset;
+  /** Drops a partition's offset if it is one that was read without a checksum. */
+  synchronized void ignoreUnchecked(TopicPartition partition) {
+    offsets.remove(partition, unchecked.get(partition));
   }
 
   /** Replaces all offsets, if any has changed or the file is missing. Durable on return. */

@@ -45,6 +45,8 @@ public final class CheckpointFile {
   }
 
   /**
+   * The contents of a file with offsets per partition.
+   *
    * @param isChecked false for a file of Kafka, or one whose checksum damage has removed
    */
   public record Offsets(Map<TopicPartition, Long> byPartition, boolean isChecked) {}

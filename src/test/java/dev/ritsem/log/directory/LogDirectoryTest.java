@@ -351,6 +351,7 @@ class LogDirectoryTest {
     disk.put(file, "0\n1\na-b 7 3\n".getBytes(StandardCharsets.UTF_8));
     try (LogDirectory directory = open()) {
       assertThat(directory.stateOf(ID.topicPartition(), true).logStartOffset()).isZero();
+      assertThat(directory.lastCheckpoint(ID).logStartOffset()).as("gets a checksum").isZero();
     }
 
     String checked = CheckpointFile.ofOffsets(file, Map.of(ID.topicPartition(), 3L));

@@ -370,7 +370,7 @@ public final class FollowerReplica implements ReplicaRole {
         "{}: the records before offset {} are in remote storage; replicating from" + " that offset",
         log.id().topicPartition(),
         start.startOffset());
-    truncate(() -> log.truncateFullyAndStartAt(start));
+    startAt(start.startOffset(), () -> log.truncateFullyAndStartAt(start));
   }
 
   private void continueFrom(PurgeMark leaders) {
@@ -414,19 +414,20 @@ public final class FollowerReplica implements ReplicaRole {
           log.id().topicPartition(),
           before.logEndOffset(),
           start.offset());
-      startAt(start.offset(), before);
+      startAt(start.offset(), () -> log.truncateFullyAndStartAt(start.offset()));
     } else if (repair instanceof Repair.TruncateTo truncate) {
       truncateTo(truncate.offset(), before, response.endOffset());
     }
   }
 
   /** A log that ends at the offset may be in sync, so it must look short if this is interrupted. */
-  private void startAt(long offset, LogView before) {
+  private void startAt(long offset, Runnable restart) {
+    LogView before = log.view();
     if (before.sizeInBytes() > 0 && before.logEndOffset() < offset) {
-      nextTruncation = () -> log.truncateFullyAndStartAt(offset);
+      nextTruncation = restart;
       truncate(() -> log.prepareTruncation(before.logStartOffset()));
     } else {
-      truncate(() -> log.truncateFullyAndStartAt(offset));
+      truncate(restart);
     }
   }
 

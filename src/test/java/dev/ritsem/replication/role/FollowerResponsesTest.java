@@ -75,6 +75,22 @@ class FollowerResponsesTest {
   }
 
   @Test
+  void localRecordsAreGivenUpBeforeARestartRemovesThem() {
+    log.appendAsLeader(Batches.of("a"), 1);
+    log.flush();
+    respond(restart(RemoteStarts.of(0, 9)));
+
+    truncate();
+    assertThat(log.view().logEndOffset()).isOne();
+    assertThat(log.integrity().manifest().flushedOffset())
+        .as("so that an interruption does not look like a loss")
+        .isZero();
+
+    truncate();
+    assertThat(link.take()).extracting(FollowerFetchRequest::fetchOffset).isEqualTo(9L);
+  }
+
+  @Test
   void aRestartPausesWhileLocalRecordsHaveNoVerifiedCopy() {
     commit(0);
 

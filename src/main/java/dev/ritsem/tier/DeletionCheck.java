@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
 final class DeletionCheck {
   private static final Logger logger = LoggerFactory.getLogger(DeletionCheck.class);
 
+  /** A follower that waits for a check asks again within this time. */
+  private static final long RESULT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
   private final Services node;
   private final TieredLog log;
   private final AtomicBoolean running = new AtomicBoolean();
@@ -99,11 +102,11 @@ final class DeletionCheck {
     return node.scans().isScannedWithin(segment, nanosOf(TierSettings.SCRUB_BEFORE_DELETE_MS));
   }
 
-  /** A result must last until the next retention check, which uses it. */
+  /** A result must last until the next retention check, or the follower's next request. */
   private boolean isValid(Progress last) {
     Long endedNanos = last.endedNanos();
-    return endedNanos == null
-        || node.clock().nanoTime() - endedNanos <= nanosOf(LogSettings.RETENTION_CHECK_INTERVAL_MS);
+    long validNanos = Math.max(RESULT_NANOS_MIN, nanosOf(LogSettings.RETENTION_CHECK_INTERVAL_MS));
+    return endedNanos == null || node.clock().nanoTime() - endedNanos <= validNanos;
   }
 
   private long nanosOf(Setting<Long> millis) {

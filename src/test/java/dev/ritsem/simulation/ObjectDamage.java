@@ -21,7 +21,7 @@ final class ObjectDamage {
     Settings settings = cluster.scenario().settings();
     long trustedMs =
         settings.get(TierSettings.SCRUB_BEFORE_DELETE_MS)
-            + settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS)
+            + Math.max(1_000, settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS))
             + DELETION_MS;
     for (RemoteLogSegmentMetadata segment : cluster.tier().undamagedCopies()) {
       ObservedPartition partition = cluster.observer().partitionOf(segment);

@@ -157,6 +157,26 @@ class DeletionCheckTest extends TieredPartitionInMemory {
     assertThat(log.view().remote().verifiedUpTo(all)).isEqualTo(all.to());
   }
 
+  @Test
+  void aResultLastsUntilAWaitingFollowerAsksAgain() {
+    settings =
+        NodeSettings.of(
+            Map.of(
+                "log.retention.check.interval.ms", "100",
+                "ritsem.tier.scrub.before.delete.ms", "1000"));
+    waitForADay();
+    OffsetRange all = new OffsetRange(0, log.view().remote().endOffset());
+    log.view().remote().verifiedUpTo(new OffsetRange(0, PER_SEGMENT));
+    clock.advanceMs(600);
+    log.view().remote().verifiedUpTo(all);
+    int requests = remote.requests();
+
+    clock.advanceMs(600);
+
+    assertThat(log.view().remote().verifiedUpTo(all)).isEqualTo(all.to());
+    assertThat(remote.requests()).isEqualTo(requests);
+  }
+
   /** As after a leader that has lost its first segment together with its journal. */
   @Test
   void aFollowerUploadsRecordsThatTheLeaderHasSkipped() throws Exception {

@@ -263,7 +263,7 @@ public final class TierSettings {
           .atLeast(1_000L)
           .documentation(
               "A replica downloads and verifies the remote copy of a segment before it deletes the segment,"
-                  + " unless it has done so within this time plus log.retention.check.interval.ms.")
+                  + " unless it has done so within this time plus log.retention.check.interval.ms (at least a second).")
           .addTo(DECLARED);
 
   private TierSettings() {}

@@ -259,23 +259,34 @@ public final class LogIntegrity {
   }
 
   /**
-   * Where the last batch begins if it alone has a leader epoch that the partition has never had. A
-   * log that has lost its journal cannot tell that when it is opened.
+   * Where the last readable batch begins if it alone has a leader epoch that the partition has
+   * never had. A log that has lost its journal cannot tell that when it is opened, and takes the
+   * batches behind it for the damaged ones.
    *
    * @param leaderEpoch the partition's current one
    */
   public OptionalLong batchWithEpochAfter(int leaderEpoch) {
     PublishedView view = log.published();
-    long lastOffset = view.logEndOffset() - 1;
-    if (view.latestEpoch() <= leaderEpoch
-        || view.epochAt(lastOffset) <= leaderEpoch
-        || lastOffset < view.localLogStartOffset()) {
+    if (view.latestEpoch() <= leaderEpoch) {
+      return OptionalLong.empty();
+    }
+    long lastOffset = readableEnd(view) - 1;
+    if (view.epochAt(lastOffset) <= leaderEpoch || lastOffset < view.localLogStartOffset()) {
       return OptionalLong.empty();
     }
     long baseOffset = view.baseOffsetOfBatchWith(lastOffset);
     return view.epochAt(baseOffset - 1) > leaderEpoch
         ? OptionalLong.empty()
         : OptionalLong.of(baseOffset);
+  }
+
+  /** The log end offset, or the start of the damage that reaches it. */
+  private long readableEnd(PublishedView view) {
+    return damage().stream()
+        .filter(range -> range.to() >= view.logEndOffset())
+        .mapToLong(OffsetRange::from)
+        .findFirst()
+        .orElse(view.logEndOffset());
   }
 
   /**

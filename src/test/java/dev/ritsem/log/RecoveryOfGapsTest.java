@@ -45,6 +45,24 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void anImpossibleEpochDoesNotKeepTheBatchBehindItDamaged() throws IOException {
+    copy(0, 0, 1, 2, 3);
+    disk.killProcess();
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(SEGMENT));
+    bytes.putInt(bytes.limit() / 2 + RecordBatch.PARTITION_LEADER_EPOCH_AT, 32);
+    disk.put(SEGMENT, bytes.array());
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+    log = open(new OpenState(false, 0, 0, 4).with(LogManifest.lost(0), Integer.MAX_VALUE));
+    verify();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 4));
+
+    log.integrity().rejectEpochAfter(4);
+    verify();
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 3));
+  }
+
+  @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);
 

@@ -219,16 +219,18 @@ class LogCompactionTest {
     log.flush();
     LogCompaction cleaning = begin(0);
     long upTo = run(cleaning);
-    data.checkpointCleaned(cleaning, upTo);
-    assertThat(data.cleanedUpTo(ID.topicPartition())).isEqualTo(upTo);
+    data.checkpoints().writeCleaned(cleaning, upTo);
+    assertThat(data.checkpoints().cleanedUpTo(ID.topicPartition())).isEqualTo(upTo);
 
     log.truncateTo(5);
-    data.checkpointTruncations(List.of(log));
-    data.checkpointCleaned(cleaning, upTo);
-    assertThat(data.cleanedUpTo(ID.topicPartition())).as("it is overtaken").isLessThan(6);
+    data.checkpoints().writeTruncations(List.of(log));
+    data.checkpoints().writeCleaned(cleaning, upTo);
+    assertThat(data.checkpoints().cleanedUpTo(ID.topicPartition()))
+        .as("it is overtaken")
+        .isLessThan(6);
 
     data.delete(log);
-    assertThat(data.cleanedUpTo(ID.topicPartition())).isZero();
+    assertThat(data.checkpoints().cleanedUpTo(ID.topicPartition())).isZero();
   }
 
   /** The directory of a partition can be restored without the checkpoint of its cleaner. */

@@ -22,7 +22,7 @@ enum OldBug {
       Edits.shortLogIgnoredIf("state.cleanShutdown()"),
       new SourceEdit(
           "log.directory.LogDirectory",
-          "cleanShutdown && !closedLogs.haveChanged() && vanished.isEmpty()",
+          "cleanShutdown && !closedLogs.haveChanged() && !checkpoints.hasLostAny()",
           "cleanShutdown"),
       Edits.FOLLOWERS_TRUNCATE),
 

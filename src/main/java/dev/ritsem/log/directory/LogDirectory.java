@@ -4,7 +4,6 @@ import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.ClosedLogs;
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.LogMove;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.PartitionFiles;
@@ -27,13 +26,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -78,10 +74,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       will be recreated empty.
       """;
 
-  private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
-  private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
-  private static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
-  private static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
 
   /** Kafka has no time behind the topic id. Its copies may be the only ones, so they stay. */
@@ -105,19 +97,13 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private final boolean cleanShutdown;
   private final long previousBrokerEpoch;
   private final boolean hadPartitions;
-  private final OffsetCheckpoint recoveryPoints;
-  private final OffsetCheckpoint highWatermarks;
-  private final OffsetCheckpoint logStartOffsets;
-  private final OffsetCheckpoint cleanerOffsets;
+  private final Checkpoints checkpoints;
 
   /** Partitions whose move to this directory was interrupted. */
   private final List<TopicPartition> interruptedMoves = new ArrayList<>();
 
   /** Deleted directories that still exist, with the time of their deletion. Guarded by the map. */
   private final Deque<PendingDeletion> pendingDeletions = new ArrayDeque<>();
-
-  /** Partitions that were deleted just before a crash, or whose directory is lost. */
-  private final Set<TopicPartition> vanished = new HashSet<>();
 
   private final StrayPartitions strays;
   private final ClosedLogs closedLogs;
@@ -135,10 +121,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.clock = clock;
     this.meta = meta;
     this.lock = lock;
-    this.recoveryPoints = OffsetCheckpoint.read(disk, path.resolve(RECOVERY_POINTS));
-    this.highWatermarks = OffsetCheckpoint.read(disk, path.resolve(HIGH_WATERMARKS));
-    this.logStartOffsets = OffsetCheckpoint.read(disk, path.resolve(LOG_START_OFFSETS));
-    this.cleanerOffsets = OffsetCheckpoint.read(disk, path.resolve(CLEANER_OFFSETS));
     this.mark = new CleanShutdownMark(disk, path);
     this.cleanShutdown = mark.exists();
     this.closedLogs = ClosedLogs.take(disk, path, cleanShutdown);
@@ -146,9 +128,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     findPendingDeletions();
     Set<TopicPartition> present = partitionNames();
     this.hadPartitions = !present.isEmpty();
-    forgetOthers(present);
+    this.checkpoints = new Checkpoints(disk, path, cleanShutdown, present);
     this.previousBrokerEpoch =
-        cleanShutdown && !closedLogs.haveChanged() && vanished.isEmpty()
+        cleanShutdown && !closedLogs.haveChanged() && !checkpoints.hasLostAny()
             ? mark.brokerEpoch()
             : CleanShutdownMark.NO_BROKER_EPOCH;
     if (cleanShutdown) {
@@ -159,6 +141,10 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   @Override
   public Path path() {
     return path;
+  }
+
+  public Checkpoints checkpoints() {
+    return checkpoints;
   }
 
   public String clusterId() {
@@ -249,15 +235,15 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   @Override
   public void prepare(TopicPartition partition) {
-    recoveryPoints.prepare(partition);
-    highWatermarks.prepare(partition);
-    logStartOffsets.prepare(partition);
-    cleanerOffsets.prepare(partition);
+    checkpoints.prepare(partition);
   }
 
   /** The state of a log that need not be opened before its first use. Returned once. */
   public @Nullable ClosedLog takeClosed(TopicIdPartition id) {
-    ClosedLog closed = closedLogs.take(id, offsetsOf(id.topicPartition()));
+    ClosedLog closed = closedLogs.take(id, checkpoints.of(id.topicPartition()));
+    if (closed != null) {
+      checkpoints.settleLogStartOffset(id.topicPartition(), /* isTrusted= */ true);
+    }
     return interruptedMoves.contains(id.topicPartition()) ? null : closed;
   }
 
@@ -270,78 +256,8 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   public OpenState stateOf(TopicPartition partition, boolean isJournaled) {
     closedLogs.forget(partition);
     prepare(partition);
-    if (isJournaled) {
-      logStartOffsets.ignoreUnchecked(partition);
-    }
-    return offsetsOf(partition);
-  }
-
-  private OpenState offsetsOf(TopicPartition partition) {
-    return new OpenState(
-        cleanShutdown,
-        recoveryPoints.offset(partition),
-        logStartOffsets.offset(partition),
-        highWatermarks.offset(partition));
-  }
-
-  /**
-   * Writes the recovery points of the logs.
-   *
-   * @param logs all logs of this directory
-   */
-  public void checkpointRecoveryPoints(Collection<? extends Checkpointed> logs) {
-    recoveryPoints.write(() -> offsetsOfNamed(logs));
-  }
-
-  /** Closed logs have not forced the names of their directories; this forces all at once. */
-  private Map<TopicPartition, Long> offsetsOfNamed(Collection<? extends Checkpointed> logs) {
-    Map<TopicPartition, Long> offsets = offsets(logs, Checkpointed::recoveryPoint);
-    try {
-      disk.forceDirectory(path);
-    } catch (IOException e) {
-      throw new LogIoException("force", path, e);
-    }
-    return offsets;
-  }
-
-  /** Lowers the checkpoints of truncated or short logs. Required before the next append. */
-  public void checkpointTruncations(Collection<? extends Checkpointed> logs) {
-    Map<TopicPartition, Long> offsets = offsets(logs, Checkpointed::recoveryPoint);
-    recoveryPoints.lower(offsets);
-    highWatermarks.lower(offsets(logs, Checkpointed::highWatermark));
-    cleanerOffsets.lower(offsets);
-  }
-
-  /** The end of a log's compacted part; 0 if there is none. */
-  public long cleanedUpTo(TopicPartition partition) {
-    return cleanerOffsets.offset(partition);
-  }
-
-  /**
-   * Writes the end of a log's compacted part, unless it was truncated or deleted during the
-   * compaction.
-   */
-  public void checkpointCleaned(LogCompaction cleaning, long cleanedUpToOffset) {
-    cleanerOffsets.set(
-        cleaning.log().id().topicPartition(), cleanedUpToOffset, cleaning::isCurrent);
-  }
-
-  /**
-   * Writes the high watermarks.
-   *
-   * @param logs all logs of this directory
-   */
-  public void checkpointHighWatermarks(Collection<? extends Checkpointed> logs) {
-    highWatermarks.write(() -> offsets(logs, Checkpointed::highWatermark));
-  }
-
-  /**
-   * Writes the log start offsets.
-   *
-   * @param logs all logs of this directory
-   */
-  public void checkpointLogStartOffsets(Collection<? extends Checkpointed> logs) {
-    logStartOffsets.write(offsets(logs, Checkpointed::logStartOffset));
+    checkpoints.settleLogStartOffset(partition, /* isTrusted= */ !isJournaled);
+    return checkpoints.of(partition);
   }
 
   /**
@@ -369,15 +285,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       pendingDeletions.add(
           new PendingDeletion(renamed, Clock.later(clock.nowMs(), fileDeleteDelayMs)));
     }
-    forget(partition);
-  }
-
-  /** Removes the checkpointed offsets of a partition whose files are gone. */
-  public void forget(TopicPartition partition) {
-    recoveryPoints.forget(partition);
-    highWatermarks.forget(partition);
-    logStartOffsets.forget(partition);
-    cleanerOffsets.forget(partition);
+    checkpoints.forget(partition);
   }
 
   /**
@@ -389,7 +297,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
    */
   public Path setAside(TopicIdPartition id) {
     Path renamed = setAside(id, path.resolve(id.topicPartition().toString()));
-    forget(id.topicPartition());
+    checkpoints.forget(id.topicPartition());
     return renamed;
   }
 
@@ -410,13 +318,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     } catch (IOException e) {
       throw new LogIoException("inspect", aside, e);
     }
-  }
-
-  /**
-   * Whether the checkpoints had records of a partition at the start, although it had no directory.
-   */
-  public boolean hasLost(TopicPartition partition) {
-    return vanished.contains(partition);
   }
 
   /**
@@ -444,21 +345,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
           MetaProperties.FILE_NAME);
     }
     return restorations;
-  }
-
-  /** The offsets that the checkpoints have of a log that could not be opened. */
-  public Checkpointed lastCheckpoint(TopicIdPartition id) {
-    OpenState state = offsetsOf(id.topicPartition());
-    return new Unopened(id, state.recoveryPoint(), state.highWatermark(), state.logStartOffset());
-  }
-
-  private record Unopened(
-      TopicIdPartition id, long recoveryPoint, long highWatermark, long logStartOffset)
-      implements Checkpointed {
-    @Override
-    public @Nullable ClosedLog closed() {
-      return null;
-    }
   }
 
   /**
@@ -536,9 +422,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
    * @param brokerEpoch of this process; -1 if it has not registered
    */
   public void closeCleanly(Collection<? extends Checkpointed> logs, long brokerEpoch) {
-    checkpointRecoveryPoints(logs);
-    checkpointHighWatermarks(logs);
-    checkpointLogStartOffsets(logs);
+    checkpoints.writeRecoveryPoints(logs);
+    checkpoints.writeHighWatermarks(logs);
+    checkpoints.writeLogStartOffsets(logs);
     try {
       ClosedLogs.write(disk, path, logs);
       mark.write(brokerEpoch);
@@ -582,14 +468,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     return present;
   }
 
-  /** The process may have ended before the checkpoints were written without the deleted ones. */
-  private void forgetOthers(Set<TopicPartition> present) {
-    vanished.addAll(recoveryPoints.retain(present));
-    vanished.addAll(highWatermarks.retain(present));
-    logStartOffsets.retain(present);
-    cleanerOffsets.retain(present);
-  }
-
   private List<PendingDeletion> takeDue() {
     synchronized (pendingDeletions) {
       long nowMs = clock.nowMs();
@@ -598,12 +476,5 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       pendingDeletions.removeAll(due);
       return due;
     }
-  }
-
-  private static Map<TopicPartition, Long> offsets(
-      Collection<? extends Checkpointed> logs, ToLongFunction<Checkpointed> offset) {
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    logs.forEach(log -> offsets.put(log.id().topicPartition(), offset.applyAsLong(log)));
-    return offsets;
   }
 }

@@ -9,6 +9,7 @@ import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,14 +39,18 @@ final class OffsetCheckpoint {
    */
   private final Set<TopicPartition> forgotten = new HashSet<>();
 
-  /** The offsets that were read from a file without a checksum. */
+  /**
+   * The offsets that were read without a checksum, until they are trusted or dropped. The file gets
+   * no checksum while it has one of them.
+   */
   private final Map<TopicPartition, Long> unchecked;
 
   private OffsetCheckpoint(Disk disk, Path file, CheckpointFile.Offsets read) {
     this.disk = disk;
     this.file = file;
     this.offsets = new HashMap<>(read.byPartition());
-    this.unchecked = read.isChecked() ? Map.of() : read.byPartition();
+    this.unchecked = new HashMap<>(read.isChecked() ? Map.of() : read.byPartition());
+    unchecked.values().removeIf(offset -> offset == 0);
   }
 
   static OffsetCheckpoint read(Disk disk, Path file) throws IOException {
@@ -64,9 +69,16 @@ final class OffsetCheckpoint {
     return offsets.getOrDefault(partition, 0L);
   }
 
-  /** Drops a partition's offset if it is one that was read without a checksum. */
-  synchronized void ignoreUnchecked(TopicPartition partition) {
-    offsets.remove(partition, unchecked.get(partition));
+  /** Keeps or drops a partition's offset, if it was read without a checksum. */
+  synchronized void settleUnchecked(TopicPartition partition, boolean isTrusted) {
+    Long offset = unchecked.remove(partition);
+    if (!isTrusted) {
+      offsets.remove(partition, offset);
+    }
+  }
+
+  synchronized void trustAll() {
+    unchecked.clear();
   }
 
   /** Replaces all offsets, if any has changed or the file is missing. Durable on return. */
@@ -79,7 +91,9 @@ final class OffsetCheckpoint {
         return;
       }
       copy = inOrder(changed);
-      AtomicFile.replaceDurably(disk, file, CheckpointFile.ofOffsets(file, copy));
+      boolean isChecked = Collections.disjoint(copy.entrySet(), unchecked.entrySet());
+      AtomicFile.replaceDurably(
+          disk, file, CheckpointFile.ofOffsets(file, new CheckpointFile.Offsets(copy, isChecked)));
     } catch (IOException e) {
       throw new LogIoException("write", file, e);
     }
@@ -121,6 +135,7 @@ final class OffsetCheckpoint {
 
   /** Removes a deleted partition; from the file with the next write. */
   synchronized void forget(TopicPartition partition) {
+    unchecked.remove(partition);
     Long offset = offsets.remove(partition);
     if (offset != null && offset > 0) {
       forgotten.add(partition);

@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  * <p>Offsets per partition end with a checksum of the lines before it, because a wrong digit could
  * hide records. It also covers the file's name, so that a misdirected write cannot turn high
  * watermarks into log start offsets. The checksum has the form of an offset of a topic that cannot
- * exist, so Kafka can read the file and ignores that line. Files without a checksum were written by
+ * exist, so Kafka can read the file and ignores that line. Offsets without a checksum come from
  * Kafka.
  */
 public final class CheckpointFile {
@@ -36,12 +36,13 @@ public final class CheckpointFile {
   private static final String CHECKSUM = "#crc32c";
 
   /** The text of a file with offsets per partition: topic, partition, offset. */
-  public static String ofOffsets(Path file, Map<TopicPartition, Long> offsets) {
-    List<String> lines = new ArrayList<>(offsets.size());
-    offsets.forEach(
-        (partition, offset) ->
-            lines.add(partition.topic() + " " + partition.partition() + " " + offset));
-    return checkedText(file, lines);
+  public static String ofOffsets(Path file, Offsets offsets) {
+    List<String> lines =
+        offsets.byPartition().entrySet().stream()
+            .map(
+                one -> one.getKey().topic() + " " + one.getKey().partition() + " " + one.getValue())
+            .toList();
+    return offsets.isChecked() ? checkedText(file, lines) : text(lines);
   }
 
   /**

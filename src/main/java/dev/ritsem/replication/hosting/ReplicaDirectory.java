@@ -120,7 +120,7 @@ final class ReplicaDirectory implements LogHome {
     this.disk = disk;
     this.clock = clock;
     this.openers = openers;
-    this.truncations = new TruncationCheckpoints(directory::checkpointTruncations);
+    this.truncations = new TruncationCheckpoints(directory.checkpoints()::writeTruncations);
     directory.partitions().forEach(partition -> found.put(partition.partition(), partition));
   }
 
@@ -212,7 +212,7 @@ final class ReplicaDirectory implements LogHome {
     return !anyAdded
             && !found.containsKey(id.topicPartition())
             && Stream.concat(Stream.of(directory), others.stream())
-                .noneMatch(one -> one.hasLost(id.topicPartition()))
+                .noneMatch(one -> one.checkpoints().hasLost(id.topicPartition()))
         ? ClosedLog.unwritten(id)
         : null;
   }
@@ -361,7 +361,7 @@ final class ReplicaDirectory implements LogHome {
     // An old metadata image can still assign a replica that was moved away and set aside.
     boolean wasStray =
         failedLog == null
-            && !directory.hasLost(id.topicPartition())
+            && !directory.checkpoints().hasLost(id.topicPartition())
             && directory.hasStrayOf(id)
             && !isThere(directory.pathOf(id.topicPartition()));
     Log log;
@@ -551,7 +551,7 @@ final class ReplicaDirectory implements LogHome {
       if (stray.equals(found.get(stray.partition()))) {
         rename(stray);
         // Also if an earlier attempt has failed just after the rename.
-        directory.forget(stray.partition());
+        directory.checkpoints().forget(stray.partition());
         found.remove(stray.partition());
       }
     }
@@ -613,13 +613,13 @@ final class ReplicaDirectory implements LogHome {
 
   @Override
   public long cleanedUpTo(Log log) {
-    return directory.cleanedUpTo(log.id().topicPartition());
+    return directory.checkpoints().cleanedUpTo(log.id().topicPartition());
   }
 
   @Override
   public void checkpointCleaned(LogCompaction cleaning, long cleanedUpToOffset) {
     if (!failed) {
-      directory.checkpointCleaned(cleaning, cleanedUpToOffset);
+      directory.checkpoints().writeCleaned(cleaning, cleanedUpToOffset);
     }
   }
 
@@ -680,7 +680,7 @@ final class ReplicaDirectory implements LogHome {
       if (log != null) {
         logs.add(log);
       } else if (holds(replica.id())) {
-        logs.add(directory.lastCheckpoint(replica.id()));
+        logs.add(directory.checkpoints().last(replica.id()));
       }
     }
     return logs;
@@ -690,9 +690,9 @@ final class ReplicaDirectory implements LogHome {
   void write(Checkpoint checkpoint, Collection<Checkpointed> logs) {
     if (!failed) {
       switch (checkpoint) {
-        case HIGH_WATERMARKS -> directory.checkpointHighWatermarks(logs);
-        case RECOVERY_POINTS -> directory.checkpointRecoveryPoints(logs);
-        case LOG_START_OFFSETS -> directory.checkpointLogStartOffsets(logs);
+        case HIGH_WATERMARKS -> directory.checkpoints().writeHighWatermarks(logs);
+        case RECOVERY_POINTS -> directory.checkpoints().writeRecoveryPoints(logs);
+        case LOG_START_OFFSETS -> directory.checkpoints().writeLogStartOffsets(logs);
       }
     }
   }

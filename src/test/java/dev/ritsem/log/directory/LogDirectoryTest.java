@@ -351,12 +351,33 @@ class LogDirectoryTest {
     disk.put(file, "0\n1\na-b 7 3\n".getBytes(StandardCharsets.UTF_8));
     try (LogDirectory directory = open()) {
       assertThat(directory.stateOf(ID.topicPartition(), true).logStartOffset()).isZero();
-      assertThat(directory.lastCheckpoint(ID).logStartOffset()).as("gets a checksum").isZero();
+      assertThat(directory.checkpoints().last(ID).logStartOffset()).as("gets a checksum").isZero();
     }
 
-    String checked = CheckpointFile.ofOffsets(file, Map.of(ID.topicPartition(), 3L));
+    String checked =
+        CheckpointFile.ofOffsets(
+            file, new CheckpointFile.Offsets(Map.of(ID.topicPartition(), 3L), true));
     disk.put(file, checked.getBytes(StandardCharsets.UTF_8));
     assertThat(open().stateOf(ID.topicPartition(), true).logStartOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void aLogStartOffsetGetsNoChecksumBeforeItsLogWasOpened() {
+    open().close();
+    disk.createDirectories(DATA.resolve("a-b-7"));
+    disk.createDirectories(DATA.resolve("other-0"));
+    disk.put(
+        DATA.resolve("log-start-offset-checkpoint"),
+        "0\n2\na-b 7 3\nother 0 5\n".getBytes(StandardCharsets.UTF_8));
+
+    try (LogDirectory directory = open()) {
+      directory.checkpoints().writeLogStartOffsets(List.of(directory.checkpoints().last(ID)));
+    }
+
+    try (LogDirectory directory = open()) {
+      assertThat(directory.stateOf(ID.topicPartition(), true).logStartOffset()).isZero();
+    }
+    assertThat(open().stateOf(ID.topicPartition(), false).logStartOffset()).isEqualTo(3);
   }
 
   @Test
@@ -391,7 +412,7 @@ class LogDirectoryTest {
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.flush();
-    directory.checkpointRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(List.of(log));
 
     directory.delete(log);
 
@@ -425,9 +446,9 @@ class LogDirectoryTest {
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.appendAsLeader(TestBatches.of(1, "b"), 0);
     log.flush();
-    directory.checkpointRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(List.of(log));
     log.truncateTo(1);
-    directory.checkpointTruncations(List.of(log));
+    directory.checkpoints().writeTruncations(List.of(log));
     assertThat(text("recovery-point-offset-checkpoint")).contains("a-b 7 1");
   }
 
@@ -438,11 +459,11 @@ class LogDirectoryTest {
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.flush();
-    directory.checkpointRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(List.of(log));
     directory.delete(log);
     assertThat(text("recovery-point-offset-checkpoint")).contains("a-b 7 1");
 
-    directory.checkpointRecoveryPoints(List.of());
+    directory.checkpoints().writeRecoveryPoints(List.of());
     assertThat(text("recovery-point-offset-checkpoint")).doesNotContain("a-b");
   }
 
@@ -452,7 +473,7 @@ class LogDirectoryTest {
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a", "b"), 0);
     log.flush();
-    directory.checkpointRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(List.of(log));
     directory.delete(log);
     directory.close();
 

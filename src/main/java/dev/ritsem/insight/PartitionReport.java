@@ -142,7 +142,7 @@ public record PartitionReport(
         partition.index(),
         partition.hasLeader() ? partition.leader() : null,
         topic.minIsr(),
-        verdict(topic, partition, replicas, suspect),
+        losses(suspect, copy) + replication(topic, partition, replicas, suspect),
         copy == null ? null : LateCopies.describe(copy) + DamagedRemoteSegments.describe(copy),
         suspect != null && !suspect.losses().isEmpty(),
         suspect == null ? null : DamageProblems.next(name, suspect),
@@ -202,13 +202,15 @@ public record PartitionReport(
     return "has caught up and is about to join the in-sync replicas";
   }
 
-  private static String verdict(
-      Topic topic, Partition partition, List<Replica> replicas, @Nullable SuspectLogs suspect) {
-    String sync = replication(topic, partition, replicas, suspect);
-    return suspect == null || suspect.losses().isEmpty()
-        ? sync
-        : "Committed records are missing: %s. %s"
-            .formatted(String.join("; ", suspect.losses()), sync);
+  /** The sentences that precede the state of the replicas; empty if all records are intact. */
+  private static String losses(@Nullable SuspectLogs suspect, @Nullable RemoteCopy copy) {
+    String local =
+        suspect == null || suspect.losses().isEmpty()
+            ? ""
+            : "Committed records are missing: %s. ".formatted(String.join("; ", suspect.losses()));
+    return copy == null || copy.damaged().isEmpty()
+        ? local
+        : local + "Remote storage lacks committed records. ";
   }
 
   private static String replication(

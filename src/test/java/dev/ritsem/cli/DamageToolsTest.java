@@ -95,6 +95,10 @@ class DamageToolsTest {
         () ->
             assertThat(run("health lost").out())
                 .containsPattern("(?s)(  node \\d  [^\n]*has damage.*){3}"));
+    assertThat(
+            run("consume --topic lost --partition 0 --offset 4 --until-end --timeout-ms 9000")
+                .err())
+        .containsOnlyOnce("waiting for records: they may be corrupt");
     assertThat(run("can-restart 1").out())
         .startsWith("no: it may have the last good copy of lost-0");
     assertThat(run("leave 1").err()).contains("node 1 may have the last good copy of lost-0");

@@ -283,6 +283,8 @@ class HealthTest {
         .extracting(PartitionReport::remote)
         .asString()
         .contains("Offsets 100-119, 300 are damaged or missing");
+    assertThat(PartitionReport.of(state, "orders", directories).get(0).verdict())
+        .isEqualTo("Remote storage lacks committed records. All replicas are in sync");
   }
 
   private static LogDirectories withCopy(TopicPartition name, RemoteCopy copy) {

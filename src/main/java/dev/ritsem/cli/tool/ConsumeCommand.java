@@ -187,7 +187,7 @@ public final class ConsumeCommand extends RitsemCommand {
       }
       AtomicLong before = new AtomicLong();
       new StreamNotice(session, topic, partition)
-          .ofConsumer(() -> before.getAndSet(records.count()) == records.count());
+          .ofConsumer(() -> before.getAndSet(records.count()) == records.count(), untilEnd);
       String member = group(session);
       if (member == null) {
         readAlone(session, exists, records);

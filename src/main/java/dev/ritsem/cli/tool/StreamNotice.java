@@ -3,6 +3,7 @@ package dev.ritsem.cli.tool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamNotice {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** A consumer may need a few seconds to connect and find its offsets. */
+  private static final int SILENT_CHECKS_MAX = 5;
 
   private final ClientSession session;
   private final String topic;
@@ -54,15 +58,27 @@ final class StreamNotice {
   }
 
   /**
-   * Watches a consumer until the session is closed. Mostly there just are no new records.
+   * Watches a consumer until the session is closed.
    *
    * @param waits called once a second: whether no record has come since the last call
+   * @param expectsRecords false if there may just be no new records
    */
-  void ofConsumer(BooleanSupplier waits) {
+  void ofConsumer(BooleanSupplier waits, boolean expectsRecords) {
+    AtomicInteger silentChecks = new AtomicInteger();
+    String unsent =
+        "they may be corrupt or in an open transaction (see 'ritsem health %s')".formatted(topic);
     watch(
-        waits,
+        () -> {
+          boolean isSilent = waits.getAsBoolean();
+          return silentChecks.updateAndGet(count -> isSilent ? count + 1 : 0) > 0;
+        },
         found ->
             first(found, one -> TopicReport.leader(one).isEmpty())
+                .or(
+                    () ->
+                        expectsRecords && silentChecks.get() >= SILENT_CHECKS_MAX
+                            ? Optional.of(unsent)
+                            : Optional.empty())
                 .ifPresent(cause -> tell("records: " + cause)));
   }
 

@@ -259,9 +259,9 @@ public final class LogIntegrity {
   }
 
   /**
-   * Where the last readable batch begins if it alone has a leader epoch that the partition has
-   * never had. A log that has lost its journal cannot tell that when it is opened, and takes the
-   * batches behind it for the damaged ones.
+   * Where the last batch, or the last readable one, begins if it alone has a leader epoch that the
+   * partition has never had. A log that has lost its journal cannot tell that when it is opened,
+   * and takes the batches behind it for the damaged ones.
    *
    * @param leaderEpoch the partition's current one
    */
@@ -270,7 +270,9 @@ public final class LogIntegrity {
     if (view.latestEpoch() <= leaderEpoch) {
       return OptionalLong.empty();
     }
-    long lastOffset = readableEnd(view) - 1;
+    long readableEnd = readableEnd(view);
+    long lastOffset =
+        (view.epochAt(readableEnd - 1) > leaderEpoch ? readableEnd : view.logEndOffset()) - 1;
     if (view.epochAt(lastOffset) <= leaderEpoch || lastOffset < view.localLogStartOffset()) {
       return OptionalLong.empty();
     }

@@ -63,6 +63,17 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void anImpossibleEpochIsAlsoFoundInADamagedLastBatch() throws IOException {
+    copy(0, 0, 1);
+    copy(32, 2);
+    disk.corrupt(SEGMENT, disk.content(SEGMENT).length - 1);
+    verify();
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 3));
+    assertThat(log.integrity().batchWithEpochAfter(4)).hasValue(2);
+  }
+
+  @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);
 

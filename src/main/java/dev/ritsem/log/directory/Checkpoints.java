@@ -82,15 +82,27 @@ public final class Checkpoints {
     logStartOffsets.settleUnchecked(partition, isTrusted);
   }
 
-  /** The offsets of a log that could not be opened. */
+  /** Stands for a log that could not be opened, so that a write keeps its offsets as they are. */
   public Checkpointed last(TopicIdPartition id) {
-    OpenState state = of(id.topicPartition());
-    return new Unopened(id, state.recoveryPoint(), state.highWatermark(), state.logStartOffset());
+    return new Unopened(id, this);
   }
 
-  private record Unopened(
-      TopicIdPartition id, long recoveryPoint, long highWatermark, long logStartOffset)
-      implements Checkpointed {
+  private record Unopened(TopicIdPartition id, Checkpoints files) implements Checkpointed {
+    @Override
+    public long recoveryPoint() {
+      return files.recoveryPoints.offset(id.topicPartition());
+    }
+
+    @Override
+    public long highWatermark() {
+      return files.highWatermarks.offset(id.topicPartition());
+    }
+
+    @Override
+    public long logStartOffset() {
+      return files.logStartOffsets.offset(id.topicPartition());
+    }
+
     @Override
     public @Nullable ClosedLog closed() {
       return null;
@@ -126,7 +138,7 @@ public final class Checkpoints {
    * @param logs all logs of the directory
    */
   public void writeLogStartOffsets(Collection<? extends Checkpointed> logs) {
-    logStartOffsets.write(offsets(logs, Checkpointed::logStartOffset));
+    logStartOffsets.write(() -> offsets(logs, Checkpointed::logStartOffset));
   }
 
   /** Lowers the offsets of truncated or short logs. Required before the next append. */

@@ -82,7 +82,7 @@ final class OffsetCheckpoint {
   }
 
   /** Replaces all offsets, if any has changed or the file is missing. Durable on return. */
-  synchronized void write(Map<TopicPartition, Long> changed) {
+  private void write(Map<TopicPartition, Long> changed) {
     Map<TopicPartition, Long> copy;
     try {
       if (changed.equals(offsets)

@@ -3,6 +3,7 @@ package dev.ritsem.log.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
@@ -350,8 +351,9 @@ class LogDirectoryTest {
 
     disk.put(file, "0\n1\na-b 7 3\n".getBytes(StandardCharsets.UTF_8));
     try (LogDirectory directory = open()) {
+      Checkpointed unopened = directory.checkpoints().last(ID);
       assertThat(directory.stateOf(ID.topicPartition(), true).logStartOffset()).isZero();
-      assertThat(directory.checkpoints().last(ID).logStartOffset()).as("gets a checksum").isZero();
+      assertThat(unopened.logStartOffset()).as("gets a checksum").isZero();
     }
 
     String checked =

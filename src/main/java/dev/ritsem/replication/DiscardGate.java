@@ -36,15 +36,16 @@ final class DiscardGate {
     if (response instanceof FollowerFetchResponse.Unverifiable) {
       return isIntact(follower, log, request.seenHighWatermark(), request.fetchOffset());
     }
-    if (response instanceof FollowerFetchResponse.Purged purged) {
-      boolean isAllowed = mayStartOver(follower, log, request);
-      if (isAllowed) {
-        copies.put(follower, purged.mark());
-      }
-      return isAllowed;
+    if (response instanceof FollowerFetchResponse.Purged) {
+      return mayStartOver(follower, log, request);
     }
     checks.remove(follower);
     return true;
+  }
+
+  /** The follower is told to copy the log under this mark. */
+  void copyBegins(BrokerId follower, PurgeMark mark) {
+    copies.put(follower, mark);
   }
 
   void forget(BrokerId follower) {

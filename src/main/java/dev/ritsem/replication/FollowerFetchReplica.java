@@ -98,6 +98,9 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.StartMoved) {
         tellOwner(follower, request);
+      } else if (answer instanceof FollowerFetchResponse.Purged purged && maxBytes > 0) {
+        // Without bytes the session only probes, and drops the answer.
+        discards.copyBegins(follower.id(), purged.mark());
       }
       return answer;
     } catch (LogIoException | WireException e) {

@@ -104,20 +104,27 @@ class FollowerFetchReplicaTest {
 
   @Test
   void aCopyThatThisLeaderHasBegunStartsOverAtOnce() {
-    DiscardGate gate = new DiscardGate(task -> {});
-    PurgeMark first = new PurgeMark(9, 1);
-    FollowerFetchResponse begin = new FollowerFetchResponse.Purged(ID.topicId(), 0, EPOCH, first);
-    FollowerFetchResponse again =
-        new FollowerFetchResponse.Purged(ID.topicId(), 0, EPOCH, new PurgeMark(9, 2));
-
+    PurgeMark first = purge(1);
     assertThat(
-            gate.allows(
-                FOLLOWER.id(), log, request(FollowerFetchRequest.NO_EPOCH, PurgeMark.NONE), begin))
-        .isTrue();
-    assertThat(gate.allows(FOLLOWER.id(), log, request(1, first), again)).isTrue();
+            leader.answer(FOLLOWER, request(FollowerFetchRequest.NO_EPOCH, PurgeMark.NONE), 1_000))
+        .isInstanceOf(FollowerFetchResponse.Purged.class);
 
-    gate.forgetAll();
-    assertThat(gate.allows(FOLLOWER.id(), log, request(1, new PurgeMark(9, 2)), again)).isFalse();
+    PurgeMark second = purge(2);
+    assertThat(fetchWith(first)).as("a probe").isInstanceOf(FollowerFetchResponse.Purged.class);
+    assertThat(leader.answer(FOLLOWER, request(1, first), 1_000))
+        .isInstanceOf(FollowerFetchResponse.Purged.class);
+
+    purge(3);
+    leader.leadershipBegins();
+    assertThat(fetchWith(second)).isInstanceOf(FollowerFetchResponse.Refused.class);
+  }
+
+  /** Gives the leader the same records under a new mark. */
+  private PurgeMark purge(long id) {
+    PurgeMark mark = new PurgeMark(9, id);
+    log.cleaning().continueFrom(mark);
+    lead();
+    return mark;
   }
 
   private FollowerFetchResponse fetchWith(PurgeMark mark) {

@@ -281,6 +281,20 @@ public final class SimulatedDisk implements Disk {
     inode(file).badSector = position / SECTOR_BYTES * SECTOR_BYTES;
   }
 
+  /** The content of a file, with ones in place of a {@linkplain #breakSector broken sector}. */
+  public synchronized byte[] readableContent(Path file) throws IOException {
+    Inode inode = inode(file);
+    byte[] content = inode.content();
+    if (inode.overlapsBadSector(0, content.length)) {
+      Arrays.fill(
+          content,
+          inode.badSector,
+          Math.min(content.length, inode.badSector + SECTOR_BYTES),
+          (byte) -1);
+    }
+    return content;
+  }
+
   /** Removes a file silently. */
   public synchronized void lose(Path file) {
     files.remove(file);

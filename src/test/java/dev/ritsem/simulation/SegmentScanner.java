@@ -252,8 +252,17 @@ final class SegmentScanner {
     }
   }
 
+  /** A batch whose zeros reach into an unreadable sector is lost, although it looks unchanged. */
+  private static byte[] readableContent(SimulatedDisk disk, Path file) {
+    try {
+      return disk.readableContent(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private Scanned scan(SimulatedDisk disk, Path file) {
-    byte[] bytes = content(disk, file);
+    byte[] bytes = readableContent(disk, file);
     Scanned scanned = cache.get(file);
     if (scanned == null || !scanned.isContinuedBy(bytes)) {
       scanned = new Scanned(file);

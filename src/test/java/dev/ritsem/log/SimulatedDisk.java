@@ -568,6 +568,10 @@ public final class SimulatedDisk implements Disk {
         int at = Math.toIntExact(position);
         int taken = (int) Math.min(source.remaining(), bytesUntilFull);
         boolean full = taken < source.remaining();
+        if (full && at + taken < inode.size) {
+          // File systems allocate whole blocks, so a lack of space tears no existing sector.
+          taken = Math.max(0, (at + taken) / SECTOR_BYTES * SECTOR_BYTES - at);
+        }
         inode.resize(Math.max(inode.size, at + taken));
         source.get(inode.written, at, taken);
         if (taken > 0) {
@@ -578,7 +582,7 @@ public final class SimulatedDisk implements Disk {
           inode.badSector = -1;
         }
         if (bytesUntilFull != Long.MAX_VALUE) {
-          bytesUntilFull -= taken;
+          bytesUntilFull = full ? 0 : bytesUntilFull - taken;
         }
         if (full) {
           throw new IOException("No space left on device");

@@ -192,12 +192,12 @@ record PublishedView(
         }
         return null;
       }
+      long baseOffset = offset == tailOffset ? offset : SegmentLookup.baseOffset(file, start);
       // An earlier batch may only seem to contain the offset, so it is verified from its start.
-      long first =
-          offset == tailOffset ? offset : Math.min(offset, SegmentLookup.baseOffset(file, start));
+      long first = Math.min(offset, baseOffset);
       long verified =
           verifiedEnd(index, file, Math.max(first, segment.baseOffset()), maxBytes, upToOffset);
-      if (verified <= offset) {
+      if (verified <= offset || baseOffset >= endOffsetOf(index)) {
         segment.health().suspect();
         throw damaged(offset, endOffsetOf(index));
       }

@@ -174,11 +174,11 @@ final class SegmentLookup {
     return NOT_FOUND;
   }
 
-  /** A damaged base offset looks like a gap, until the next batch turns out to be older. */
+  /** A damaged base offset looks like a gap, unless the next batch is older or unreadable. */
   private static int positionAfterGap(Segment segment, BatchScanner batches) throws IOException {
     int position = batches.position();
     long nextOffset = batches.batch().nextOffset();
-    if (batches.next() && batches.batch().baseOffset() < nextOffset) {
+    if (batches.next() ? batches.batch().baseOffset() < nextOffset : !batches.isAtEnd()) {
       segment.health().suspect();
       return NOT_FOUND;
     }

@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How damaged batches are found, kept from readers and repaired. */
@@ -167,6 +168,30 @@ class LogDamageTest extends TwinLogFixture {
     run(log.integrity().verification(/* suspectOnly= */ false));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "8, true", "8, false"})
+  void aDamagedBaseOffsetIsNotServedWhenTheNextHeaderIsDamagedToo(
+      int raisedBy, boolean isUnreadable) throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
+    int second = log.published().activeBytes();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
+    clock.advanceMs(2_000);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "newest"), 2);
+    Path active = segments().get(segments().size() - 1);
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(active)).putLong(0, RECORDS + 1 + raisedBy);
+    if (isUnreadable) {
+      bytes.put(second + RecordBatch.MAGIC_AT, (byte) 7);
+    } else {
+      bytes.putLong(second, RECORDS + 100);
+    }
+    disk.put(active, bytes.array());
+
+    assertThatThrownBy(() -> log.view().read(RECORDS + 2, 300, true, Long.MAX_VALUE))
+        .hasMessageContaining("damaged");
   }
 
   /** The lookup passes over older batches without verifying them. */

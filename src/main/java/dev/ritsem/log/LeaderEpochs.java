@@ -162,9 +162,12 @@ final class LeaderEpochs {
     return new OffsetAndEpoch(endOffset, floor < 0 ? epoch : entries.get(floor).epoch());
   }
 
-  /** Whether a batch has the epoch in force at its offset, if that is known. */
+  /**
+   * Whether a batch has the epoch in force at its offsets, if that is known. The epochs can begin
+   * within a batch, at the log start offset.
+   */
   boolean agreeWith(RecordBatch batch) {
-    int epoch = epochAt(batch.baseOffset());
+    int epoch = epochAt(cover(batch.baseOffset()) ? batch.baseOffset() : batch.lastOffset());
     return epoch == UNKNOWN_EPOCH || batch.partitionLeaderEpoch() == epoch;
   }
 

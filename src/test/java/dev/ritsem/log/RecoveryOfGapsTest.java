@@ -73,6 +73,31 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.integrity().batchWithEpochAfter(4)).hasValue(2);
   }
 
+  /** As after the restore of a backup that a deposed leader had made. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aBatchThatReachesAcrossTheLogStartOffsetMustHaveTheEpochThere(int storedEpoch)
+      throws IOException {
+    copy(0, 0);
+    log.appendAsFollower(TestBatches.placed(1, 1, NOW_MS, "deleted", "kept"));
+    log.advanceHighWatermark(3);
+    log.deleteRecordsBefore(2);
+    LogManifest manifest = log.integrity().manifest();
+    int position =
+        log.published().activeBytes()
+            - TestBatches.placed(1, 1, NOW_MS, "deleted", "kept").remaining();
+    disk.killProcess();
+    disk.put(
+        SEGMENT,
+        ByteBuffer.wrap(disk.content(SEGMENT))
+            .putInt(position + RecordBatch.PARTITION_LEADER_EPOCH_AT, storedEpoch)
+            .array());
+
+    log = open(new OpenState(false, 0, 2, 3).with(manifest, 1));
+
+    assertThat(log.integrity().isSuspect()).isEqualTo(storedEpoch == 0);
+  }
+
   @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);

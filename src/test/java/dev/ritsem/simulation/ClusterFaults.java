@@ -109,6 +109,7 @@ final class ClusterFaults {
     switch (cluster.scenario().aim().moment()) {
       case ANY -> damage(victim, fault, /* mayStop= */ true);
       case WHILE_RUNNING -> damage(victim, fault, /* mayStop= */ false);
+      case WHILE_IDLE -> damageBeforeNextBurst(victim, fault);
       case AFTER_CRASH_OF_ALL -> {
         if (isHealthy()) {
           cluster.brokers().forEach(broker -> end(broker, Fault.KILL, () -> {}));
@@ -122,6 +123,17 @@ final class ClusterFaults {
         }
       }
     }
+  }
+
+  private void damageBeforeNextBurst(BrokerId victim, Fault fault) {
+    Scheduler scheduler = cluster.scheduler();
+    scheduler.afterMs(
+        cluster.scenario().msUntilBurst(scheduler.nowMs()) - 1,
+        () -> {
+          if (!over) {
+            damage(victim, fault, /* mayStop= */ false);
+          }
+        });
   }
 
   /** To one broker or to all, running or down. */

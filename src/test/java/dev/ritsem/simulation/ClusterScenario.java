@@ -349,6 +349,11 @@ record ClusterScenario(
     return ms % (BURST_MS + restMs) >= BURST_MS;
   }
 
+  /** At least 1. */
+  long msUntilBurst(long nowMs) {
+    return BURST_MS + restMs - nowMs % (BURST_MS + restMs);
+  }
+
   @Override
   public String toString() {
     return "%d brokers with %s, %d partitions with %s, %s, %s, flush before ack %s, clients rest for %d ms, transactions %s, groups %s, %s, %s, %s"

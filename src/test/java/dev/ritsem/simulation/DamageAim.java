@@ -31,6 +31,8 @@ record DamageAim(Target target, int percent, int percentNewest, Moment moment) {
     ANY,
     /** No restart verifies the files. */
     WHILE_RUNNING,
+    /** Just before the clients' next burst, when the replicas have had time to become idle. */
+    WHILE_IDLE,
     /** All brokers of a healthy cluster are killed first. */
     AFTER_CRASH_OF_ALL,
     /** After a long time in which only backups were taken. */

@@ -109,8 +109,8 @@ enum Focus {
 
   private DamageAim aim(DamageAim drawn) {
     return switch (this) {
-      case TIERED_DAMAGE, IDLE_DAMAGE ->
-          new DamageAim(Target.CLIENT_SEGMENTS, 100, 80, Moment.WHILE_RUNNING);
+      case TIERED_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 100, 80, Moment.WHILE_RUNNING);
+      case IDLE_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 100, 80, Moment.WHILE_IDLE);
       case OUTAGE_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 90);
       case TIER_METADATA_DAMAGE, GROUP_DAMAGE -> new DamageAim(Target.INTERNAL_SEGMENTS, 90);
       case FEWER_REPLICAS -> new DamageAim(Target.SEGMENTS, 100, 0, Moment.WHILE_RUNNING);

@@ -272,6 +272,17 @@ class DamageMapTest {
     assertThat(intact(lengthened(segment("100 101 102"), 69, -4), OPEN, BASE)).isEqualTo("100 102");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "100 101! 102 103, 101, true",
+    "100 101! 102 103, 102, false",
+    "100 101 102 103!, 101, false"
+  })
+  void intactBatchesResumeOnlyBehindDamageFromTheOffsetOn(
+      String batches, long offset, boolean resumes) throws IOException {
+    assertThat(map(segment(batches), OPEN, BASE).resumesAfter(offset)).isEqualTo(resumes);
+  }
+
   @Test
   void theSearchPassesSeveralDamagedBatchesThatNothingContinues() throws IOException {
     assertThat(intact(segment("100# 100! 107! 120 121"), OPEN, BASE)).isEqualTo("120 121");

@@ -440,6 +440,31 @@ class LogDamageTest extends TwinLogFixture {
     assertThat(readUntilError()).isEqualTo(RECORDS);
   }
 
+  @Test
+  void aHiddenEpochMustLeadFromTheDamageToTheNextKnownOne() throws IOException {
+    log.close();
+    for (long offset = 15; offset < 30; offset++) {
+      corruptMagicOf(offset);
+    }
+    openWithoutEpochs();
+    SegmentPatch first = log.integrity().patches().get(0);
+    ByteBuffer behindIt = ByteBuffer.allocate(10_000);
+    LongStream.range(log.integrity().damage().get(0).to(), RECORDS)
+        .forEach(offset -> behindIt.put(fromTwin(offset)));
+
+    assertThat(first.add(fromTwin(15))).isFalse();
+    assertThat(first.add(behindIt.flip())).isFalse();
+  }
+
+  @Test
+  void noEpochIsHiddenInDamageThatAnIntactBatchOfTheOldEpochFollows() throws IOException {
+    corruptMagicOf(5);
+    readUntilError();
+
+    assertThat(log.integrity().patches().get(0).add(TestBatches.placed(5, 1, NOW_MS, "value-5")))
+        .isFalse();
+  }
+
   private void corruptMagicOf(long offset) throws IOException {
     Path segment = log.published().segments().get(log.published().floor(offset)).file().path();
     ByteBuffer intact = ByteBuffer.wrap(twinDisk.content(segment));

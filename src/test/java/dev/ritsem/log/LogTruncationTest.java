@@ -79,6 +79,20 @@ class LogTruncationTest extends LogFixture {
   }
 
   @Test
+  void aLogIsNotShortIfItsDamageEndsAtTheOffset() throws IOException {
+    append("damaged");
+    append("truncated");
+    append("truncated too");
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
+    log.integrity().suspect(0);
+
+    log.prepareTruncation(1);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
+    assertThat(log.integrity().isShort()).isFalse();
+  }
+
+  @Test
   void aPreparedTruncationThatRemovesNothingEnds() {
     append("a");
     log.prepareTruncation(1);

@@ -426,6 +426,23 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
   }
 
+  @Test
+  void misdirectedBatchesDoNotContinueASegmentThatWasEmptyAtACleanShutdown() throws IOException {
+    openWith(manifest);
+    log.roll();
+    log.close();
+    manifest = log.integrity().manifest();
+    ByteBuffer content = ByteBuffer.allocate(1_000).position(100);
+    content.put(TestBatches.placed(80, 0, NOW_MS, "a")).put(TestBatches.placed(81, 0, NOW_MS, "b"));
+    byte[] bytes = Arrays.copyOf(content.array(), content.position());
+    Arrays.fill(bytes, 0, 100, (byte) 0x55);
+    disk.put(segment(END), bytes);
+
+    openWith(manifest);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(END);
+  }
+
   /** No replica could repair the offsets in between, and no follower could pass them. */
   @Test
   void misdirectedBatchesDoNotContinueALogThatWasClosedCleanly() throws IOException {

@@ -87,6 +87,14 @@ class FollowerFetchReplicaTest {
   }
 
   @Test
+  void aNewLeadershipNeedsANewVerification() {
+    fetch();
+    leader.leadershipBegins();
+
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Refused.class);
+  }
+
+  @Test
   void theFollowerKeepsItsRecordsWhileTheLeaderIsDamaged() throws IOException {
     disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
 

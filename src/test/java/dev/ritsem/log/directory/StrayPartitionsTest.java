@@ -52,6 +52,18 @@ class StrayPartitionsTest {
   }
 
   @Test
+  void aStrayBelongsToOnePartitionUntilItIsRemoved() throws IOException {
+    StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
+    strays.setAside(ID, DATA.resolve("orders-0"));
+
+    assertThat(strays.contains(ID)).isTrue();
+    assertThat(strays.contains(new TopicIdPartition(ID.topicId(), "orders", 1))).isFalse();
+
+    strays.removeExpired(0);
+    assertThat(strays.contains(ID)).isFalse();
+  }
+
+  @Test
   void onlyDirectoriesThatRitsemHasSetAsideAreRemoved() throws IOException {
     Path ofKafka = DATA.resolve(LogFileNames.strayDirectory(ID, ""));
     disk.rename(DATA.resolve("orders-0"), ofKafka);

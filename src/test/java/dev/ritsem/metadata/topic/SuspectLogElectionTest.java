@@ -241,6 +241,16 @@ class SuspectLogElectionTest extends ElectionFixture {
         .containsExactly(new BrokerId(2));
   }
 
+  @ParameterizedTest
+  @CsvSource({"899, false", "900, true"})
+  void aCandidateWithAllLostRecordsDoesNotWaitForTheStoppedReplica(long end, boolean leads) {
+    onlyBroker0HasTheNewestRecords();
+
+    report(1, end, 0, List.of());
+
+    assertThat(new BrokerId(1).equals(partition().leader())).isEqualTo(leads);
+  }
+
   /** The winner's log has epoch 1 up to offset 600, and epoch 2 from there to 950. */
   @ParameterizedTest
   @CsvSource({

@@ -115,18 +115,17 @@ final class BatchRuns {
     }
     // Compaction may have removed that batch, here from a closed segment, or on the leader.
     boolean isUncompacted = bounds.endOffset() == SegmentBounds.OPEN_END && !bounds.compacted();
-    if (isUncompacted
-        && !mayLackRecords
-        && !mayLackGap
-        && expectedOffset < kept
-        && kept <= batch.baseOffset()) {
+    boolean mustContinue = isUncompacted && !mayLackRecords && !mayLackGap;
+    if (mustContinue && expectedOffset < kept && kept <= batch.baseOffset()) {
       return Evidence.CONTRADICTED;
     }
     if (isTooFarAhead(batch, position)) {
       return Evidence.CONTRADICTED;
     }
+    // A file may have been cut behind a batch whose damaged offset happens to fit.
     boolean endsAsKnown =
-        position + batch.sizeInBytes() == bounds.sizeInBytes()
+        !mustContinue
+            && position + batch.sizeInBytes() == bounds.sizeInBytes()
             && (batch.nextOffset() == kept || batch.nextOffset() == bounds.endOffset());
     boolean isCounted = !mayLackRecords && batch.baseOffset() == expectedOffset;
     return isCounted || endsAsKnown ? Evidence.CONFIRMED : Evidence.NONE;

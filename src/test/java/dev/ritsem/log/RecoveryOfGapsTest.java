@@ -98,6 +98,24 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.integrity().isSuspect()).isEqualTo(storedEpoch == 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCutFileWhoseLastBatchHasMovedToTheEndOfTheLogHasNoGap(int moved) throws IOException {
+    copy(0, 0, 1, 2);
+    byte[] bytes = disk.content(SEGMENT);
+    int batchBytes = bytes.length / 3;
+    ByteBuffer.wrap(bytes).putLong(moved * batchBytes, 2);
+    disk.put(SEGMENT, Arrays.copyOf(bytes, (moved + 1) * batchBytes));
+
+    killAndOpen(3);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(moved, 3));
+
+    verify();
+    assertThat(log.integrity().damage())
+        .as("after a scrub")
+        .containsExactly(new OffsetRange(moved, 3));
+  }
+
   @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);

@@ -162,13 +162,15 @@ final class LeaderEpochs {
     return new OffsetAndEpoch(endOffset, floor < 0 ? epoch : entries.get(floor).epoch());
   }
 
-  /**
-   * Whether a batch has the epoch in force at its offsets, if that is known. The epochs can begin
-   * within a batch, at the log start offset.
-   */
+  /** Whether a batch has the epoch in force at its offsets, if that is known. */
   boolean agreeWith(RecordBatch batch) {
-    int epoch = epochAt(cover(batch.baseOffset()) ? batch.baseOffset() : batch.lastOffset());
+    int epoch = epochAt(batch);
     return epoch == UNKNOWN_EPOCH || batch.partitionLeaderEpoch() == epoch;
+  }
+
+  /** The epoch in force at a batch, or -1. The log start offset can lie within the batch. */
+  int epochAt(RecordBatch batch) {
+    return epochAt(cover(batch.baseOffset()) ? batch.baseOffset() : batch.lastOffset());
   }
 
   /** These epochs below an offset, and the other ones from there on. */

@@ -288,7 +288,7 @@ public final class SegmentPatch {
    */
   private boolean beginsHiddenEpoch(ByteBuffer batches, int position) {
     RecordBatch first = RecordBatch.at(batches, position);
-    int known = epochs.epochAt(first.baseOffset());
+    int known = epochs.epochAt(first);
     int next = epochs.epochAfter(known);
     if (first.baseOffset() >= damage.offsets().to()
         || first.partitionLeaderEpoch() < known

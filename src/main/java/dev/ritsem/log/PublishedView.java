@@ -219,12 +219,13 @@ record PublishedView(
   }
 
   /**
-   * How far a reader can trust the records. Usually they are fresh, or were prefetched. Otherwise
-   * they are verified here, and so are those that were appended while the reader waited.
+   * How far a reader can trust the records. Usually they are fresh, or were prefetched. Otherwise,
+   * or in a suspect segment, they are verified here, and so are those that were appended while the
+   * reader waited.
    */
   private long verifiedEnd(int index, DiskFile file, long offset, int maxBytes, long upToOffset)
       throws IOException {
-    if (offset >= upToOffset || isRecent(offset)) {
+    if (offset >= upToOffset || (isRecent(offset) && !segments.get(index).health().isSuspect())) {
       return upToOffset;
     }
     // A closed segment is opened by its name, which another file may have taken since.

@@ -174,15 +174,19 @@ final class SegmentLookup {
     return NOT_FOUND;
   }
 
-  /** A damaged base offset looks like a gap, unless the next batch is older or unreadable. */
+  /**
+   * A damaged base offset looks like a gap, until the next batch turns out to be older. If that one
+   * is unreadable, nothing confirms the gap, and the segment becomes suspect.
+   */
   private static int positionAfterGap(Segment segment, BatchScanner batches) throws IOException {
     int position = batches.position();
     long nextOffset = batches.batch().nextOffset();
-    if (batches.next() ? batches.batch().baseOffset() < nextOffset : !batches.isAtEnd()) {
+    boolean hasNext = batches.next();
+    boolean isContradicted = hasNext && batches.batch().baseOffset() < nextOffset;
+    if (isContradicted || (!hasNext && !batches.isAtEnd())) {
       segment.health().suspect();
-      return NOT_FOUND;
     }
-    return position;
+    return isContradicted ? NOT_FOUND : position;
   }
 
   private SegmentLookup() {}

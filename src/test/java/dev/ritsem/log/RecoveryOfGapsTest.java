@@ -116,6 +116,20 @@ class RecoveryOfGapsTest extends LogFixture {
         .containsExactly(new OffsetRange(moved, 3));
   }
 
+  /** A replay or a compaction that began at the end of the segment would miss the damage. */
+  @Test
+  void aLookupFindsTheBatchAfterAGapAlthoughTheNextHeaderIsDamaged() throws IOException {
+    copy(0, 0, 5, 6, 7);
+    int batchBytes = disk.content(SEGMENT).length / 4;
+    disk.corrupt(SEGMENT, 2 * batchBytes + RecordBatch.MAGIC_AT);
+
+    try (SegmentReading reading =
+        SegmentReading.from(log.published(), 0, 3, ByteBuffer.allocate(4_096))) {
+      assertThat(reading.next()).extracting(RecordBatch::baseOffset).isEqualTo(5L);
+    }
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
   @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);

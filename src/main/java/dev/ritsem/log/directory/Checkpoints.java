@@ -109,9 +109,7 @@ public final class Checkpoints {
     }
   }
 
-  /**
-   * @param logs all logs of the directory
-   */
+  /** Writes the recovery points; the logs must be all those of the directory. */
   public void writeRecoveryPoints(Collection<? extends Checkpointed> logs) {
     recoveryPoints.write(() -> recoveryPointsOfNamed(logs));
   }
@@ -127,16 +125,12 @@ public final class Checkpoints {
     return offsets;
   }
 
-  /**
-   * @param logs all logs of the directory
-   */
+  /** Writes the high watermarks; the logs must be all those of the directory. */
   public void writeHighWatermarks(Collection<? extends Checkpointed> logs) {
     highWatermarks.write(() -> offsets(logs, Checkpointed::highWatermark));
   }
 
-  /**
-   * @param logs all logs of the directory
-   */
+  /** Writes the log start offsets; the logs must be all those of the directory. */
   public void writeLogStartOffsets(Collection<? extends Checkpointed> logs) {
     logStartOffsets.write(() -> offsets(logs, Checkpointed::logStartOffset));
   }

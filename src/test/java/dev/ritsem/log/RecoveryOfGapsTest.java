@@ -131,6 +131,26 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void aRepairRestoresAnEpochThatBeginsInTheBatchAtTheLogStartOffset() throws IOException {
+    copy(1, 0);
+    int position = log.published().activeBytes();
+    log.appendAsFollower(TestBatches.placed(1, 2, NOW_MS, "deleted", "kept"));
+    copy(2, 3, 4);
+    byte[] intact = disk.content(SEGMENT);
+    disk.killProcess();
+    disk.corrupt(SEGMENT, position + RecordBatch.MAGIC_AT);
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+    log = open(new OpenState(false, 0, 2, 5).with(LogManifest.lost(2), 2));
+    verify();
+    assertThat(log.view().epochAt(2)).isOne();
+
+    SegmentPatch patch = log.integrity().patches().get(0);
+
+    assertThat(patch.add(ByteBuffer.wrap(intact).position(position))).isTrue();
+    assertThat(patch.isComplete()).isTrue();
+  }
+
+  @Test
   void aKillCutsAtMostTheLastBatch() {
     copy(0, 0, 5, 10, 20, 30, 40);
 

@@ -123,9 +123,13 @@ class DamageToolsTest {
     Path segment = Collections.min(segments(2, "altered"));
     byte[] bytes = Files.readAllBytes(segment);
     RecordBatch first = RecordBatch.at(ByteBuffer.wrap(bytes), 0);
-    bytes[first.sizeInBytes() - 2] ^= 1;
+    int changed = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(marker("altered", 0));
+    bytes[changed] ^= 1;
     first.writeCrc();
-    Files.write(segment, bytes);
+    // One small write in place: the node would notice a file that is being replaced.
+    try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.wrap(bytes, 0, changed + 1), 0);
+    }
 
     ToolRun run = run("verify altered --repair-wait 60");
 

@@ -291,17 +291,22 @@ final class LogLoader {
       found.add(segment);
     }
     segments.addAll(
-        ManifestCheck.of(disk, directory, state.manifest(), found, expected(found), setAside));
+        ManifestCheck.of(
+            disk, directory, state.manifest(), found, expected(files, found), setAside));
     segments.forEach(segment -> segment.setCreatedMs(nowMs));
   }
 
-  private ManifestCheck.Expected expected(List<Segment> found) throws IOException {
+  private ManifestCheck.Expected expected(PartitionFiles files, List<Segment> found)
+      throws IOException {
     long flushed = state.cleanShutdown() ? Long.MAX_VALUE : state.flushedOffset();
     return new ManifestCheck.Expected(
         startByEpochs(),
         found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0,
         knownEpochs(),
         mayHaveGaps(),
+        !mayHaveGaps()
+            && files.namesEndingIn(PurgeMarkFile.SUFFIX).isEmpty()
+            && !state.manifest().epochs().isEmpty(),
         config.batchBytesMax());
   }
 
@@ -427,16 +432,21 @@ final class LogLoader {
 
   /**
    * Nothing is known about a last segment that Apache Kafka may have written, or that was closed
-   * before the later ones were lost.
+   * before the later ones were lost. Kafka may also have compacted a topic under an earlier policy.
    */
   private void markUnknownGaps(Segment last) throws IOException {
     LogManifest manifest = state.manifest();
-    if (config.compacts()
-        && last.sizeInBytes() > 0
-        && (manifest.epochs().isEmpty()
-            || manifest.segments().stream().anyMatch(one -> one.endOffset() > last.baseOffset()))) {
+    boolean isUnknown =
+        manifest.epochs().isEmpty()
+            || manifest.segments().stream().anyMatch(one -> one.endOffset() > last.baseOffset());
+    if (isUnknown && last.sizeInBytes() > 0 && (config.compacts() || hasGapsOfKafka(last))) {
       gaps.extendTo(last);
     }
+  }
+
+  private boolean hasGapsOfKafka(Segment segment) throws IOException {
+    return StoredTopicId.read(disk, directory).filter(StoredTopicId::isKafkas).isPresent()
+        && SegmentOutline.read(segment, 0).hasGaps();
   }
 
   private KnownEpochs knownEpochs() {

@@ -44,12 +44,14 @@ final class ManifestCheck {
    * @param startOffset where it begins if the manifest has no records; {@code Long.MAX_VALUE} if
    *     that is unknown
    * @param contiguousUpTo below this offset each segment ends where the next one begins
+   * @param gapless whether the log has a journal, and no trace of a compaction
    */
   record Expected(
       long startOffset,
       long contiguousUpTo,
       KnownEpochs epochs,
       boolean compacted,
+      boolean gapless,
       int batchBytesMax) {}
 
   private ManifestCheck(
@@ -289,7 +291,7 @@ final class ManifestCheck {
     if (known != null && hasSealedSize(segment)) {
       segment.setChecksum(known.endOffset() == endOffset ? known.checksum() : 0);
       segment.health().seal();
-    } else if (known != null && endOfBatches(segment) != endOffset) {
+    } else if (known != null && lacksEnd(segment, endOffset)) {
       boolean isCut = segment.sizeInBytes() < known.sizeInBytes();
       segment.setSizeInBytes(isCut ? known.sizeInBytes() : segment.sizeInBytes() + UNKNOWN_BYTES);
       if (!isCut) {
@@ -300,21 +302,37 @@ final class ManifestCheck {
     if (stillLacksEnd(segment, endOffset)) {
       segment.setSizeInBytes(segment.sizeInBytes() + UNKNOWN_BYTES);
       segment.sizeIsUnknown();
+      doubtful.add(segment.baseOffset());
     }
     if (doubtful.contains(segment.baseOffset())) {
       verify(segment, endOffset);
     }
   }
 
-  /** The end of a segment that was damaged must not pass for a gap of compaction. */
+  /**
+   * Whether a file that differs from the sealed one is not the result of a compaction or repair.
+   */
+  private boolean lacksEnd(Segment segment, long endOffset) throws IOException {
+    SegmentOutline outline = SegmentOutline.read(segment, manifest.logStartOffset());
+    return outline.endOffset() != endOffset || endsWithMovedBatch(outline);
+  }
+
+  /** The lost end of a damaged or unsealed segment must not pass for a gap of compaction. */
   private boolean stillLacksEnd(Segment segment, long endOffset) throws IOException {
-    if (!manifest.damagedSegments().contains(segment.baseOffset())
+    boolean wasDamaged = manifest.damagedSegments().contains(segment.baseOffset());
+    if (!(wasDamaged || (expected.gapless() && !sealed.containsKey(segment.baseOffset())))
         || segment.checksum() != Segment.UNKNOWN_CHECKSUM
         || segment.sizeInBytes() != segment.fileBytes()) {
       return false;
     }
-    long end = endOfBatches(segment);
-    return end >= segment.baseOffset() && end < endOffset;
+    SegmentOutline outline = SegmentOutline.read(segment, manifest.logStartOffset());
+    long end = outline.endOffset();
+    return (end <= endOffset && endsWithMovedBatch(outline))
+        || (wasDamaged && end >= segment.baseOffset() && end < endOffset);
+  }
+
+  private boolean endsWithMovedBatch(SegmentOutline outline) {
+    return expected.gapless() && outline.mayEndWithMovedBatch();
   }
 
   private void verify(Segment segment, long endOffset) throws IOException {
@@ -359,16 +377,6 @@ final class ManifestCheck {
 
   /** The offset after the last batch; -1 unless the headers lead exactly to the end of the file. */
   private static long endOfBatches(Segment segment) throws IOException {
-    DiskFile file = segment.file().acquire();
-    try {
-      BatchScanner batches = SegmentLookup.scanner(file, 0, Math.toIntExact(file.size()));
-      long endOffset = segment.baseOffset();
-      while (batches.next()) {
-        endOffset = batches.batch().nextOffset();
-      }
-      return batches.isAtEnd() ? endOffset : -1;
-    } finally {
-      segment.file().release();
-    }
+    return SegmentOutline.read(segment, 0).endOffset();
   }
 }

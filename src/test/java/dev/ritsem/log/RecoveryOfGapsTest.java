@@ -9,6 +9,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -114,6 +115,30 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.integrity().damage())
         .as("after a scrub")
         .containsExactly(new OffsetRange(moved, 3));
+
+    log.flush();
+    killAndOpen(3);
+    verify();
+    assertThat(log.integrity().damage())
+        .as("after the cut file was sealed")
+        .containsExactly(new OffsetRange(moved, 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5})
+  void aTakeoverMarksTheGapsThatKafkaHasLeftUnderAnEarlierPolicy(int last) throws IOException {
+    copy(0, 0, 1, last);
+    log.close();
+    disk.lose(LogFileNames.file(DIRECTORY, 0, GapMark.SUFFIX));
+    disk.put(
+        DIRECTORY.resolve(LogFileNames.PARTITION_METADATA),
+        ("version: 0\ntopic_id: " + ID.topicId() + "\n").getBytes(StandardCharsets.UTF_8));
+    log = open(new OpenState(true, last + 1, 0, last + 1));
+
+    killAndOpen(last + 1);
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(hasMark()).isEqualTo(last > 2);
   }
 
   /** A replay or a compaction that began at the end of the segment would miss the damage. */

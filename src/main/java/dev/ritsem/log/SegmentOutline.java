@@ -1,0 +1,48 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+
+/**
+ * What the batch headers in a segment's file say about its offsets.
+ *
+ * @param endOffset the offset after the last batch; -1 unless the headers lead exactly to the end
+ *     of the file
+ * @param hasGaps whether a batch begins later than its predecessor ends
+ * @param mayEndWithMovedBatch whether only the last batch does, and nothing else is unusual. A file
+ *     that has lost its end looks like this if the base offset of its last batch is damaged
+ */
+record SegmentOutline(long endOffset, boolean hasGaps, boolean mayEndWithMovedBatch) {
+  /**
+   * Reads all headers. Blocks.
+   *
+   * @param logStartOffset a repair leaves out the deleted records before it, which is no gap
+   */
+  static SegmentOutline read(Segment segment, long logStartOffset) throws IOException {
+    DiskFile file = segment.file().acquire();
+    try {
+      BatchScanner batches = SegmentLookup.scanner(file, 0, Math.toIntExact(file.size()));
+      long endOffset = segment.baseOffset();
+      boolean hasGaps = false;
+      boolean isRegular = true;
+      boolean followsFirstGap = false;
+      while (batches.next()) {
+        RecordBatch batch = batches.batch();
+        boolean followsGap = batch.baseOffset() > Math.max(endOffset, logStartOffset);
+        followsFirstGap = followsGap && isRegular;
+        hasGaps |= followsGap;
+        isRegular &=
+            !followsGap
+                && batch.baseOffset() >= endOffset
+                && batch.recordsCount() == batch.lastOffsetDelta() + 1L;
+        endOffset = batch.nextOffset();
+      }
+      return batches.isAtEnd()
+          ? new SegmentOutline(endOffset, hasGaps, followsFirstGap)
+          : new SegmentOutline(-1, hasGaps, false);
+    } finally {
+      segment.file().release();
+    }
+  }
+}

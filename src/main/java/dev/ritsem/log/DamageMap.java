@@ -106,9 +106,7 @@ final class DamageMap {
   /** Leaves out the runs for which it is not enough that nothing contradicts them. */
   private List<BatchRun> believed(List<BatchRun> consistent) {
     List<BatchRun> runs = new ArrayList<>(consistent);
-    if (bounds.endOffset() == SegmentBounds.OPEN_END
-        && !runs.isEmpty()
-        && !mayEndLog(runs.get(runs.size() - 1))) {
+    if (!runs.isEmpty() && !mayBeLast(runs.get(runs.size() - 1))) {
       runs.remove(runs.size() - 1);
     }
     if (between(runs).isEmpty()) {
@@ -163,9 +161,15 @@ final class DamageMap {
     return followsDamage != precedesDamage && (followsDamage ? precedesGap : followsGap);
   }
 
-  /** A wrong offset or epoch in the last batch would make this log win every election. */
-  private static boolean mayEndLog(BatchRun last) {
-    return last.isConfirmed() && (last.batches() > 1 || !last.epochDisputed());
+  /**
+   * A wrong offset or epoch in the last batch would make this log win every election. Only empty
+   * segments may follow a closed one, so its last committed batch counts as well.
+   */
+  private boolean mayBeLast(BatchRun last) {
+    boolean isEpochPlausible = last.batches() > 1 || !last.epochDisputed();
+    return bounds.endOffset() == SegmentBounds.OPEN_END
+        ? isEpochPlausible && last.isConfirmed()
+        : isEpochPlausible || last.nextOffset() > bounds.keptOffset();
   }
 
   private List<Damage> between(List<BatchRun> runs) {

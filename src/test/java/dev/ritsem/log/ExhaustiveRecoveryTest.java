@@ -55,7 +55,8 @@ class ExhaustiveRecoveryTest {
             new Shape(List.of(1, 1, 1), List.of(0, 0, 0), false),
             new Shape(List.of(3, 3, 3), List.of(2, 2, 3), false),
             new Shape(List.of(2, 1, 4), List.of(1, 3, 3), false),
-            new Shape(List.of(1, 2, 1), List.of(2, 3, 6), true));
+            new Shape(List.of(1, 2, 1), List.of(2, 3, 6), true),
+            new Shape(List.of(1, 1, 1), List.of(0, 0, 0), true));
 
     /** The replica has followed a later leader, so only the log tells which epochs have records. */
     int roleEpoch() {
@@ -74,6 +75,23 @@ class ExhaustiveRecoveryTest {
         assertThat(stopped.recover(damaged))
             .as("batches served by %s with bit %d flipped", stopped, bit)
             .isEqualTo(2);
+      }
+    }
+  }
+
+  /** A batch with a wrong offset can then look like the last one, behind a gap. */
+  @ParameterizedTest
+  @EnumSource
+  void everyCutBehindABatchWithEveryBitOfItsHeader(Stop stop) {
+    for (StoppedLog stopped : StoppedLog.all(stop)) {
+      for (int batch = 0; batch < 2; batch++) {
+        for (int bit = 0; bit < RecordBatch.CRC_AT * Byte.SIZE; bit++) {
+          byte[] damaged = Arrays.copyOf(stopped.bytes, stopped.positions.get(batch + 1));
+          damaged[stopped.positions.get(batch) + bit / Byte.SIZE] ^=
+              (byte) (1 << (bit % Byte.SIZE));
+
+          stopped.recover(damaged);
+        }
       }
     }
   }
@@ -216,20 +234,48 @@ class ExhaustiveRecoveryTest {
               });
     }
 
-    /** Opens the log with these bytes in its segment; returns the number of batches it serves. */
+    /**
+     * Opens the log with these bytes in its segment, scrubs it, and opens it again after another
+     * crash. Returns the number of batches that it serves at first.
+     */
     int recover(byte[] damaged) {
       SimulatedDisk copy = disk.copy();
       copy.put(SEGMENT, damaged.clone());
+      String stage = "the first start";
       try {
         Log log = open(copy, state);
         checkNothingIsDestroyed(damaged, copy);
-        return checkServed(log);
+        int served = checkServed(log);
+        stage = "the scrub";
+        scrub(log);
+        checkServed(log);
+        stage = "the second start";
+        OpenState next =
+            new OpenState(false, log.recoveryPoint(), 0, state.highWatermark())
+                .with(log.integrity().manifest(), shape.roleEpoch());
+        copy.killProcess();
+        log = open(copy, next);
+        checkNothingIsDestroyed(damaged, copy);
+        checkServed(log);
+        return served;
       } catch (AssertionError | IOException | RuntimeException e) {
         throw new AssertionError(
-            "%s%nintact  %s%ndamaged %s%n%s"
+            "%s, in %s%nintact  %s%ndamaged %s%n%s"
                 .formatted(
-                    this, HexFormat.of().formatHex(bytes), HexFormat.of().formatHex(damaged), e),
+                    this,
+                    stage,
+                    HexFormat.of().formatHex(bytes),
+                    HexFormat.of().formatHex(damaged),
+                    e),
             e);
+      }
+    }
+
+    private static void scrub(Log log) {
+      LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
+      LogWork.Step step = verification.step();
+      while (step instanceof LogWork.More) {
+        step = verification.step();
       }
     }
 

@@ -55,6 +55,20 @@ final class DamageMap {
         && intact.get(intact.size() - 1).endPosition() < bounds.sizeInBytes();
   }
 
+  /**
+   * Whether the file ends with a batch below the kept offset that follows a gap, and is not
+   * believed.
+   */
+  boolean endsWithMovedBatch() {
+    return found.stream()
+        .anyMatch(
+            run ->
+                run.endPosition() == bounds.sizeInBytes()
+                    && run.baseOffset() > nextOffset()
+                    && run.nextOffset() <= bounds.keptOffset()
+                    && run.evidence() == BatchRun.Evidence.NONE);
+  }
+
   /** Whether intact batches follow damage that has an offset or later ones. */
   boolean resumesAfter(long offset) {
     return damage().stream()
@@ -162,14 +176,14 @@ final class DamageMap {
   }
 
   /**
-   * A wrong offset or epoch in the last batch would make this log win every election. Only empty
-   * segments may follow a closed one, so its last committed batch counts as well.
+   * A wrong offset or epoch in the last batch would make this log win every election. The next
+   * segment confirms the offset in a closed one, which is only doubted if it was committed.
    */
   private boolean mayBeLast(BatchRun last) {
     boolean isEpochPlausible = last.batches() > 1 || !last.epochDisputed();
     return bounds.endOffset() == SegmentBounds.OPEN_END
         ? isEpochPlausible && last.isConfirmed()
-        : isEpochPlausible || last.nextOffset() > bounds.keptOffset();
+        : isEpochPlausible || !bounds.endsLog() || last.nextOffset() > bounds.keptOffset();
   }
 
   private List<Damage> between(List<BatchRun> runs) {

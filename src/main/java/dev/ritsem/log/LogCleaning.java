@@ -162,6 +162,11 @@ public final class LogCleaning {
     return purges.isStored() || gaps.exists();
   }
 
+  /** A repair brings gaps into a segment. Does not wait for the disk. */
+  void markGapsOf(Segment segment) throws IOException {
+    gaps.extendTo(segment);
+  }
+
   /** Makes the checksums of a new segment's indexes durable. Any thread; blocks. */
   void forceIndexChecksums() throws IOException {
     flusher.forceIndexChecksums(log.directory());

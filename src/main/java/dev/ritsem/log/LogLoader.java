@@ -344,7 +344,7 @@ final class LogLoader {
       return Long.MAX_VALUE;
     }
     Segment last = segments.get(segments.size() - 1);
-    markUnknownGaps(last);
+    markUnknownGaps(last, files);
     last.setMayHaveGaps(gaps.covers(last));
     int recoverFrom;
     long checksumsFrom;
@@ -414,8 +414,15 @@ final class LogLoader {
         segment.health().suspect();
       }
       boolean hasGaps = endOffset == SegmentBounds.OPEN_END ? gaps.covers(segment) : mayHaveGaps();
+      boolean endsLog =
+          segments.subList(i + 1, segments.size()).stream().allMatch(one -> one.sizeInBytes() == 0);
       SegmentRecovery recovery =
-          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset, hasGaps);
+          new SegmentRecovery(
+              segment,
+              config,
+              state,
+              knownEpochs(),
+              new SegmentRecovery.Place(endOffset, hasGaps, endsLog));
       logEndOffset = recovery.run(wasDamaged ? 0 : checksumsFrom);
       hasDoubtfulEnd |= recovery.hasDoubtfulEnd();
       setAside.addTail(segment, logEndOffset);
@@ -434,19 +441,25 @@ final class LogLoader {
    * Nothing is known about a last segment that Apache Kafka may have written, or that was closed
    * before the later ones were lost. Kafka may also have compacted a topic under an earlier policy.
    */
-  private void markUnknownGaps(Segment last) throws IOException {
+  private void markUnknownGaps(Segment last, PartitionFiles files) throws IOException {
     LogManifest manifest = state.manifest();
     boolean isUnknown =
         manifest.epochs().isEmpty()
             || manifest.segments().stream().anyMatch(one -> one.endOffset() > last.baseOffset());
-    if (isUnknown && last.sizeInBytes() > 0 && (config.compacts() || hasGapsOfKafka(last))) {
+    if (!isUnknown || last.sizeInBytes() == 0) {
+      return;
+    }
+    if (config.compacts()) {
       gaps.extendTo(last);
+    } else if (endsWithGapOfKafka(last, files) && gaps.extendTo(last)) {
+      // Only the first start knows that Kafka has written the segment.
+      disk.forceDirectory(directory);
     }
   }
 
-  private boolean hasGapsOfKafka(Segment segment) throws IOException {
+  private boolean endsWithGapOfKafka(Segment segment, PartitionFiles files) throws IOException {
     return StoredTopicId.read(disk, directory).filter(StoredTopicId::isKafkas).isPresent()
-        && SegmentOutline.read(segment, 0).hasGaps();
+        && SegmentTail.hasGap(segment, files.hasIndexes(segment.baseOffset()));
   }
 
   private KnownEpochs knownEpochs() {

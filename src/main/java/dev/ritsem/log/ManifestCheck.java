@@ -314,25 +314,23 @@ final class ManifestCheck {
    */
   private boolean lacksEnd(Segment segment, long endOffset) throws IOException {
     SegmentOutline outline = SegmentOutline.read(segment, manifest.logStartOffset());
-    return outline.endOffset() != endOffset || endsWithMovedBatch(outline);
+    return outline.endOffset() != endOffset
+        || (expected.gapless() && outline.mayEndWithMovedBatch());
   }
 
   /** The lost end of a damaged or unsealed segment must not pass for a gap of compaction. */
   private boolean stillLacksEnd(Segment segment, long endOffset) throws IOException {
     boolean wasDamaged = manifest.damagedSegments().contains(segment.baseOffset());
-    if (!(wasDamaged || (expected.gapless() && !sealed.containsKey(segment.baseOffset())))
+    boolean mayBeCut = expected.gapless() && !sealed.containsKey(segment.baseOffset());
+    if (!(wasDamaged || mayBeCut)
         || segment.checksum() != Segment.UNKNOWN_CHECKSUM
         || segment.sizeInBytes() != segment.fileBytes()) {
       return false;
     }
     SegmentOutline outline = SegmentOutline.read(segment, manifest.logStartOffset());
     long end = outline.endOffset();
-    return (end <= endOffset && endsWithMovedBatch(outline))
+    return (mayBeCut && end <= endOffset && outline.mayEndWithMovedBatch())
         || (wasDamaged && end >= segment.baseOffset() && end < endOffset);
-  }
-
-  private boolean endsWithMovedBatch(SegmentOutline outline) {
-    return expected.gapless() && outline.mayEndWithMovedBatch();
   }
 
   private void verify(Segment segment, long endOffset) throws IOException {

@@ -10,6 +10,8 @@ import dev.ritsem.record.RecordBatch;
  * @param keptOffset a batch ended at this offset, and all before it were flushed or committed
  * @param compacted whether gaps between the offsets of batches are usual
  * @param batchBytesMax the size of the largest batch that a producer can append
+ * @param logStartOffset a repair may have left out the deleted records before it
+ * @param endsLog whether no later segment has batches, which could confirm the last one
  */
 record SegmentBounds(
     int sizeInBytes,
@@ -17,8 +19,28 @@ record SegmentBounds(
     long keptOffset,
     KnownEpochs epochs,
     boolean compacted,
-    int batchBytesMax) {
+    int batchBytesMax,
+    long logStartOffset,
+    boolean endsLog) {
   static final long OPEN_END = Long.MAX_VALUE;
+
+  SegmentBounds(
+      int sizeInBytes,
+      long endOffset,
+      long keptOffset,
+      KnownEpochs epochs,
+      boolean compacted,
+      int batchBytesMax) {
+    this(
+        sizeInBytes,
+        endOffset,
+        keptOffset,
+        epochs,
+        compacted,
+        batchBytesMax,
+        0,
+        endOffset == OPEN_END);
+  }
 
   /** The bounds of a segment that is known to have had all its batches. */
   static SegmentBounds complete(
@@ -28,15 +50,20 @@ record SegmentBounds(
   }
 
   SegmentBounds withBatchBytesMax(int bytes) {
-    return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, compacted, bytes);
+    return with(endOffset, compacted, bytes);
   }
 
   SegmentBounds endingAtKeptOffset() {
-    return new SegmentBounds(sizeInBytes, keptOffset, keptOffset, epochs, compacted, batchBytesMax);
+    return with(keptOffset, compacted, batchBytesMax);
   }
 
   SegmentBounds withoutGaps() {
-    return new SegmentBounds(sizeInBytes, endOffset, keptOffset, epochs, false, batchBytesMax);
+    return with(endOffset, false, batchBytesMax);
+  }
+
+  private SegmentBounds with(long end, boolean hasGaps, int batchBytes) {
+    return new SegmentBounds(
+        sizeInBytes, end, keptOffset, epochs, hasGaps, batchBytes, logStartOffset, endsLog);
   }
 
   /** Whether a batch can be in the segment with this base offset. Its checksum is not read. */

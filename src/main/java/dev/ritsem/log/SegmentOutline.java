@@ -9,11 +9,10 @@ import java.io.IOException;
  *
  * @param endOffset the offset after the last batch; -1 unless the headers lead exactly to the end
  *     of the file
- * @param hasGaps whether a batch begins later than its predecessor ends
- * @param mayEndWithMovedBatch whether only the last batch does, and nothing else is unusual. A file
- *     that has lost its end looks like this if the base offset of its last batch is damaged
+ * @param mayEndWithMovedBatch whether the last batch follows a gap, and nothing else is unusual. A
+ *     file that has lost its end looks like this if the base offset of its last batch is damaged
  */
-record SegmentOutline(long endOffset, boolean hasGaps, boolean mayEndWithMovedBatch) {
+record SegmentOutline(long endOffset, boolean mayEndWithMovedBatch) {
   /**
    * Reads all headers. Blocks.
    *
@@ -24,14 +23,12 @@ record SegmentOutline(long endOffset, boolean hasGaps, boolean mayEndWithMovedBa
     try {
       BatchScanner batches = SegmentLookup.scanner(file, 0, Math.toIntExact(file.size()));
       long endOffset = segment.baseOffset();
-      boolean hasGaps = false;
       boolean isRegular = true;
       boolean followsFirstGap = false;
       while (batches.next()) {
         RecordBatch batch = batches.batch();
         boolean followsGap = batch.baseOffset() > Math.max(endOffset, logStartOffset);
         followsFirstGap = followsGap && isRegular;
-        hasGaps |= followsGap;
         isRegular &=
             !followsGap
                 && batch.baseOffset() >= endOffset
@@ -39,8 +36,8 @@ record SegmentOutline(long endOffset, boolean hasGaps, boolean mayEndWithMovedBa
         endOffset = batch.nextOffset();
       }
       return batches.isAtEnd()
-          ? new SegmentOutline(endOffset, hasGaps, followsFirstGap)
-          : new SegmentOutline(-1, hasGaps, false);
+          ? new SegmentOutline(endOffset, followsFirstGap)
+          : new SegmentOutline(-1, false);
     } finally {
       segment.file().release();
     }

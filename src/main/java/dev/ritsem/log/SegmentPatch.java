@@ -128,8 +128,17 @@ public final class SegmentPatch {
     // A larger patch shows that this log was compacted once, whatever the topic's policy is now.
     boolean isUncompacted =
         !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
-    return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted)
+    return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted || confirmsGap())
         && !hasSubstituteMarkers;
+  }
+
+  /** Whether a gap that was taken for the sign of a cut file is real, and the file complete. */
+  private boolean confirmsGap() {
+    return hasGaps
+        && bytes > 0
+        && !log.config().compacts()
+        && damage.endPosition() == segment.sizeInBytes()
+        && damage.position() + bytes + ManifestCheck.UNKNOWN_BYTES == damage.endPosition();
   }
 
   /** Whether the source has given up records of this range, so that the patch restores not all. */
@@ -399,6 +408,9 @@ public final class SegmentPatch {
       if (abortsTransactions || hasSubstituteMarkers) {
         disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))
             .close();
+      }
+      if (hasGaps && !log.config().compacts()) {
+        log.cleaning().markGapsOf(segment);
       }
       deleteIndexes(segment);
       if (bytes == damage.endPosition() - damage.position()) {

@@ -23,25 +23,27 @@ final class SegmentRecovery {
   private final KnownEpochs epochs;
   private final long endOffset;
   private final boolean compacted;
+  private final boolean endsLog;
   private boolean hasDoubtfulEnd;
 
   /**
+   * The place of a segment in its log.
+   *
    * @param endOffset the base offset of the next segment, or {@link SegmentBounds#OPEN_END}
    * @param compacted whether gaps between the offsets of batches are usual
+   * @param endsLog whether all later segments are empty
    */
+  record Place(long endOffset, boolean compacted, boolean endsLog) {}
+
   SegmentRecovery(
-      Segment segment,
-      LogConfig config,
-      OpenState state,
-      KnownEpochs epochs,
-      long endOffset,
-      boolean compacted) {
+      Segment segment, LogConfig config, OpenState state, KnownEpochs epochs, Place place) {
     this.segment = segment;
     this.config = config;
     this.state = state;
     this.epochs = epochs;
-    this.endOffset = endOffset;
-    this.compacted = compacted;
+    this.endOffset = place.endOffset();
+    this.compacted = place.compacted();
+    this.endsLog = place.endsLog();
   }
 
   /**
@@ -95,7 +97,9 @@ final class SegmentRecovery {
         Math.min(endOffset, state.keptOffset()),
         epochs,
         compacted,
-        config.batchBytesMax());
+        config.batchBytesMax(),
+        state.logStartOffset(),
+        endsLog);
   }
 
   /** Notes the damage that must be repaired; returns the size of the segment with it. */
@@ -106,6 +110,10 @@ final class SegmentRecovery {
     try {
       OldMessageFormats.refuse(file, segment.baseOffset());
       DamageMap map = mapOf(file, bounds(bytes));
+      if (map.endsWithMovedBatch()) {
+        // The lost end is part of the damage, or the closed segment would look complete.
+        return keepDamage(bytes + ManifestCheck.UNKNOWN_BYTES);
+      }
       for (Damage damage : map.damage()) {
         if (!stays(damage, map, file)) {
           size = damage.position();

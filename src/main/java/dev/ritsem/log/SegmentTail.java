@@ -62,6 +62,32 @@ record SegmentTail(boolean sound, boolean timesEnd, long nextOffset) {
     return new SegmentTail(end == bytes && timesAreIndexed, timesEnd, nextOffset);
   }
 
+  /**
+   * Whether offsets are missing before one of the last batches.
+   *
+   * @param isIndexed false to read all headers
+   */
+  static boolean hasGap(Segment segment, boolean isIndexed) throws IOException {
+    OffsetIndex.Entry last = isIndexed ? segment.offsetIndex().last() : null;
+    OffsetIndex.Entry first =
+        last == null ? null : segment.offsetIndex().floorByPosition(last.position() - 1L);
+    int start = first == null ? 0 : Math.max(0, first.position());
+    long nextOffset = start == 0 ? segment.baseOffset() : Long.MAX_VALUE;
+    DiskFile file = segment.file().acquire();
+    try {
+      BatchScanner batches = SegmentLookup.scanner(file, start, segment.sizeInBytes());
+      while (batches.next()) {
+        if (batches.batch().baseOffset() > nextOffset) {
+          return true;
+        }
+        nextOffset = batches.batch().nextOffset();
+      }
+      return false;
+    } finally {
+      segment.file().release();
+    }
+  }
+
   private static long firstTimestamp(DiskFile file, int bytes) throws IOException {
     BatchScanner batches = SegmentLookup.scanner(file, 0, bytes);
     return batches.next() ? batches.batch().maxTimestamp() : RecordBatch.NO_TIMESTAMP;

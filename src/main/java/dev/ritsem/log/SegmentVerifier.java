@@ -31,10 +31,6 @@ final class SegmentVerifier {
 
   private int gaps;
 
-  // Where the last gap begins.
-  private long gapOffset;
-  private int gapPosition;
-
   SegmentVerifier(Segment segment, SegmentBounds bounds) {
     this.segment = segment;
     this.bounds = bounds;
@@ -84,9 +80,6 @@ final class SegmentVerifier {
     boolean hasReadAll = isDone() && damage.stream().allMatch(one -> one.position() >= position);
     if (hasReadAll && segment.contradicts(checksum, position)) {
       damagedFrom(segment.baseOffset(), 0);
-    } else if (hasReadAll && isAfterGap && !bounds.compacted() && !segment.isSizeKnown()) {
-      // The file has lost its end, so that does not confirm the offset of its last batch.
-      damagedFrom(gapOffset, gapPosition);
     }
     return position - start;
   }
@@ -172,11 +165,7 @@ final class SegmentVerifier {
       }
       RecordBatch batch = batches.batch();
       isAfterGap = batch.baseOffset() > nextOffset;
-      if (isAfterGap) {
-        gaps++;
-        gapOffset = nextOffset;
-        gapPosition = position;
-      }
+      gaps += isAfterGap ? 1 : 0;
       checksum = Segment.checksumAfter(checksum, batch);
       position = batches.endPosition();
       nextOffset = batch.nextOffset();

@@ -141,6 +141,77 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(hasMark()).isEqualTo(last > 2);
   }
 
+  @Test
+  void aRepairConfirmsTheLastGapOfALogThatHasLostItsMark() throws IOException {
+    copy(0, 0, 1, 5);
+    disk.lose(LogFileNames.file(DIRECTORY, 0, GapMark.SUFFIX));
+    killAndOpen(6);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 6));
+
+    repairWith(5);
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aRepairThatLeavesOutDeletedRecordsMovesNoBatch() throws IOException {
+    copy(0, 0, 1, 2);
+    log.advanceHighWatermark(3);
+    log.deleteRecordsBefore(2);
+    byte[] bytes = disk.content(SEGMENT);
+    Arrays.fill(bytes, bytes.length / 3, bytes.length, (byte) 1);
+    disk.put(SEGMENT, bytes);
+    verify();
+
+    repairWith(2);
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aSealedSegmentOfKafkaKeepsItsLastGapThroughARepair() throws IOException {
+    copy(0, 0, 1, 2, 5);
+    log.roll();
+    log.close();
+    disk.lose(LogFileNames.file(DIRECTORY, 0, GapMark.SUFFIX));
+    log = open(new OpenState(true, 6, 0, 6));
+    disk.corrupt(SEGMENT, RecordBatch.HEADER_BYTES);
+    verify();
+
+    repairWith(0, 1, 2, 5);
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void theNextSegmentConfirmsAnEpochThatTheCheckpointFileLacks() throws IOException {
+    copy(0, 0, 1);
+    LogManifest manifest = log.integrity().manifest();
+    Path epochs = DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS);
+    byte[] stale = disk.content(epochs);
+    copy(1, 2);
+    log.roll();
+    copy(1, 3, 4);
+    disk.killProcess();
+    disk.put(epochs, stale);
+
+    log = open(new OpenState(false, 0, 0, 5).with(manifest, 1));
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aGapThatNoNextHeaderConfirmsDoesNotExplainMissingOffsets() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.reconfigure(config);
+    copy(0, 0, 5, 6, 7);
+    assertThat(log.view().isGap(new OffsetRange(1, 5))).isTrue();
+
+    disk.corrupt(SEGMENT, disk.content(SEGMENT).length / 2 + RecordBatch.MAGIC_AT);
+
+    assertThat(log.view().isGap(new OffsetRange(1, 5))).isFalse();
+  }
+
   /** A replay or a compaction that began at the end of the segment would miss the damage. */
   @Test
   void aLookupFindsTheBatchAfterAGapAlthoughTheNextHeaderIsDamaged() throws IOException {
@@ -417,6 +488,19 @@ class RecoveryOfGapsTest extends LogFixture {
     verify();
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 11));
     return log.integrity().patches().get(0);
+  }
+
+  private void repairWith(long... offsets) {
+    SegmentPatch patch = log.integrity().patches().get(0);
+    for (long offset : offsets) {
+      patch.add(TestBatches.placed(offset, 0, NOW_MS, "a"));
+    }
+    assertThat(patch.isComplete() && patch.fits()).as("the patch is complete and fits").isTrue();
+    new LogRepair.Patch(List.of(patch)).run(log);
+    OpenState state =
+        new OpenState(true, log.recoveryPoint(), log.view().logStartOffset(), log.highWatermark());
+    log = open(state.with(log.integrity().manifest(), 1));
+    verify();
   }
 
   private boolean hasMark() {

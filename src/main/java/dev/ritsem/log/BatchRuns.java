@@ -124,7 +124,7 @@ final class BatchRuns {
     }
     // A file may have been cut behind a batch whose damaged offset happens to fit.
     boolean endsAsKnown =
-        (!mustContinue || batch.baseOffset() <= bounds.logStartOffset())
+        !mustContinue
             && position + batch.sizeInBytes() == bounds.sizeInBytes()
             && (batch.nextOffset() == kept || batch.nextOffset() == bounds.endOffset());
     boolean isCounted = !mayLackRecords && batch.baseOffset() == expectedOffset;

@@ -312,11 +312,11 @@ record PublishedView(
     }
     for (int index = floor(offsets.from()); index < segments.size(); index++) {
       OptionalLong next = baseOffsetFrom(index, offsets.from());
-      if (segments.get(index).health().isSuspect()) {
-        break;
-      }
       if (next.isPresent()) {
         return next.getAsLong() >= offsets.to() && mayBeginAt(index, next.getAsLong(), offsets);
+      }
+      if (segments.get(index).health().isSuspect()) {
+        break;
       }
     }
     return false;

@@ -469,7 +469,7 @@ public final class FollowerReplica implements ReplicaRole {
       truncate(() -> log.setAsideFrom(from));
       return;
     }
-    if (before.isGap(committed)) {
+    if (before.isGap(committed) && !log.integrity().needsVerification()) {
       // The batches behind the gap may be misplaced, and hide that earlier ones are lost.
       logger.warn(
           "{}: the log has no batch at the committed offsets {}, where it diverges from the leader; moving it to a directory whose name ends in -stray and replicating it again",

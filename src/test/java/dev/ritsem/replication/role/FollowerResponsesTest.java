@@ -182,9 +182,14 @@ class FollowerResponsesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"compact, 12, true", "compact, 11, false", "delete, 12, false"})
+  @CsvSource({
+    "compact, 12, false, true",
+    "compact, 12, true, false",
+    "compact, 11, false, false",
+    "delete, 12, false, false"
+  })
   void aCompactedLogWithoutABatchAtTheDisputedOffsetsStartsOver(
-      String policy, long nextBatch, boolean startsOver) throws IOException {
+      String policy, long nextBatch, boolean isSuspect, boolean startsOver) throws IOException {
     log.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of(policy)));
     following.reconfigure(log.config());
     commit(0);
@@ -192,6 +197,9 @@ class FollowerResponsesTest {
     RecordBatch.at(misplaced, 0).assign(nextBatch, 0);
     log.appendAsFollower(misplaced);
     log.advanceHighWatermark(12);
+    if (isSuspect) {
+      log.integrity().suspect(0);
+    }
 
     respond(diverging(0, 8));
     Optional.ofNullable(owner.takeTruncation()).ifPresent(Runnable::run);

@@ -39,6 +39,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Followers of leaders whose compaction has removed tombstones and transaction markers. */
 class PurgedLogReplicationTest {
@@ -65,8 +67,9 @@ class PurgedLogReplicationTest {
     assertThat(follower.log.integrity().isSuspect()).isFalse();
   }
 
-  @Test
-  void aLeaderThatHasCopiedAGapDoesNotVouchForUncommittedRecordsInIt() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderThatHasCopiedAGapDoesNotVouchForUncommittedRecordsInIt(boolean isSuspect) {
     Replica original = new Replica();
     original.put("kept", "0");
     follower.follow(original, ALL);
@@ -76,6 +79,9 @@ class PurgedLogReplicationTest {
     original.put("replaced", "2");
     original.purge();
     leader.follow(original, ALL);
+    if (isSuspect) {
+      leader.log.integrity().suspect(1);
+    }
 
     follower.follow(leader, ALL);
 

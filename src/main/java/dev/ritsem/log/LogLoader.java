@@ -307,6 +307,7 @@ final class LogLoader {
         !mayHaveGaps()
             && files.namesEndingIn(PurgeMarkFile.SUFFIX).isEmpty()
             && !state.manifest().epochs().isEmpty(),
+        gaps,
         config.batchBytesMax());
   }
 
@@ -413,7 +414,7 @@ final class LogLoader {
       if (wasDamaged) {
         segment.health().suspect();
       }
-      boolean hasGaps = endOffset == SegmentBounds.OPEN_END ? gaps.covers(segment) : mayHaveGaps();
+      boolean hasGaps = segment.mayHaveGaps() && mayHaveGaps();
       boolean endsLog =
           segments.subList(i + 1, segments.size()).stream().allMatch(one -> one.sizeInBytes() == 0);
       SegmentRecovery recovery =

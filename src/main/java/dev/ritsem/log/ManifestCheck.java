@@ -52,6 +52,7 @@ final class ManifestCheck {
       KnownEpochs epochs,
       boolean compacted,
       boolean gapless,
+      GapMark gaps,
       int batchBytesMax) {}
 
   private ManifestCheck(
@@ -288,10 +289,12 @@ final class ManifestCheck {
 
   private void compare(Segment segment, long endOffset) throws IOException {
     SealedSegment known = sealed.get(segment.baseOffset());
+    boolean hasMovedBatch = endsWithMovedBatch(segment, endOffset);
+    segment.setMayHaveGaps(!hasMovedBatch);
     if (known != null && hasSealedSize(segment)) {
       segment.setChecksum(known.endOffset() == endOffset ? known.checksum() : 0);
       segment.health().seal();
-    } else if (known != null && lacksEnd(segment, endOffset)) {
+    } else if (known != null && (hasMovedBatch || endOfBatches(segment) != endOffset)) {
       boolean isCut = segment.sizeInBytes() < known.sizeInBytes();
       segment.setSizeInBytes(isCut ? known.sizeInBytes() : segment.sizeInBytes() + UNKNOWN_BYTES);
       if (!isCut) {
@@ -299,7 +302,7 @@ final class ManifestCheck {
       }
       doubtful.add(segment.baseOffset());
     }
-    if (stillLacksEnd(segment, endOffset)) {
+    if ((hasMovedBatch && known == null) || stillLacksEnd(segment, endOffset)) {
       segment.setSizeInBytes(segment.sizeInBytes() + UNKNOWN_BYTES);
       segment.sizeIsUnknown();
       doubtful.add(segment.baseOffset());
@@ -309,28 +312,35 @@ final class ManifestCheck {
     }
   }
 
-  /**
-   * Whether a file that differs from the sealed one is not the result of a compaction or repair.
-   */
-  private boolean lacksEnd(Segment segment, long endOffset) throws IOException {
-    SegmentOutline outline = SegmentOutline.read(segment, manifest.logStartOffset());
-    return outline.endOffset() != endOffset
-        || (expected.gapless() && outline.mayEndWithMovedBatch());
-  }
-
-  /** The lost end of a damaged or unsealed segment must not pass for a gap of compaction. */
+  /** The end of a segment that was damaged must not pass for a gap of compaction. */
   private boolean stillLacksEnd(Segment segment, long endOffset) throws IOException {
-    boolean wasDamaged = manifest.damagedSegments().contains(segment.baseOffset());
-    boolean mayBeCut = expected.gapless() && !sealed.containsKey(segment.baseOffset());
-    if (!(wasDamaged || mayBeCut)
+    if (!manifest.damagedSegments().contains(segment.baseOffset())
         || segment.checksum() != Segment.UNKNOWN_CHECKSUM
         || segment.sizeInBytes() != segment.fileBytes()) {
       return false;
     }
-    SegmentOutline outline = SegmentOutline.read(segment, manifest.logStartOffset());
-    long end = outline.endOffset();
-    return (mayBeCut && end <= endOffset && outline.mayEndWithMovedBatch())
-        || (wasDamaged && end >= segment.baseOffset() && end < endOffset);
+    long end = endOfBatches(segment);
+    return end >= segment.baseOffset() && end < endOffset;
+  }
+
+  /** Neither must a last batch whose base offset is damaged hide that its file was cut. */
+  private boolean endsWithMovedBatch(Segment segment, long endOffset) throws IOException {
+    if (hasSealedSize(segment)
+        || !hadNoGaps(segment)
+        || segment.sizeInBytes() != segment.fileBytes()) {
+      return false;
+    }
+    SegmentOutline outline = SegmentOutline.read(segment);
+    return outline.mayEndWithMovedBatch() && outline.endOffset() <= endOffset;
+  }
+
+  /** A compacted log knows that only of a segment that has not changed since it was found cut. */
+  private boolean hadNoGaps(Segment segment) {
+    SealedSegment known = sealed.get(segment.baseOffset());
+    return expected.gapless()
+        || (manifest.damagedSegments().contains(segment.baseOffset())
+            && !expected.gaps().covers(segment)
+            && (known == null || known.sizeInBytes() == segment.sizeInBytes() + UNKNOWN_BYTES));
   }
 
   private void verify(Segment segment, long endOffset) throws IOException {
@@ -356,7 +366,10 @@ final class ManifestCheck {
 
   private SegmentBounds boundsOf(Segment segment, long endOffset) {
     return SegmentBounds.complete(
-            segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())
+            segment.sizeInBytes(),
+            endOffset,
+            expected.epochs(),
+            expected.compacted() && segment.mayHaveGaps())
         .withBatchBytesMax(expected.batchBytesMax());
   }
 
@@ -375,6 +388,6 @@ final class ManifestCheck {
 
   /** The offset after the last batch; -1 unless the headers lead exactly to the end of the file. */
   private static long endOfBatches(Segment segment) throws IOException {
-    return SegmentOutline.read(segment, 0).endOffset();
+    return SegmentOutline.read(segment).endOffset();
   }
 }

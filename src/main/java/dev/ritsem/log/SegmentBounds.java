@@ -10,7 +10,6 @@ import dev.ritsem.record.RecordBatch;
  * @param keptOffset a batch ended at this offset, and all before it were flushed or committed
  * @param compacted whether gaps between the offsets of batches are usual
  * @param batchBytesMax the size of the largest batch that a producer can append
- * @param logStartOffset a repair may have left out the deleted records before it
  * @param endsLog whether no later segment has batches, which could confirm the last one
  */
 record SegmentBounds(
@@ -20,7 +19,6 @@ record SegmentBounds(
     KnownEpochs epochs,
     boolean compacted,
     int batchBytesMax,
-    long logStartOffset,
     boolean endsLog) {
   static final long OPEN_END = Long.MAX_VALUE;
 
@@ -38,7 +36,6 @@ record SegmentBounds(
         epochs,
         compacted,
         batchBytesMax,
-        0,
         endOffset == OPEN_END);
   }
 
@@ -62,8 +59,7 @@ record SegmentBounds(
   }
 
   private SegmentBounds with(long end, boolean hasGaps, int batchBytes) {
-    return new SegmentBounds(
-        sizeInBytes, end, keptOffset, epochs, hasGaps, batchBytes, logStartOffset, endsLog);
+    return new SegmentBounds(sizeInBytes, end, keptOffset, epochs, hasGaps, batchBytes, endsLog);
   }
 
   /** Whether a batch can be in the segment with this base offset. Its checksum is not read. */

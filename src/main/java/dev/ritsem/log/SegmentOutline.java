@@ -13,12 +13,8 @@ import java.io.IOException;
  *     file that has lost its end looks like this if the base offset of its last batch is damaged
  */
 record SegmentOutline(long endOffset, boolean mayEndWithMovedBatch) {
-  /**
-   * Reads all headers. Blocks.
-   *
-   * @param logStartOffset a repair leaves out the deleted records before it, which is no gap
-   */
-  static SegmentOutline read(Segment segment, long logStartOffset) throws IOException {
+  /** Reads all headers. Blocks. */
+  static SegmentOutline read(Segment segment) throws IOException {
     DiskFile file = segment.file().acquire();
     try {
       BatchScanner batches = SegmentLookup.scanner(file, 0, Math.toIntExact(file.size()));
@@ -27,7 +23,7 @@ record SegmentOutline(long endOffset, boolean mayEndWithMovedBatch) {
       boolean followsFirstGap = false;
       while (batches.next()) {
         RecordBatch batch = batches.batch();
-        boolean followsGap = batch.baseOffset() > Math.max(endOffset, logStartOffset);
+        boolean followsGap = batch.baseOffset() > endOffset;
         followsFirstGap = followsGap && isRegular;
         isRegular &=
             !followsGap

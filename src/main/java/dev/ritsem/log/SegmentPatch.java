@@ -55,6 +55,9 @@ public final class SegmentPatch {
   private int bytes;
   private boolean hasGaps;
 
+  /** Whether a gap that was taken for the sign of a cut file is real, and the file complete. */
+  private boolean confirmsGap;
+
   /**
    * Whether the damage begins with deleted records, so that the patch's end has no known position.
    */
@@ -90,6 +93,7 @@ public final class SegmentPatch {
     endOffset = damage.offsets().from();
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
+    confirmsGap = false;
     beforeEnclosed = null;
     skipsDeleted = nextOffset > endOffset;
   }
@@ -128,17 +132,8 @@ public final class SegmentPatch {
     // A larger patch shows that this log was compacted once, whatever the topic's policy is now.
     boolean isUncompacted =
         !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
-    return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted || confirmsGap())
+    return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted || confirmsGap)
         && !hasSubstituteMarkers;
-  }
-
-  /** Whether a gap that was taken for the sign of a cut file is real, and the file complete. */
-  private boolean confirmsGap() {
-    return hasGaps
-        && bytes > 0
-        && !log.config().compacts()
-        && damage.endPosition() == segment.sizeInBytes()
-        && damage.position() + bytes + ManifestCheck.UNKNOWN_BYTES == damage.endPosition();
   }
 
   /** Whether the source has given up records of this range, so that the patch restores not all. */
@@ -187,7 +182,26 @@ public final class SegmentPatch {
       // The remaining offsets are a gap, which no other copy needs to confirm.
       nextOffset = damage.offsets().to();
     }
+    confirmsGap = hasGaps && isComplete() && repeatsEndOfFile();
     return nextOffset > offsetBefore;
+  }
+
+  /** Whether the damage has just the headers of this patch, apart from a supposedly lost end. */
+  private boolean repeatsEndOfFile() {
+    int end = damage.position() + bytes;
+    if (bytes == 0 || end + ManifestCheck.UNKNOWN_BYTES != segment.sizeInBytes()) {
+      return false;
+    }
+    try (DiskFile own = disk.openForReading(segment.file().path());
+        DiskFile patch = disk.openForReading(file)) {
+      return own.size() == end
+          && checksumAfter(Segment.EMPTY_CHECKSUM, own, damage.position(), end)
+              == checksumAfter(Segment.EMPTY_CHECKSUM, patch, 0, bytes);
+    } catch (NoSuchFileException lost) {
+      return false;
+    } catch (IOException e) {
+      throw new LogIoException("read", segment.file().path(), e);
+    }
   }
 
   /** Whether the segment has the checksum that it was sealed with if this patch is applied. */
@@ -409,7 +423,7 @@ public final class SegmentPatch {
         disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))
             .close();
       }
-      if (hasGaps && !log.config().compacts()) {
+      if (hasGaps || (skipsDeleted && damage.endPosition() == segment.sizeInBytes())) {
         log.cleaning().markGapsOf(segment);
       }
       deleteIndexes(segment);

@@ -98,7 +98,6 @@ final class SegmentRecovery {
         epochs,
         compacted,
         config.batchBytesMax(),
-        state.logStartOffset(),
         endsLog);
   }
 

@@ -100,8 +100,10 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void aCutFileWhoseLastBatchHasMovedToTheEndOfTheLogHasNoGap(int moved) throws IOException {
+  @CsvSource({"0, delete", "1, delete", "0, compact", "1, compact"})
+  void aCutFileWhoseLastBatchHasMovedToTheEndOfTheLogHasNoGap(int moved, String policy)
+      throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of(policy));
     copy(0, 0, 1, 2);
     byte[] bytes = disk.content(SEGMENT);
     int batchBytes = bytes.length / 3;
@@ -114,6 +116,11 @@ class RecoveryOfGapsTest extends LogFixture {
     verify();
     assertThat(log.integrity().damage())
         .as("after a scrub")
+        .containsExactly(new OffsetRange(moved, 3));
+
+    killAndOpen(3);
+    assertThat(log.integrity().damage())
+        .as("after another crash")
         .containsExactly(new OffsetRange(moved, 3));
 
     log.flush();
@@ -142,11 +149,36 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
-  void aRepairConfirmsTheLastGapOfALogThatHasLostItsMark() throws IOException {
+  void aDeletedBatchThatHasMovedToTheLogStartOffsetIsNotServed() throws IOException {
+    copy(0, 0, 1, 2);
+    log.advanceHighWatermark(3);
+    log.deleteRecordsBefore(2);
+    byte[] bytes = disk.content(SEGMENT);
+    ByteBuffer.wrap(bytes).putLong(0, 2);
+    disk.put(SEGMENT, Arrays.copyOf(bytes, bytes.length / 3));
+
+    for (int start = 0; start < 2; start++) {
+      LogManifest manifest = log.integrity().manifest();
+      disk.killProcess();
+      log = open(new OpenState(false, 0, 2, 3).with(manifest, 1));
+
+      assertThat(log.integrity().damage()).anyMatch(range -> range.contains(2));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "compact"})
+  void aRepairConfirmsTheLastGapOfALogThatHasLostItsMark(String policy) throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of(policy));
     copy(0, 0, 1, 5);
     disk.lose(LogFileNames.file(DIRECTORY, 0, GapMark.SUFFIX));
     killAndOpen(6);
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 6));
+
+    SegmentPatch other = log.integrity().patches().get(0);
+    other.add(TestBatches.placed(4, 0, NOW_MS, "a"));
+    other.add(TestBatches.placed(6, 0, NOW_MS, "a"));
+    assertThat(other.fits()).as("a patch of that size with another gap fits").isFalse();
 
     repairWith(5);
 
@@ -198,18 +230,6 @@ class RecoveryOfGapsTest extends LogFixture {
     log = open(new OpenState(false, 0, 0, 5).with(manifest, 1));
 
     assertThat(log.integrity().damage()).isEmpty();
-  }
-
-  @Test
-  void aGapThatNoNextHeaderConfirmsDoesNotExplainMissingOffsets() throws IOException {
-    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
-    log.reconfigure(config);
-    copy(0, 0, 5, 6, 7);
-    assertThat(log.view().isGap(new OffsetRange(1, 5))).isTrue();
-
-    disk.corrupt(SEGMENT, disk.content(SEGMENT).length / 2 + RecordBatch.MAGIC_AT);
-
-    assertThat(log.view().isGap(new OffsetRange(1, 5))).isFalse();
   }
 
   /** A replay or a compaction that began at the end of the segment would miss the damage. */

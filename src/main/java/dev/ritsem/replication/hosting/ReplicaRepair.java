@@ -267,17 +267,25 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   // The whole log.
 
   /**
-   * The leader, if it has reported no damage and commits records without this replica; else null.
+   * The leader, if it has reported no damage and the controller does not count on this replica's
+   * records; else null.
    */
   private @Nullable BrokerId intactLeader() {
     PartitionRegistration partition = registration();
     BrokerId leader = partition == null ? null : partition.leader();
     return partition == null
             || leader == null
-            || partition.isr().contains(parts.self())
+            || isCountedOn(partition)
             || partition.recovery().reportOf(leader) != null
         ? null
         : leader;
+  }
+
+  /** An eligible leader stays one until its report of the damage has arrived. */
+  private boolean isCountedOn(PartitionRegistration partition) {
+    LogReport own = partition.recovery().reportOf(parts.self());
+    return partition.isr().contains(parts.self())
+        || (partition.isComplete(parts.self()) && (own == null || !own.isDamaged()));
   }
 
   private Behavior<Command> readLeader(long offset) {

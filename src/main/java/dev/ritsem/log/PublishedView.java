@@ -187,7 +187,9 @@ record PublishedView(
     try {
       int start = position(index, file, offset, limit);
       if (start == SegmentLookup.NOT_FOUND) {
-        if (segment.health().isSuspect() || damage != null) {
+        if (segment.health().isSuspect()
+            || damage != null
+            || !confirmsGap(index, offset, endOffsetOf(index))) {
           throw damaged(offset, endOffsetOf(index));
         }
         return null;
@@ -197,7 +199,9 @@ record PublishedView(
       long first = Math.min(offset, baseOffset);
       long verified =
           verifiedEnd(index, file, Math.max(first, segment.baseOffset()), maxBytes, upToOffset);
-      if (verified <= offset || baseOffset >= endOffsetOf(index)) {
+      if (verified <= offset
+          || baseOffset >= endOffsetOf(index)
+          || !confirmsGap(index, offset, baseOffset)) {
         segment.health().suspect();
         throw damaged(offset, endOffsetOf(index));
       }
@@ -216,6 +220,15 @@ record PublishedView(
         segment.file().release();
       }
     }
+  }
+
+  /**
+   * Whether a reader may pass over the offsets before the next batch. A damaged header looks like a
+   * gap, also among records that are fresh or were verified a moment ago.
+   */
+  private boolean confirmsGap(int index, long offset, long nextBatch) throws IOException {
+    long from = Math.max(offset, segments.get(index).baseOffset());
+    return nextBatch <= from || new VerifiedPrefetch(this, index).confirmsGapAt(from);
   }
 
   /**

@@ -51,6 +51,18 @@ final class VerifiedPrefetch {
     return Math.max(offset, end);
   }
 
+  /**
+   * Whether the batches around an offset that none of them has are intact. Reads little, for an
+   * event loop. If they are not, the segment becomes suspect.
+   */
+  boolean confirmsGapAt(long offset) throws IOException {
+    boolean isIntact = verifyWindow(offset, 1) >= 0;
+    if (!isIntact) {
+      segment.health().suspect();
+    }
+    return isIntact;
+  }
+
   /** Whether the segment has a batch at or after the offset. */
   boolean hasFoundBatch() {
     return foundBatch;

@@ -77,9 +77,14 @@ final class DifferenceRemedy {
   /** No election chooses a replica that is out of sync, unless the others have lost their logs. */
   private static void removeOtherLogs(
       Cluster cluster, ObservedPartition partition, List<BrokerId> intact) {
-    List<BrokerId> others = new ArrayList<>(cluster.observer().registration(partition).replicas());
+    PartitionRegistration now = cluster.observer().registration(partition);
+    List<BrokerId> others = new ArrayList<>(now.replicas());
     if (others.removeAll(intact)
-        && others.stream().allMatch(broker -> !partition.files(broker).uncommitted().isEmpty())) {
+        && others.stream()
+            .allMatch(
+                broker ->
+                    now.isr().contains(broker)
+                        || !partition.files(broker).uncommitted().isEmpty())) {
       others.forEach(cluster::kill);
       for (BrokerId broker : others) {
         SimulatedDisk disk = cluster.machine(broker).disk();

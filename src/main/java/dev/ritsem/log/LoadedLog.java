@@ -5,6 +5,7 @@ import dev.ritsem.log.producer.ProducerStates;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What {@link LogLoader} found and repaired.
@@ -44,13 +45,23 @@ record LoadedLog(
 
   /** A copy from before a compaction is valid in itself, and only larger than it should be. */
   private boolean hasGrownSegment() {
+    return grownSegments().findAny().isPresent();
+  }
+
+  /** Whether such a copy has taken the place of an intact segment. A repair can enlarge others. */
+  boolean hasOutdatedSegment() {
+    return grownSegments()
+        .anyMatch(one -> !state.manifest().damagedSegments().contains(one.baseOffset()));
+  }
+
+  private Stream<Segment> grownSegments() {
     Map<Long, Integer> sealedBytes = new HashMap<>();
     state
         .manifest()
         .segments()
         .forEach(one -> sealedBytes.put(one.baseOffset(), one.sizeInBytes()));
     return segments.stream()
-        .anyMatch(
+        .filter(
             one ->
                 one.sizeInBytes() > sealedBytes.getOrDefault(one.baseOffset(), Integer.MAX_VALUE));
   }

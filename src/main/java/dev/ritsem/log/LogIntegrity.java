@@ -54,6 +54,7 @@ public final class LogIntegrity {
 
   private final ManifestMark mark;
   private final SetAsideRecords setAside;
+  private final boolean hasOutdatedSegment;
 
   LogIntegrity(Log log, Disk disk, LogFlusher flusher, OpenState state, LoadedLog loaded) {
     this.log = log;
@@ -63,6 +64,7 @@ public final class LogIntegrity {
     this.requiredEpoch = state.requiredEpoch();
     this.replayFrom = loaded.replayFrom();
     this.setAside = loaded.setAside();
+    this.hasOutdatedSegment = loaded.hasOutdatedSegment();
     this.latest = state.manifest();
     this.mark = loaded.manifestMark();
     if (state.isEndUnknown() || loaded.hasDoubtfulEnd()) {
@@ -92,6 +94,11 @@ public final class LogIntegrity {
    */
   public boolean isSuspect() {
     return isShort() || diverged != null || needsVerification() || !damage().isEmpty();
+  }
+
+  /** See {@link LoadedLog#hasOutdatedSegment}. */
+  boolean hasOutdatedSegment() {
+    return hasOutdatedSegment;
   }
 
   // The end of the log.

@@ -123,9 +123,9 @@ public final class SegmentPatch {
 
   /**
    * Whether a complete patch can be applied. Replicas compact independently: with batches that were
-   * compacted further or less far than their neighbours, deleted values could return. And a replica
-   * that has aborted transactions for an accepted loss may also have changed batches outside of
-   * this range.
+   * compacted further or less far than their neighbours, deleted values could return. The same goes
+   * for neighbours that are back from a backup. And a replica that has aborted transactions for an
+   * accepted loss may also have changed batches outside of this range.
    */
   public boolean fits() {
     int damagedBytes = damage.endPosition() - damage.position();
@@ -133,7 +133,8 @@ public final class SegmentPatch {
     boolean isUncompacted =
         !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
     return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted || confirmsGap)
-        && !hasSubstituteMarkers;
+        && !hasSubstituteMarkers
+        && !(log.config().compacts() && log.integrity().hasOutdatedSegment());
   }
 
   /** Whether the source has given up records of this range, so that the patch restores not all. */

@@ -13,6 +13,7 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,31 @@ class CompactionStepsTest extends CompactedLogFixture {
     log = open(new OpenState(true, 3, 0, 3).with(log.integrity().manifest(), 0));
 
     assertThat(log.digests().takeComparisonDue()).isEqualTo(restored);
+  }
+
+  /** The later segment may have lost the tombstones for the values in the old one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noPatchFitsBesideASegmentFromBeforeACompaction(boolean restored) throws IOException {
+    segment("a", "a", "b");
+    Path file = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+    byte[] backup = disk.content(file);
+    compact(0);
+    segment("c");
+    log.close();
+    Path later = LogFileNames.file(DIRECTORY, 3, LogFileNames.LOG);
+    ByteBuffer copy = ByteBuffer.wrap(disk.content(later));
+    disk.lose(later);
+    if (restored) {
+      disk.put(file, backup);
+    }
+    log = open(new OpenState(true, 4, 0, 4).with(log.integrity().manifest(), 0));
+
+    SegmentPatch patch = log.integrity().patches().get(0);
+    patch.add(copy);
+
+    assertThat(patch.isComplete()).isTrue();
+    assertThat(patch.fits()).isEqualTo(!restored);
   }
 
   @Test

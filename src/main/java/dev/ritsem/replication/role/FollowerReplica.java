@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -402,7 +403,7 @@ public final class FollowerReplica implements ReplicaRole {
         log.id().topicPartition(),
         before.latestEpoch(),
         before.highWatermark());
-    truncate(() -> log.setAsideFrom(before.highWatermark()));
+    cut(before.highWatermark(), log::setAsideFrom);
   }
 
   private void truncate(FollowerFetchResponse.Diverging response) {
@@ -444,7 +445,7 @@ public final class FollowerReplica implements ReplicaRole {
             offset,
             leaderEpoch);
       }
-      truncateUncommitted(offset);
+      cut(offset, log::truncateTo);
       return;
     }
     OffsetRange committed = new OffsetRange(offset, before.highWatermark());
@@ -491,12 +492,13 @@ public final class FollowerReplica implements ReplicaRole {
     pause();
   }
 
-  private void truncateUncommitted(long offset) {
+  /** Removes uncommitted records; flushed ones only after the journal has released them. */
+  private void cut(long offset, LongConsumer removal) {
     if (offset < log.recoveryPoint() || log.integrity().isSuspect()) {
-      nextTruncation = () -> log.truncateTo(offset);
+      nextTruncation = () -> removal.accept(offset);
       truncate(() -> log.prepareTruncation(offset));
     } else {
-      truncate(() -> log.truncateTo(offset));
+      truncate(() -> removal.accept(offset));
     }
   }
 

@@ -171,6 +171,22 @@ class FollowerResponsesTest {
   }
 
   @Test
+  void flushedRecordsThatTheLeaderCannotVerifyAreReleasedBeforeTheyAreSetAside() {
+    commit(0);
+    log.appendAsLeader(Batches.of("uncommitted"), 0);
+    log.flush();
+
+    respond(new FollowerFetchResponse.Unverifiable(ID.topicId(), 0, EPOCH));
+    truncate();
+
+    assertThat(log.integrity().manifest().flushedOffset()).isOne();
+    assertThat(log.view().logEndOffset()).as("until that is journaled").isEqualTo(2);
+    truncate();
+    assertThat(log.view().logEndOffset()).isOne();
+    assertThat(log.integrity().takeAsideDirectories()).hasSize(1);
+  }
+
+  @Test
   void aCompactedLeaderThatContinuesAtTheHighWatermarkHasLostNothing() {
     following.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of("compact")));
     commit(0, 1);

@@ -295,7 +295,8 @@ public final class LogMove implements LogWork {
         position += read;
       }
       progress.put(file, position);
-      if (position == size) {
+      // A damaged file can be shorter than its segment.
+      if (position == size || position < end) {
         output.force();
       }
       return position - start;

@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -94,6 +95,27 @@ class LogMoveTest {
         CONFIG,
         clock,
         directory.stateOf(ID.topicPartition(), false));
+  }
+
+  @Test
+  void theRestOfACutSegmentSurvivesAPowerLossAfterTheMove() throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    values(RECORDS).forEach(value -> append(log, value));
+    Path segment = LogFileNames.file(log.directory(), 0, LogFileNames.LOG);
+    byte[] rest = Arrays.copyOf(disk.content(segment), 500);
+    disk.put(segment, rest);
+    LogMove move = new LogMove(disk, log, both.get(0), both.get(1));
+    log.close();
+
+    move.complete();
+
+    Path moved = both.get(1).pathOf(ID.topicPartition()).resolve(segment.getFileName());
+    for (int seed = 0; seed < 10; seed++) {
+      SimulatedDisk crashed = disk.copy();
+      crashed.crash(Seeds.random(seed));
+      assertThat(crashed.content(moved)).isEqualTo(rest);
+    }
   }
 
   @Test

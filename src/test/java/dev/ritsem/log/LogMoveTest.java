@@ -111,11 +111,7 @@ class LogMoveTest {
     move.complete();
 
     Path moved = both.get(1).pathOf(ID.topicPartition()).resolve(segment.getFileName());
-    for (int seed = 0; seed < 10; seed++) {
-      SimulatedDisk crashed = disk.copy();
-      crashed.crash(Seeds.random(seed));
-      assertThat(crashed.content(moved)).isEqualTo(rest);
-    }
+    assertThat(disk.durableCopy().content(moved)).isEqualTo(rest);
   }
 
   @Test

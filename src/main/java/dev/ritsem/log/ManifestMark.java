@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * records, so it exposes an old copy of the journal, whose checksums are all valid. Kafka ignores
  * it. For the log's writer.
  */
-final class ManifestMark {
+public final class ManifestMark {
   static final String SUFFIX = ".journaled";
 
   private static final Logger LOG = LoggerFactory.getLogger(ManifestMark.class);
@@ -79,6 +79,16 @@ final class ManifestMark {
                 .distinct()
                 .toList();
     return ids.size() == 1 ? Optional.of(TopicId.parse(ids.get(0))) : Optional.empty();
+  }
+
+  /** Whether a directory has the very log that a manifest was journaled for. Blocks. */
+  public static boolean isIn(Disk disk, Path directory, LogManifest journaled) throws IOException {
+    return disk.exists(directory)
+        && disk.list(directory).stream()
+            .map(entry -> NAME.matcher(entry.name()))
+            .anyMatch(
+                fields ->
+                    fields.matches() && Long.parseLong(fields.group(1)) == journaled.generation());
   }
 
   /** Whether the directory now belongs to another topic. Any thread; mostly one system call. */

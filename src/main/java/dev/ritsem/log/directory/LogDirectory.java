@@ -4,7 +4,9 @@ import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.ClosedLogs;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogMove;
+import dev.ritsem.log.ManifestMark;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.StoredTopicId;
@@ -308,7 +310,21 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** Whether files of a partition were set aside, and are still kept. */
   public boolean hasStrayOf(TopicIdPartition id) {
-    return strays.contains(id);
+    return !strays.of(id).isEmpty();
+  }
+
+  /** Whether the log that a manifest describes was set aside as a whole. Blocks. */
+  public boolean hasSetAside(TopicIdPartition id, LogManifest journaled) {
+    try {
+      for (Path stray : strays.of(id)) {
+        if (ManifestMark.isIn(disk, stray, journaled)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw new LogIoException("inspect the stray partitions in", path(), e);
+    }
   }
 
   /** Treats the records that a truncation has set aside as a stray partition. */

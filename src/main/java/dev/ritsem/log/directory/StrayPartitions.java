@@ -11,6 +11,7 @@ import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -85,16 +86,18 @@ public final class StrayPartitions {
     }
   }
 
-  /** Whether files of a partition were set aside, and are still kept. */
-  boolean contains(TopicIdPartition id) {
+  /** The directories with files of a partition that were set aside, and are still kept. */
+  List<Path> of(TopicIdPartition id) {
     synchronized (removable) {
       return removable.entrySet().stream()
-          .anyMatch(
+          .filter(
               stray ->
                   stray
                       .getKey()
                       .endsWith(
-                          LogFileNames.strayDirectory(id, Long.toHexString(stray.getValue()))));
+                          LogFileNames.strayDirectory(id, Long.toHexString(stray.getValue()))))
+          .map(Map.Entry::getKey)
+          .toList();
     }
   }
 

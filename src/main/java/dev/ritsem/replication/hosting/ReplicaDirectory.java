@@ -358,12 +358,7 @@ final class ReplicaDirectory implements LogHome {
             ? OpenState.UNKNOWN.with(
                 LogManifest.EMPTY.withGeneration(manifest.generation()), leaderEpoch)
             : state.with(manifest, leaderEpoch);
-    // An old metadata image can still assign a replica that was moved away and set aside.
-    boolean wasStray =
-        failedLog == null
-            && !directory.checkpoints().hasLost(id.topicPartition())
-            && directory.hasStrayOf(id)
-            && !isThere(directory.pathOf(id.topicPartition()));
+    boolean wasStray = failedLog == null && wasSetAside(id, manifest);
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
@@ -387,6 +382,17 @@ final class ReplicaDirectory implements LogHome {
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  /**
+   * An old metadata image can still assign a replica that was moved away or deleted. A later topic
+   * of its name may have left checkpoints and a directory since.
+   */
+  private boolean wasSetAside(TopicIdPartition id, LogManifest manifest) {
+    return directory.hasSetAside(id, manifest)
+        || (directory.hasStrayOf(id)
+            && !directory.checkpoints().hasLost(id.topicPartition())
+            && !isThere(directory.pathOf(id.topicPartition())));
   }
 
   /** Compares a log that was just opened with what the replica had before. */

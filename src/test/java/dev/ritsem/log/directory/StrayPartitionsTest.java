@@ -56,11 +56,11 @@ class StrayPartitionsTest {
     StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
     strays.setAside(ID, DATA.resolve("orders-0"));
 
-    assertThat(strays.contains(ID)).isTrue();
-    assertThat(strays.contains(new TopicIdPartition(ID.topicId(), "orders", 1))).isFalse();
+    assertThat(strays.of(ID)).hasSize(1);
+    assertThat(strays.of(new TopicIdPartition(ID.topicId(), "orders", 1))).isEmpty();
 
     strays.removeExpired(0);
-    assertThat(strays.contains(ID)).isFalse();
+    assertThat(strays.of(ID)).isEmpty();
   }
 
   @Test

@@ -55,6 +55,9 @@ public final class SegmentPatch {
   private int bytes;
   private boolean hasGaps;
 
+  /** Whether the last collected batch follows a gap, which may be one of deleted records. */
+  private boolean endsAfterGap;
+
   /** Whether a gap that was taken for the sign of a cut file is real, and the file complete. */
   private boolean confirmsGap;
 
@@ -93,6 +96,7 @@ public final class SegmentPatch {
     endOffset = damage.offsets().from();
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
+    endsAfterGap = false;
     confirmsGap = false;
     beforeEnclosed = null;
     skipsDeleted = nextOffset > endOffset;
@@ -173,6 +177,7 @@ public final class SegmentPatch {
         boolean hasNoTime = batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP;
         hasSubstituteMarkers |= batch.isControl() && hasNoTime;
         copiesLoss |= hasNoTime && (batch.isControl() || batch.isEmpty());
+        endsAfterGap = batch.baseOffset() > endOffset;
         endOffset = batch.nextOffset();
         nextOffset = endOffset;
         at += batch.sizeInBytes();
@@ -424,7 +429,7 @@ public final class SegmentPatch {
         disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))
             .close();
       }
-      if (hasGaps || (skipsDeleted && damage.endPosition() == segment.sizeInBytes())) {
+      if (hasGaps || (endsAfterGap && damage.endPosition() == segment.sizeInBytes())) {
         log.cleaning().markGapsOf(segment);
       }
       deleteIndexes(segment);

@@ -200,6 +200,23 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.integrity().damage()).isEmpty();
   }
 
+  /** The mark weakens later checks. */
+  @Test
+  void aRepairWhoseBatchesConfirmEachOtherLeavesNoMark() throws IOException {
+    copy(0, 0, 1, 2);
+    log.advanceHighWatermark(3);
+    log.deleteRecordsBefore(1);
+    byte[] bytes = disk.content(SEGMENT);
+    Arrays.fill(bytes, (byte) 1);
+    disk.put(SEGMENT, bytes);
+    verify();
+
+    repairWith(1, 2);
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(hasMark()).isFalse();
+  }
+
   @Test
   void aSealedSegmentOfKafkaKeepsItsLastGapThroughARepair() throws IOException {
     copy(0, 0, 1, 2, 5);

@@ -5,7 +5,6 @@ import dev.ritsem.log.producer.ProducerStates;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * What {@link LogLoader} found and repaired.
@@ -45,24 +44,34 @@ record LoadedLog(
 
   /** A copy from before a compaction is valid in itself, and only larger than it should be. */
   private boolean hasGrownSegment() {
-    return grownSegments().findAny().isPresent();
-  }
-
-  /** Whether such a copy has taken the place of an intact segment. A repair can enlarge others. */
-  boolean hasOutdatedSegment() {
-    return grownSegments()
-        .anyMatch(one -> !state.manifest().damagedSegments().contains(one.baseOffset()));
-  }
-
-  private Stream<Segment> grownSegments() {
     Map<Long, Integer> sealedBytes = new HashMap<>();
     state
         .manifest()
         .segments()
         .forEach(one -> sealedBytes.put(one.baseOffset(), one.sizeInBytes()));
     return segments.stream()
-        .filter(
+        .anyMatch(
             one ->
                 one.sizeInBytes() > sealedBytes.getOrDefault(one.baseOffset(), Integer.MAX_VALUE));
+  }
+
+  /**
+   * Whether such a copy has taken the place of an intact segment. A repair can enlarge a damaged
+   * one, and a merge that the journal has missed also moves the end.
+   */
+  boolean hasOutdatedSegment() {
+    Map<Long, Segment> byBaseOffset = new HashMap<>();
+    segments.forEach(one -> byBaseOffset.put(one.baseOffset(), one));
+    LogManifest manifest = state.manifest();
+    for (SealedSegment sealed : manifest.segments()) {
+      Segment found = byBaseOffset.get(sealed.baseOffset());
+      if (found != null
+          && found.sizeInBytes() > sealed.sizeInBytes()
+          && byBaseOffset.containsKey(sealed.endOffset())
+          && !manifest.damagedSegments().contains(sealed.baseOffset())) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -81,6 +81,20 @@ class CompactionStepsTest extends CompactedLogFixture {
   }
 
   @Test
+  void aMergeThatTheJournalHasMissedIsNoOldCopy() {
+    segment("a");
+    segment("b");
+    LogManifest beforeMerge = log.integrity().manifest();
+    compact(0);
+    log.close();
+
+    log = open(new OpenState(true, 2, 0, 2).with(beforeMerge, 0));
+
+    assertThat(log.published().segmentCount()).isEqualTo(2);
+    assertThat(log.integrity().hasOutdatedSegment()).isFalse();
+  }
+
+  @Test
   void aSegmentThatWasFoundMissingIsNoGapAfterTheJournalIsLost() {
     segment("a");
     segment("b");

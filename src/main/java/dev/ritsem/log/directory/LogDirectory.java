@@ -313,7 +313,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     return !strays.of(id).isEmpty();
   }
 
-  /** Whether the log that a manifest describes was set aside as a whole. Blocks. */
+  /** Whether the log that a manifest describes is known to be set aside as a whole. Blocks. */
   public boolean hasSetAside(TopicIdPartition id, LogManifest journaled) {
     try {
       for (Path stray : strays.of(id)) {
@@ -323,7 +323,8 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       }
       return false;
     } catch (IOException e) {
-      throw new LogIoException("inspect the stray partitions in", path(), e);
+      LOG.warn("{}: cannot read the stray directories of {}", path(), id.topicPartition(), e);
+      return false;
     }
   }
 

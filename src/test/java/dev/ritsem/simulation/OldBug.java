@@ -164,7 +164,7 @@ enum OldBug {
       "OneIntactCopyRemains|LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
       new SourceEdit(
           "log.LogLoader",
-          "ManifestCheck.of(disk, directory, state.manifest(), found, expected(found), setAside)",
+          "ManifestCheck.of(\n            disk, directory, state.manifest(), found, expected(files, found), setAside)",
           "found")),
 
   /**

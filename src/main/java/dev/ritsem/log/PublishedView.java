@@ -228,7 +228,16 @@ record PublishedView(
    */
   private boolean confirmsGap(int index, long offset, long nextBatch) throws IOException {
     long from = Math.max(offset, segments.get(index).baseOffset());
-    return nextBatch <= from || new VerifiedPrefetch(this, index).confirmsGapAt(from);
+    SegmentHealth health = segments.get(index).health();
+    if (nextBatch <= from
+        || (!health.isSuspect() && source.readAheads().isConfirmedGap(from, nextBatch))) {
+      return true;
+    }
+    boolean isGap = new VerifiedPrefetch(this, index).confirmsGapAt(from);
+    if (isGap) {
+      source.readAheads().addConfirmedGap(from, nextBatch, health);
+    }
+    return isGap;
   }
 
   /**

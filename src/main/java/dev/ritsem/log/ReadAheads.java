@@ -43,6 +43,10 @@ final class ReadAheads {
 
   private final Clock clock;
   private final List<Range> kept = new ArrayList<>(0);
+
+  /** Offsets without records, between batches that were verified. */
+  private final List<Range> gaps = new ArrayList<>(0);
+
   private volatile @Nullable Period period;
 
   ReadAheads(Clock clock) {
@@ -75,6 +79,7 @@ final class ReadAheads {
   synchronized void truncated() {
     period = null;
     kept.clear();
+    gaps.clear();
   }
 
   /** The end of the verified records from an offset on; the offset itself if there are none. */
@@ -89,14 +94,26 @@ final class ReadAheads {
   }
 
   synchronized void add(long fromOffset, long toOffset, SegmentHealth segment) {
-    if (fromOffset == toOffset) {
-      return;
+    if (fromOffset != toOffset) {
+      add(kept, fromOffset, toOffset, segment);
     }
+  }
+
+  synchronized boolean isConfirmedGap(long fromOffset, long toOffset) {
     long now = clock.nanoTime();
-    kept.removeIf(range -> !range.covers(range.fromOffset(), now));
-    if (kept.size() == KEPT_MAX) {
-      kept.remove(0);
+    return gaps.stream().anyMatch(gap -> gap.covers(fromOffset, now) && toOffset <= gap.toOffset());
+  }
+
+  synchronized void addConfirmedGap(long fromOffset, long toOffset, SegmentHealth segment) {
+    add(gaps, fromOffset, toOffset, segment);
+  }
+
+  private void add(List<Range> ranges, long fromOffset, long toOffset, SegmentHealth segment) {
+    long now = clock.nanoTime();
+    ranges.removeIf(range -> !range.covers(range.fromOffset(), now));
+    if (ranges.size() == KEPT_MAX) {
+      ranges.remove(0);
     }
-    kept.add(new Range(fromOffset, toOffset, segment, now));
+    ranges.add(new Range(fromOffset, toOffset, segment, now));
   }
 }

@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.FileLockedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -48,6 +49,8 @@ public final class SimulatedDisk implements Disk {
   private final Set<Path> unforcedNames = new HashSet<>();
 
   private Runnable beforeChange = () -> {};
+  private long bytesRead;
+  private Predicate<Path> isDenied = file -> false;
   private LongSupplier nowMs = () -> 0;
   private int generation;
   private long bytesUntilFull = Long.MAX_VALUE;
@@ -231,7 +234,15 @@ public final class SimulatedDisk implements Disk {
     refusesOpen = refuse;
   }
 
-  private void checkHandles(Path file) throws IOException {
+  /** The files that cannot be opened, as after a wrong change of their permissions. */
+  public synchronized void denyAccess(Predicate<Path> toFile) {
+    isDenied = toFile;
+  }
+
+  private void checkOpenable(Path file) throws IOException {
+    if (isDenied.test(file)) {
+      throw new AccessDeniedException(file.toString());
+    }
     if (refusesOpen) {
       throw new FileSystemException(file.toString(), null, "Too many open files");
     }
@@ -240,6 +251,10 @@ public final class SimulatedDisk implements Disk {
   /** How often a file or directory was forced. */
   public synchronized int forces() {
     return forces;
+  }
+
+  synchronized long bytesRead() {
+    return bytesRead;
   }
 
   /** How many files are open. */
@@ -363,7 +378,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized DiskFile open(Path file) throws IOException {
-    checkHandles(file);
+    checkOpenable(file);
     if (!directories.contains(file.getParent())) {
       throw new NoSuchFileException(file.toString());
     }
@@ -382,7 +397,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized DiskFile openForReading(Path file) throws IOException {
-    checkHandles(file);
+    checkOpenable(file);
     Inode inode = inode(file);
     openFiles++;
     return new OpenFile(file, inode, generation);
@@ -600,6 +615,7 @@ public final class SimulatedDisk implements Disk {
           throw new IOException("Input/output error");
         }
         target.put(inode.written, Math.min(at, inode.size), count);
+        bytesRead += count;
         return count;
       }
     }

@@ -96,6 +96,7 @@ public final class SegmentPatch {
     endOffset = damage.offsets().from();
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
+    hasGaps = false;
     endsAfterGap = false;
     confirmsGap = false;
     beforeEnclosed = null;

@@ -347,6 +347,19 @@ class SegmentPatchTest extends LogFixture {
   }
 
   @Test
+  void theGapsOfADiscardedCopyDoNotMarkTheLog() throws IOException {
+    log.close();
+    disk.put(DIRECTORY.resolve("9-1" + PurgeMarkFile.SUFFIX), new byte[0]);
+    log = open(new OpenState(true, 11, 0, 11).with(log.integrity().manifest(), 0));
+    SegmentPatch patch = damage(2, 4, 6);
+    add(patch, batch(4));
+
+    apply(log.integrity().discard(List.of(patch)).get(0));
+
+    assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(GapMark.SUFFIX));
+  }
+
+  @Test
   void aPatchIsCurrentWhileItsLogHasTheDamage() throws IOException {
     SegmentPatch patch = damage(2);
     assertThat(patch.isCurrent(log)).isTrue();

@@ -69,6 +69,9 @@ public final class SegmentPatch {
   /** The part of the damage before the last batch of {@link #readEnclosed}; null without one. */
   private @Nullable Damage beforeEnclosed;
 
+  /** Whether the patch has the size of the damage only if the guess for a lost end was right. */
+  private boolean guessesSize;
+
   /** Whether the batches were written for an accepted loss on another replica. */
   private boolean hasSubstituteMarkers;
 
@@ -134,10 +137,11 @@ public final class SegmentPatch {
    */
   public boolean fits() {
     int damagedBytes = damage.endPosition() - damage.position();
+    boolean hasSameSize = bytes == damagedBytes && !(log.config().compacts() && guessesSize);
     // A larger patch shows that this log was compacted once, whatever the topic's policy is now.
     boolean isUncompacted =
         !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
-    return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted || confirmsGap)
+    return (hasSameSize || damage.offsets().size() == 0 || isUncompacted || confirmsGap)
         && !hasSubstituteMarkers
         && !(log.config().compacts() && log.integrity().hasOutdatedSegment());
   }
@@ -190,7 +194,20 @@ public final class SegmentPatch {
       nextOffset = damage.offsets().to();
     }
     confirmsGap = hasGaps && isComplete() && repeatsEndOfFile();
+    guessesSize = isComplete() && endsInPlaceholder() && !restoresChecksum();
     return nextOffset > offsetBefore;
+  }
+
+  /** Whether the damage includes a lost end of unknown size, which counts as one empty batch. */
+  private boolean endsInPlaceholder() {
+    if (segment.isSizeKnown() || damage.endPosition() != segment.sizeInBytes()) {
+      return false;
+    }
+    try {
+      return segment.file().sizeOnDisk() + ManifestCheck.UNKNOWN_BYTES == segment.sizeInBytes();
+    } catch (IOException e) {
+      throw new LogIoException("inspect", segment.file().path(), e);
+    }
   }
 
   /** Whether the damage has just the headers of this patch, apart from a supposedly lost end. */

@@ -109,6 +109,28 @@ class CompactionStepsTest extends CompactedLogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
   }
 
+  /** The lost segment may have had a tombstone that the other replica has purged. */
+  @Test
+  void anEmptyBatchDoesNotFitInPlaceOfASegmentOfUnknownSize() throws IOException {
+    segment("a");
+    segment("a");
+    segment("c");
+    log.close();
+    disk.lose(LogFileNames.file(DIRECTORY, 1, LogFileNames.LOG));
+    OpenState closed = new OpenState(true, 3, 0, 3);
+    open(closed.with(log.integrity().manifest(), 0)).close();
+    log = open(closed.with(LogManifest.lost(0), 0));
+    log.integrity().patches().get(0).skipRest(List.of());
+    byte[] emptyBatch =
+        disk.content(LogFileNames.file(DIRECTORY, 1, ".patch" + LogFileNames.TEMPORARY));
+
+    SegmentPatch patch = log.integrity().patches().get(0);
+    patch.add(ByteBuffer.wrap(emptyBatch));
+
+    assertThat(patch.isComplete()).isTrue();
+    assertThat(patch.fits()).isFalse();
+  }
+
   @Test
   void anAbortedValueDoesNotReplaceTheCommittedOne() {
     segment("a");

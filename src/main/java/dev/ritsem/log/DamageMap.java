@@ -170,7 +170,8 @@ final class DamageMap {
     boolean followsDamage = run.position() > (before == null ? 0 : before.endPosition());
     boolean precedesDamage =
         run.endPosition() < (after == null ? bounds.sizeInBytes() : after.position());
-    boolean followsGap = run.baseOffset() > (before == null ? segmentBase : before.nextOffset());
+    long expectedOffset = before == null ? segmentBase : before.nextOffset();
+    boolean followsGap = run.baseOffset() > Math.max(expectedOffset, bounds.logStartOffset());
     boolean precedesGap = after != null && run.nextOffset() < after.baseOffset();
     return followsDamage != precedesDamage && (followsDamage ? precedesGap : followsGap);
   }

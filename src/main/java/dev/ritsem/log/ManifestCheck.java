@@ -370,6 +370,7 @@ final class ManifestCheck {
             endOffset,
             expected.epochs(),
             expected.compacted() && segment.mayHaveGaps())
+        .withLogStartOffset(manifest.logStartOffset())
         .withBatchBytesMax(expected.batchBytesMax());
   }
 

@@ -466,6 +466,7 @@ record PublishedView(
                 endOffset,
                 KnownEpochs.certain(epochs),
                 config.compacts() && segments.get(index).mayHaveGaps())
+            .withLogStartOffset(logStartOffset)
             .withBatchBytesMax(config.batchBytesMax()));
   }
 

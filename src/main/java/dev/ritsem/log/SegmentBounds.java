@@ -6,6 +6,7 @@ import dev.ritsem.record.RecordBatch;
  * What is known about the batches of a segment, apart from the bytes of its file.
  *
  * @param sizeInBytes the size that the file should have
+ * @param logStartOffset a repair leaves out the batches below it; 0 if it is not known
  * @param endOffset no batch ends after it; {@link #OPEN_END} if the end is to be found
  * @param keptOffset a batch ended at this offset, and all before it were flushed or committed
  * @param compacted whether gaps between the offsets of batches are usual
@@ -14,6 +15,7 @@ import dev.ritsem.record.RecordBatch;
  */
 record SegmentBounds(
     int sizeInBytes,
+    long logStartOffset,
     long endOffset,
     long keptOffset,
     KnownEpochs epochs,
@@ -31,6 +33,7 @@ record SegmentBounds(
       int batchBytesMax) {
     this(
         sizeInBytes,
+        /* logStartOffset= */ 0,
         endOffset,
         keptOffset,
         epochs,
@@ -50,6 +53,11 @@ record SegmentBounds(
     return with(endOffset, compacted, bytes);
   }
 
+  SegmentBounds withLogStartOffset(long offset) {
+    return new SegmentBounds(
+        sizeInBytes, offset, endOffset, keptOffset, epochs, compacted, batchBytesMax, endsLog);
+  }
+
   SegmentBounds endingAtKeptOffset() {
     return with(keptOffset, compacted, batchBytesMax);
   }
@@ -59,7 +67,8 @@ record SegmentBounds(
   }
 
   private SegmentBounds with(long end, boolean hasGaps, int batchBytes) {
-    return new SegmentBounds(sizeInBytes, end, keptOffset, epochs, hasGaps, batchBytes, endsLog);
+    return new SegmentBounds(
+        sizeInBytes, logStartOffset, end, keptOffset, epochs, hasGaps, batchBytes, endsLog);
   }
 
   /** Whether a batch can be in the segment with this base offset. Its checksum is not read. */

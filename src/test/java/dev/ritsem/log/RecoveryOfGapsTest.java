@@ -218,6 +218,22 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   @Test
+  void aGapOfDeletedRecordsIsNoSignOfDamageAfterATornWrite() throws IOException {
+    copy(0, 0, 1, 2, 3, 4);
+    log.advanceHighWatermark(4);
+    log.deleteRecordsBefore(1);
+    LogManifest manifest = log.integrity().manifest();
+    disk.killProcess();
+    byte[] bytes = disk.content(SEGMENT);
+    disk.put(SEGMENT, Arrays.copyOfRange(bytes, bytes.length / 5, bytes.length - 5));
+
+    log = open(new OpenState(false, 0, 1, 2).with(manifest, 1));
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(log.view().logEndOffset()).isEqualTo(4);
+  }
+
+  @Test
   void aSealedSegmentOfKafkaKeepsItsLastGapThroughARepair() throws IOException {
     copy(0, 0, 1, 2, 5);
     log.roll();

@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The records that were taken out of a log and may be the last copy. They are kept beside the log,
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * because the other replicas have contradicted it. Thread-safe; blocks.
  */
 final class SetAsideRecords {
+  private static final Logger LOG = LoggerFactory.getLogger(SetAsideRecords.class);
+
   /** Marks the directory of a recovery, and tells an operator what it is. */
   private static final String RECOVERY_NOTE = "cut-by-recovery.txt";
 
@@ -36,6 +41,7 @@ final class SetAsideRecords {
   private final List<Path> created = new ArrayList<>();
   private @Nullable Path ofRecovery;
   private @Nullable List<CutFile> cutFiles;
+  private boolean hasUnreadableFile;
 
   private record CutFile(Path path, List<BatchRun> runs) {}
 
@@ -141,13 +147,18 @@ final class SetAsideRecords {
    * @return no bytes if no file has the offset
    */
   synchronized ByteBuffer read(long offset, int maxBytes) throws IOException {
-    if (cutFiles == null) {
+    if (cutFiles == null || hasUnreadableFile) {
+      hasUnreadableFile = false;
       cutFiles = findCutFiles();
     }
     for (CutFile file : cutFiles) {
       for (BatchRun run : file.runs()) {
         if (run.baseOffset() <= offset && offset < run.nextOffset() && disk.exists(file.path())) {
-          return read(file.path(), run, offset, maxBytes);
+          try {
+            return read(file.path(), run, offset, maxBytes);
+          } catch (IOException e) {
+            skipUnreadable(file.path(), e);
+          }
         }
       }
     }
@@ -175,17 +186,39 @@ final class SetAsideRecords {
     String topicId = name.substring(name.lastIndexOf('.'), name.lastIndexOf('-'));
     List<CutFile> found = new ArrayList<>();
     for (Disk.Entry entry : disk.list(logDirectory)) {
-      if (entry.name().contains("-" + id.partition() + topicId)
-          && disk.exists(entry.path().resolve(RECOVERY_NOTE))) {
-        for (Disk.Entry file : disk.list(entry.path())) {
-          if (file.name().endsWith(LogFileNames.LOG)) {
-            found.add(new CutFile(file.path(), intactRuns(file)));
-          }
-        }
+      if (entry.name().contains("-" + id.partition() + topicId)) {
+        addCutFiles(entry.path(), found);
       }
     }
     found.sort(Comparator.comparing(CutFile::path).reversed());
     return found;
+  }
+
+  private void addCutFiles(Path stray, List<CutFile> found) throws IOException {
+    List<Disk.Entry> files = List.of();
+    try {
+      files = disk.exists(stray.resolve(RECOVERY_NOTE)) ? disk.list(stray) : files;
+    } catch (IOException e) {
+      skipUnreadable(stray, e);
+    }
+    for (Disk.Entry file : files) {
+      try {
+        if (file.name().endsWith(LogFileNames.LOG)) {
+          found.add(new CutFile(file.path(), intactRuns(file)));
+        }
+      } catch (IOException e) {
+        skipUnreadable(file.path(), e);
+      }
+    }
+  }
+
+  /** One unreadable file must not keep a repair from its other sources. */
+  private void skipUnreadable(Path path, IOException failure) throws IOException {
+    hasUnreadableFile = true;
+    if (FileFaults.isPassing(failure)) {
+      throw failure;
+    }
+    LOG.warn("{}: cannot be used for a repair: {}", path, FileFaults.explain(failure));
   }
 
   private List<BatchRun> intactRuns(Disk.Entry entry) throws IOException {

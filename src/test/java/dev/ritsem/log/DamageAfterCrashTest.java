@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,6 +256,26 @@ class DamageAfterCrashTest extends TwinLogFixture {
     assertThat(log.integrity().readSetAside(1, 1).remaining()).as("it was zeroed").isZero();
     for (long offset = 8; offset < RECORDS; offset++) {
       assertThat(log.integrity().readSetAside(offset, 1)).isEqualTo(fromTwin(offset));
+    }
+  }
+
+  @Test
+  void aCutFileThatCannotBeOpenedIsNoSourceUntilItCan() throws IOException {
+    byte[] zeroed = disk.content(segments().get(0));
+    Arrays.fill(zeroed, 0, 512, (byte) 0);
+    disk.killProcess();
+    disk.put(segments().get(0), zeroed);
+    log = open(OpenState.UNKNOWN);
+    Predicate<Path> firstCutFile =
+        file -> !file.startsWith(DIRECTORY) && file.endsWith(LogFileNames.of(0, LogFileNames.LOG));
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      disk.denyAccess(firstCutFile);
+      assertThat(log.integrity().readSetAside(8, 1).remaining()).isZero();
+      assertThat(log.integrity().readSetAside(RECORDS - 1, 1)).isEqualTo(fromTwin(RECORDS - 1));
+
+      disk.denyAccess(file -> false);
+      assertThat(log.integrity().readSetAside(8, 1)).isEqualTo(fromTwin(8));
     }
   }
 

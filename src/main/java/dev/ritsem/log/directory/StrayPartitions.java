@@ -7,6 +7,7 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,8 +50,20 @@ public final class StrayPartitions {
     for (Disk.Entry entry : disk.list(logDirectory)) {
       if (entry.directory() && isStray(entry.name())) {
         LOG.warn("{}: ignoring stray partition", entry.path());
-        add(entry.path());
+        addIfReadable(entry.path());
       }
+    }
+  }
+
+  private void addIfReadable(Path stray) throws IOException {
+    try {
+      add(stray);
+    } catch (IOException e) {
+      if (FileFaults.isPassing(e)) {
+        throw e;
+      }
+      LOG.warn(
+          "{}: will not be deleted, because it cannot be read: {}", stray, FileFaults.explain(e));
     }
   }
 

@@ -64,6 +64,16 @@ class StrayPartitionsTest {
   }
 
   @Test
+  void aStrayThatCannotBeReadStays() throws IOException {
+    Path stray = new StrayPartitions(disk, DATA, clock).setAside(ID, DATA.resolve("orders-0"));
+    disk.denyAccess(file -> file.startsWith(stray));
+
+    new StrayPartitions(disk, DATA, clock).removeExpired(0);
+
+    assertThat(disk.filesBelow(stray)).isNotEmpty();
+  }
+
+  @Test
   void onlyDirectoriesThatRitsemHasSetAsideAreRemoved() throws IOException {
     Path ofKafka = DATA.resolve(LogFileNames.strayDirectory(ID, ""));
     disk.rename(DATA.resolve("orders-0"), ofKafka);

@@ -29,8 +29,6 @@ final class SegmentVerifier {
   /** Whether offsets are missing before the last batch, so that its base offset may be wrong. */
   private boolean isAfterGap;
 
-  private int gaps;
-
   SegmentVerifier(Segment segment, SegmentBounds bounds) {
     this.segment = segment;
     this.bounds = bounds;
@@ -143,15 +141,11 @@ final class SegmentVerifier {
   }
 
   /**
-   * Whether the offsets of the window that was just verified are right. Only a batch between two
-   * gaps can have moved, but damage may hide one of them. May read all headers of the segment.
+   * Whether the offsets of the window that was just verified are right. Where gaps are usual, a
+   * batch can move without contradicting a neighbor. May read all headers of the segment.
    */
   boolean confirmsOffsets(DiskFile file, int from) throws IOException {
-    boolean endsWithGap = isDone() && nextOffset < bounds.endOffset();
-    boolean mayHaveMoved =
-        bounds.compacted()
-            && (gaps > (endsWithGap ? 0 : 1) || !segment.health().damage().isEmpty());
-    return !mayHaveMoved || segment.mayHaveHeaders(file, from, position);
+    return !bounds.compacted() || segment.mayHaveHeaders(file, from, position);
   }
 
   /** Whether all batches up to a position are intact. */
@@ -165,7 +159,6 @@ final class SegmentVerifier {
       }
       RecordBatch batch = batches.batch();
       isAfterGap = batch.baseOffset() > nextOffset;
-      gaps += isAfterGap ? 1 : 0;
       checksum = Segment.checksumAfter(checksum, batch);
       position = batches.endPosition();
       nextOffset = batch.nextOffset();

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A compacted segment of 8 MB, with a batch at every tenth offset. */
 class OffsetsBetweenGapsTest extends CompactedLogFixture {
@@ -46,6 +48,16 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
 
     assertThatThrownBy(() -> read(1)).hasMessageContaining("damaged");
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 10 * LAST + 1));
+  }
+
+  /** It closes one of its gaps, and the other may lie beyond what the read verifies. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 19})
+  void aBatchThatHasMovedUpToItsNeighborIsNotServed(long baseOffset) throws IOException {
+    disk.put(
+        SEGMENT, ByteBuffer.wrap(disk.content(SEGMENT)).putLong(batchBytes, baseOffset).array());
+
+    assertThatThrownBy(() -> read(1)).hasMessageContaining("damaged");
   }
 
   @Test

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The view that a log's writer publishes after each change: the offsets, the segments, and the
@@ -55,9 +54,6 @@ record PublishedView(
 
   private static final int PREFETCH_BYTES_MIN = 64 << 10;
   private static final int PREFETCH_BYTES_MAX = 8 << 20;
-
-  /** What one read may verify itself, usually on an event loop. */
-  private static final int UNPREFETCHED_BYTES_MAX = 1 << 20;
 
   /**
    * The state that all views of a log share.
@@ -152,7 +148,7 @@ record PublishedView(
         throw damaged(segment.baseOffset(), endOffsetOf(index));
       }
       try {
-        LogRead found = readSegment(index, offset, maxBytes, atLeastOneBatch, end);
+        LogRead found = new SegmentRead(this, index, offset, maxBytes, atLeastOneBatch).upTo(end);
         if (found != null) {
           return found;
         }
@@ -168,163 +164,6 @@ record PublishedView(
       }
     }
     return LogRead.empty(offset);
-  }
-
-  /** Reads from one segment; null if it holds nothing at or after the offset. */
-  private @Nullable LogRead readSegment(
-      int index, long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset)
-      throws IOException {
-    Segment segment = segments.get(index);
-    Damage damage = segment.health().damageFrom(offset);
-    if (damage != null
-        && damage.offsets().from() <= Math.max(offset, segment.baseOffset())
-        && damage.offsets().size() > 0) {
-      throw damaged(damage.offsets().from(), damage.offsets().to());
-    }
-    int limit = damage == null ? bytesOf(index) : Math.min(bytesOf(index), damage.position());
-    DiskFile file = open(index);
-    LogRead read = null;
-    try {
-      int start = position(index, file, offset, limit);
-      if (start == SegmentLookup.NOT_FOUND) {
-        if (segment.health().isSuspect()
-            || damage != null
-            || !confirmsGap(index, offset, endOffsetOf(index))) {
-          throw damaged(offset, endOffsetOf(index));
-        }
-        return null;
-      }
-      long baseOffset = offset == tailOffset ? offset : SegmentLookup.baseOffset(file, start);
-      // An earlier batch may only seem to contain the offset, so it is verified from its start.
-      long first = Math.min(offset, baseOffset);
-      long verified =
-          verifiedEnd(index, file, Math.max(first, segment.baseOffset()), maxBytes, upToOffset);
-      if (verified <= offset
-          || baseOffset >= endOffsetOf(index)
-          || !confirmsGap(index, offset, baseOffset)) {
-        segment.health().suspect();
-        throw damaged(offset, endOffsetOf(index));
-      }
-      long end = Math.min(endOffsetOf(index), verified);
-      if (end < endOffsetOf(index)) {
-        int endPosition = position(index, file, end, limit);
-        if (endPosition == SegmentLookup.NOT_FOUND && segment.health().isSuspect()) {
-          throw damaged(offset, endOffsetOf(index));
-        }
-        limit = endPosition == SegmentLookup.NOT_FOUND ? limit : endPosition;
-      }
-      read = slice(segment, file, offset, start, limit, maxBytes, atLeastOneBatch, end);
-      return read;
-    } finally {
-      if (read == null || read.isEmpty()) {
-        segment.file().release();
-      }
-    }
-  }
-
-  /**
-   * Whether a reader may pass over the offsets before the next batch. A damaged header looks like a
-   * gap, also among records that are fresh or were verified a moment ago.
-   */
-  private boolean confirmsGap(int index, long offset, long nextBatch) throws IOException {
-    long from = Math.max(offset, segments.get(index).baseOffset());
-    SegmentHealth health = segments.get(index).health();
-    if (nextBatch <= from
-        || (!health.isSuspect() && source.readAheads().isConfirmedGap(from, nextBatch))) {
-      return true;
-    }
-    boolean isGap = new VerifiedPrefetch(this, index).confirmsGapAt(from);
-    if (isGap) {
-      source.readAheads().addConfirmedGap(from, nextBatch, health);
-    }
-    return isGap;
-  }
-
-  /**
-   * How far a reader can trust the records. Usually they are fresh, or were prefetched. Otherwise,
-   * or in a suspect segment, they are verified here, and so are those that were appended while the
-   * reader waited.
-   */
-  private long verifiedEnd(int index, DiskFile file, long offset, int maxBytes, long upToOffset)
-      throws IOException {
-    if (offset >= upToOffset || (isRecent(offset) && !segments.get(index).health().isSuspect())) {
-      return upToOffset;
-    }
-    // A closed segment is opened by its name, which another file may have taken since.
-    boolean isSameFile = index == segments.size() - 1 || file.size() == bytesOf(index);
-    long verified = isSameFile ? source.readAheads().verifiedUpTo(offset) : offset;
-    if (verified == offset
-        || (verified < upToOffset && isWithinReach(offset, verified, maxBytes))) {
-      long from = verified;
-      verified =
-          new VerifiedPrefetch(this, index)
-              .withoutLocating(from, Math.max(1, Math.min(maxBytes, UNPREFETCHED_BYTES_MAX)));
-      source.readAheads().add(from, verified, segments.get(index).health());
-    }
-    if (verified == offset) {
-      throw damaged(offset, endOffsetOf(index));
-    }
-    return isRecent(verified) ? upToOffset : Math.min(upToOffset, verified);
-  }
-
-  /** Whether a read gets to an offset near the log end that is no longer fresh. */
-  private boolean isWithinReach(long offset, long later, int maxBytes) {
-    int position = indexedPosition(offset);
-    return position >= Math.max(0, activeBytes - RECENT_BYTES)
-        && indexedPosition(later) - position < maxBytes
-        && !isRecent(later);
-  }
-
-  private LogRead slice(
-      Segment segment,
-      DiskFile file,
-      long offset,
-      int start,
-      int limit,
-      int maxBytes,
-      boolean atLeastOneBatch,
-      long end)
-      throws IOException {
-    if (limit <= start) {
-      return LogRead.empty(offset);
-    }
-    int size = limit - start;
-    long upToOffset = end;
-    if (size > maxBytes) {
-      OffsetIndex.Entry boundary =
-          SegmentLookup.indexedBoundary(segment, file, start, start + (long) maxBytes);
-      if (boundary != null) {
-        // A batch that the index knows begins within reach: cut before it.
-        size = boundary.position() - start;
-        upToOffset = Math.min(end, boundary.lastOffset());
-      } else {
-        size = sizeOfFirstBatches(file, start, limit, maxBytes, atLeastOneBatch);
-      }
-    }
-    return size == 0
-        ? LogRead.empty(offset)
-        : new LogRead(new FileRecordsSlice(segment.file(), file, start, size), offset, upToOffset);
-  }
-
-  private static int sizeOfFirstBatches(
-      DiskFile file, int start, int limit, int maxBytes, boolean atLeastOneBatch)
-      throws IOException {
-    int firstSize = SegmentLookup.batchSize(file, start);
-    if (firstSize > maxBytes) {
-      return atLeastOneBatch ? Math.min(firstSize, limit - start) : 0;
-    }
-    return SegmentLookup.lastBoundary(file, start, Math.min(limit, start + maxBytes)) - start;
-  }
-
-  private int position(int index, DiskFile file, long offset, int limit) throws IOException {
-    boolean active = index == segments.size() - 1;
-    if (active && offset == tailOffset) {
-      return tailPosition;
-    }
-    if (offset == segments.get(index).baseOffset()) {
-      return limit == 0 ? SegmentLookup.NOT_FOUND : 0;
-    }
-    return SegmentLookup.positionOf(segments.get(index), file, offset, limit);
   }
 
   @Override
@@ -404,6 +243,14 @@ record PublishedView(
             || (offset >= active().baseOffset()
                 && (activeBytes <= RECENT_BYTES
                     || indexedPosition(offset) >= activeBytes - RECENT_BYTES)));
+  }
+
+  /** Whether a read gets to an offset near the log end that is no longer fresh. */
+  boolean isWithinReach(long offset, long later, int maxBytes) {
+    int position = indexedPosition(offset);
+    return position >= Math.max(0, activeBytes - RECENT_BYTES)
+        && indexedPosition(later) - position < maxBytes
+        && !isRecent(later);
   }
 
   private Segment active() {

@@ -78,9 +78,12 @@ final class LogTruncation {
 
   /** A cut in a damaged range takes the earlier records of that range, which may be committed. */
   private void requireDamagedRecordsBefore(long offset) throws IOException {
-    if (chain.isSuspectAt(offset)) {
+    PublishedView view = log.published();
+    int index = view.floor(offset);
+    // A damaged header can make an earlier batch seem to contain the offset.
+    if (chain.isSuspectAt(offset) || !new VerifiedPrefetch(view, index).isIntactAround(offset)) {
       // The position of the offset is unknown until the damage is located.
-      log.published().verify(log.published().floor(offset));
+      view.verify(index);
     }
     if (log.integrity().damage().stream()
         .anyMatch(range -> range.from() < offset && offset < range.to())) {

@@ -92,7 +92,7 @@ final class SegmentRead {
         || (!segment.health().isSuspect() && readAheads().isConfirmedGap(from, nextBatch))) {
       return true;
     }
-    boolean isGap = new VerifiedPrefetch(view, index).confirmsGapAt(from);
+    boolean isGap = new VerifiedPrefetch(view, index).isIntactAround(from);
     if (isGap) {
       readAheads().addConfirmedGap(from, nextBatch, segment.health());
     }

@@ -52,10 +52,10 @@ final class VerifiedPrefetch {
   }
 
   /**
-   * Whether the batches around an offset that none of them has are intact. Reads little, for an
-   * event loop. If they are not, the segment becomes suspect.
+   * Whether the batches around an offset have no unknown damage. Reads little, for an event loop.
+   * If they have, the segment becomes suspect.
    */
-  boolean confirmsGapAt(long offset) throws IOException {
+  boolean isIntactAround(long offset) throws IOException {
     boolean isIntact = verifyWindow(offset, 1) >= 0;
     if (!isIntact) {
       segment.health().suspect();

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,10 +42,11 @@ final class SetAsideRecords {
   // Guarded by this.
   private final List<Path> created = new ArrayList<>();
   private @Nullable Path ofRecovery;
-  private @Nullable List<CutFile> cutFiles;
-  private boolean hasUnreadableFile;
 
-  private record CutFile(Path path, List<BatchRun> runs) {}
+  /** The intact batches of the files that could be read, newest recovery first. */
+  private final Map<Path, List<BatchRun>> cutFiles = new TreeMap<>(Comparator.reverseOrder());
+
+  private boolean hasFoundAll;
 
   /**
    * @param directory the partition's
@@ -147,17 +150,16 @@ final class SetAsideRecords {
    * @return no bytes if no file has the offset
    */
   synchronized ByteBuffer read(long offset, int maxBytes) throws IOException {
-    if (cutFiles == null || hasUnreadableFile) {
-      hasUnreadableFile = false;
-      cutFiles = findCutFiles();
+    if (!hasFoundAll) {
+      hasFoundAll = findCutFiles();
     }
-    for (CutFile file : cutFiles) {
-      for (BatchRun run : file.runs()) {
-        if (run.baseOffset() <= offset && offset < run.nextOffset() && disk.exists(file.path())) {
+    for (Map.Entry<Path, List<BatchRun>> file : cutFiles.entrySet()) {
+      for (BatchRun run : file.getValue()) {
+        if (run.baseOffset() <= offset && offset < run.nextOffset() && disk.exists(file.getKey())) {
           try {
-            return read(file.path(), run, offset, maxBytes);
+            return read(file.getKey(), run, offset, maxBytes);
           } catch (IOException e) {
-            skipUnreadable(file.path(), e);
+            skipUnreadable(file.getKey(), e);
           }
         }
       }
@@ -180,41 +182,42 @@ final class SetAsideRecords {
     }
   }
 
-  /** The newest recovery comes first. */
-  private List<CutFile> findCutFiles() throws IOException {
+  /** Reads the files that are not known yet. Returns whether all of them could be read. */
+  private boolean findCutFiles() throws IOException {
     String name = LogFileNames.strayDirectory(id, "");
     String topicId = name.substring(name.lastIndexOf('.'), name.lastIndexOf('-'));
-    List<CutFile> found = new ArrayList<>();
+    boolean isComplete = true;
     for (Disk.Entry entry : disk.list(logDirectory)) {
-      if (entry.name().contains("-" + id.partition() + topicId)) {
-        addCutFiles(entry.path(), found);
+      try {
+        if (entry.name().contains("-" + id.partition() + topicId)
+            && disk.exists(entry.path().resolve(RECOVERY_NOTE))) {
+          isComplete &= addCutFiles(disk.list(entry.path()));
+        }
+      } catch (IOException e) {
+        skipUnreadable(entry.path(), e);
+        isComplete = false;
       }
     }
-    found.sort(Comparator.comparing(CutFile::path).reversed());
-    return found;
+    return isComplete;
   }
 
-  private void addCutFiles(Path stray, List<CutFile> found) throws IOException {
-    List<Disk.Entry> files = List.of();
-    try {
-      files = disk.exists(stray.resolve(RECOVERY_NOTE)) ? disk.list(stray) : files;
-    } catch (IOException e) {
-      skipUnreadable(stray, e);
-    }
+  private boolean addCutFiles(List<Disk.Entry> files) throws IOException {
+    boolean isComplete = true;
     for (Disk.Entry file : files) {
       try {
-        if (file.name().endsWith(LogFileNames.LOG)) {
-          found.add(new CutFile(file.path(), intactRuns(file)));
+        if (file.name().endsWith(LogFileNames.LOG) && !cutFiles.containsKey(file.path())) {
+          cutFiles.put(file.path(), intactRuns(file));
         }
       } catch (IOException e) {
         skipUnreadable(file.path(), e);
+        isComplete = false;
       }
     }
+    return isComplete;
   }
 
   /** One unreadable file must not keep a repair from its other sources. */
-  private void skipUnreadable(Path path, IOException failure) throws IOException {
-    hasUnreadableFile = true;
+  private static void skipUnreadable(Path path, IOException failure) throws IOException {
     if (FileFaults.isPassing(failure)) {
       throw failure;
     }

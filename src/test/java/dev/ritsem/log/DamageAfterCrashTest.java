@@ -273,6 +273,9 @@ class DamageAfterCrashTest extends TwinLogFixture {
       disk.denyAccess(firstCutFile);
       assertThat(log.integrity().readSetAside(8, 1).remaining()).isZero();
       assertThat(log.integrity().readSetAside(RECORDS - 1, 1)).isEqualTo(fromTwin(RECORDS - 1));
+      long bytesRead = disk.bytesRead();
+      log.integrity().readSetAside(8, 1);
+      assertThat(disk.bytesRead()).as("the other files are not read again").isEqualTo(bytesRead);
 
       disk.denyAccess(file -> false);
       assertThat(log.integrity().readSetAside(8, 1)).isEqualTo(fromTwin(8));

@@ -234,7 +234,9 @@ public final class SimulatedDisk implements Disk {
     refusesOpen = refuse;
   }
 
-  /** The files that cannot be opened, as after a wrong change of their permissions. */
+  /**
+   * The files and directories that cannot be opened, as after a wrong change of their permissions.
+   */
   public synchronized void denyAccess(Predicate<Path> toFile) {
     isDenied = toFile;
   }
@@ -421,6 +423,9 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized List<Entry> list(Path directory) throws IOException {
+    if (isDenied.test(directory)) {
+      throw new AccessDeniedException(directory.toString());
+    }
     if (!directories.contains(directory)) {
       throw new NoSuchFileException(directory.toString());
     }

@@ -2,6 +2,7 @@ package dev.ritsem.log.directory;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,8 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The disk usage of a log directory. Files are read only of partitions that are not open: with many
@@ -27,6 +30,7 @@ import java.util.stream.Collectors;
  */
 public record LogDirectoryUsage(
     Path directory, List<OfPartition> partitions, List<OfStray> strays, Disk.Space space) {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirectoryUsage.class);
   private static final Pattern PARTITION =
       Pattern.compile("(.+)-(\\d{1,9})(\\.[0-9a-f]+" + LogFileNames.FUTURE_DIRECTORY + ")?");
 
@@ -39,7 +43,7 @@ public record LogDirectoryUsage(
    * The disk usage of a stray partition: see {@link StrayPartitions}.
    *
    * @param name of its directory
-   * @param sizeInBytes of its segments, without their indexes
+   * @param sizeInBytes of its segments, without their indexes; 0 if the directory cannot be read
    */
   public record OfStray(String name, long sizeInBytes) {}
 
@@ -75,7 +79,7 @@ public record LogDirectoryUsage(
     List<OfStray> strays = new ArrayList<>();
     for (Disk.Entry entry : disk.list(directory)) {
       if (entry.directory() && StrayPartitions.isStray(entry.name())) {
-        strays.add(new OfStray(entry.name(), Segments.in(disk, entry.path()).bytes()));
+        strays.add(ofStray(disk, entry));
         continue;
       }
       Matcher name = PARTITION.matcher(entry.name());
@@ -101,6 +105,19 @@ public record LogDirectoryUsage(
     partitions.removeIf(one -> one.isFuture() && current.contains(one.partition()));
     strays.sort(Comparator.comparing(OfStray::name));
     return new LogDirectoryUsage(directory, partitions, strays, disk.space(directory));
+  }
+
+  /** One that cannot be read must not make its whole log directory look failed. */
+  private static OfStray ofStray(Disk disk, Disk.Entry stray) throws IOException {
+    try {
+      return new OfStray(stray.name(), Segments.in(disk, stray.path()).bytes());
+    } catch (IOException e) {
+      if (FileFaults.isPassing(e)) {
+        throw e;
+      }
+      LOG.warn("{}: its size is unknown: {}", stray.path(), FileFaults.explain(e));
+      return new OfStray(stray.name(), 0);
+    }
   }
 
   private static OfPartition ofPartition(

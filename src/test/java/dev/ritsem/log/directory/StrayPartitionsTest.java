@@ -14,6 +14,7 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,19 @@ class StrayPartitionsTest {
     new StrayPartitions(disk, DATA, clock).removeExpired(0);
 
     assertThat(disk.filesBelow(stray)).isNotEmpty();
+  }
+
+  @Test
+  void aStrayThatCannotBeReadIsListedWithTheOtherPartitions() throws IOException {
+    Path stray = new StrayPartitions(disk, DATA, clock).setAside(ID, DATA.resolve("orders-0"));
+    createPartition();
+    disk.denyAccess(file -> file.startsWith(stray));
+
+    LogDirectoryUsage usage =
+        LogDirectoryUsage.read(disk, DATA, partition -> true, partition -> OptionalLong.empty());
+
+    assertThat(usage.strays()).hasSize(1);
+    assertThat(usage.partitions()).hasSize(1);
   }
 
   @Test

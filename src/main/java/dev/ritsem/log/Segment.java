@@ -186,8 +186,10 @@ final class Segment {
 
   /** Sets the checksum of a closed segment: from the manifest, or after it was verified. */
   void setChecksum(long known) {
-    checksum = known;
-    headerChecksums = null;
+    if (known != checksum) {
+      checksum = known;
+      headerChecksums = null;
+    }
   }
 
   /** Whether this segment is known to have another checksum at this size. */

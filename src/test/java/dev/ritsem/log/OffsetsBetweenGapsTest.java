@@ -95,6 +95,16 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
   }
 
   @Test
+  void aScrubKeepsTheRememberedChecksums() throws IOException {
+    read(1);
+    TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+    move(LAST - 1);
+    clock.advanceMs(60_000);
+
+    assertThat(read(1)).containsExactly(10L);
+  }
+
+  @Test
   void aNewChecksumReplacesTheRememberedOnes() throws IOException {
     Segment segment = log.published().segments().get(0);
     long right = segment.checksum();

@@ -16,15 +16,18 @@ import org.jspecify.annotations.Nullable;
 final class SegmentReading implements AutoCloseable {
   private final Segment segment;
   private final BatchScanner batches;
+  private final long endOffset;
 
   private long nextOffset;
 
   /** Of the batches so far; 0 unless all of them are read. */
   private long checksum;
 
-  private SegmentReading(Segment segment, BatchScanner batches, boolean isWhole) {
+  private SegmentReading(Segment segment, BatchScanner batches, long endOffset, boolean isWhole) {
+    this.endOffset = endOffset;
     this.checksum = isWhole ? Segment.EMPTY_CHECKSUM : 0;
     this.segment = segment;
+    this.nextOffset = segment.baseOffset();
     this.batches = batches;
   }
 
@@ -52,6 +55,7 @@ final class SegmentReading implements AutoCloseable {
       return new SegmentReading(
           segment,
           new BatchScanner(file, start, bytes, buffer).skipping(deleted),
+          view.endOffsetOf(index),
           /* isWhole= */ start == 0 && deleted.isEmpty());
     } catch (IOException | RuntimeException e) {
       segment.file().release();
@@ -73,7 +77,7 @@ final class SegmentReading implements AutoCloseable {
       return null;
     }
     RecordBatch batch = batches.inMemory();
-    if (!batch.hasValidCrc() || batch.baseOffset() < nextOffset) {
+    if (!batch.hasValidCrc() || batch.baseOffset() < nextOffset || batch.nextOffset() > endOffset) {
       throw damaged("at offset " + batch.baseOffset());
     }
     nextOffset = batch.nextOffset();

@@ -184,7 +184,7 @@ public final class LogTiering {
     long largest = new TimeLookup(view).largestTimestamp(index);
     Segment segment = view.segments().get(index);
     try {
-      if (!segment.health().damage().isEmpty()) {
+      if (segment.health().isSuspect() || !segment.health().damage().isEmpty()) {
         return Math.max(largest, Retention.lastWriteMs(view, index));
       }
       return largest == RecordBatch.NO_TIMESTAMP ? segment.lastModifiedMs() : largest;

@@ -20,12 +20,13 @@ final class SegmentIndexer {
   /** Rebuilds missing or corrupt indexes, without changing the records. */
   static void rebuild(Segment segment, int intervalBytes) throws IOException {
     int bytes = segment.health().damage().isEmpty() ? segment.fileBytes() : segment.sizeInBytes();
-    BatchCheck inOrder =
+    BatchCheck isIntact =
         (batches, expectedOffset) ->
             batches.batch().baseOffset() >= expectedOffset
-                && batches.batch().lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE;
+                && batches.batch().lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE
+                && batches.hasValidChecksum();
     segment.resetIndexes();
-    if (index(segment, bytes, intervalBytes, inOrder).position() < bytes) {
+    if (index(segment, bytes, intervalBytes, isIntact).position() < bytes) {
       segment.health().suspect();
     }
     segment.writeIndexes();

@@ -18,6 +18,7 @@ import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -113,6 +114,36 @@ class LogTieringTest extends LogFixture {
     remote.endOffset = closed.get(2).endOffset();
 
     assertThat(log.applyRetention()).isOne();
+  }
+
+  @Test
+  void noSegmentIsUploadedWithTransactionsThatWereIndexedAcrossDamage() throws IOException {
+    fill(100);
+    disk.killProcess();
+    disk.corrupt(log.published().segments().get(1).file().path(), 64);
+    log = open(new OpenState(false, 0, 0, 100));
+    log.serveRemote(remote);
+    log.flush();
+    List<ClosedSegment> closed = log.tiering().closedSegments(0);
+
+    assertThatNoException().isThrownBy(() -> log.tiering().verify(closed.get(0)));
+    assertThatThrownBy(() -> log.tiering().verify(closed.get(2)))
+        .hasMessageContaining("indexed without damage");
+  }
+
+  @Test
+  void aSegmentWithUnknownDamageIsAsNewAsItsFile() throws IOException {
+    append("old");
+    int second = log.published().activeBytes();
+    clock.advanceMs(10_000);
+    append("new");
+    log.roll();
+    log.flush();
+    Path segment = log.published().segments().get(0).file().path();
+    disk.corrupt(segment, second + RecordBatch.MAX_TIMESTAMP_AT + 7);
+    disk.setLastModifiedMs(segment, clock.nowMs());
+
+    assertThat(log.tiering().closedSegments(0).get(0).maxTimestamp()).isEqualTo(clock.nowMs());
   }
 
   @Test

@@ -47,6 +47,19 @@ class TimeLookupTest extends LogFixture {
     assertThat(lookup().newest()).map(TimestampAndOffset::offset).hasValue(1L);
   }
 
+  /** Retention would take the segment for older than it is. */
+  @Test
+  void aRebuiltIndexDoesNotAdoptADamagedTimestamp() throws IOException {
+    fill(3);
+    log.roll();
+    Segment segment = log.published().segments().get(0);
+    disk.corrupt(segment.file().path(), RecordBatch.MAX_TIMESTAMP_AT + 3);
+
+    SegmentIndexer.rebuild(segment, config.indexIntervalBytes());
+
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
   private TimeLookup lookup() {
     return new TimeLookup((PublishedView) log.view());
   }

@@ -281,18 +281,19 @@ record PublishedView(
             PREFETCH_BYTES_MAX, Math.max(PREFETCH_BYTES_MIN, (long) READS_PER_PREFETCH * maxBytes));
     int index = floor(offset);
     try {
+      long from = offset;
       long end = offset;
       // Apache Kafka's compaction leaves segments that are empty, or end before the next one
       // begins.
       for (boolean found = false; !found; ) {
         VerifiedPrefetch prefetch = new VerifiedPrefetch(this, index);
         end = prefetch.from(end, (int) Math.max(wanted, maxBytes));
+        // Readers ask for the start of the batch.
+        from = end > offset ? Math.min(from, prefetch.foundBaseOffset()) : from;
         found =
             prefetch.hasFoundBatch() || end < endOffsetOf(index) || index == segments.size() - 1;
         index += found ? 0 : 1;
       }
-      // Readers ask for the start of the batch.
-      long from = end > offset ? Math.min(offset, baseOffsetOfBatchWith(offset)) : offset;
       source.readAheads().add(from, end, segments.get(index).health());
     } catch (IOException e) {
       throw new LogIoException("read ahead", segments.get(index).file().path(), e);

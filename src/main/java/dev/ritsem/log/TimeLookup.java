@@ -165,8 +165,7 @@ final class TimeLookup {
 
   private long largestFrom(int index, DiskFile file, long offset) throws IOException {
     long largest = RecordBatch.NO_TIMESTAMP;
-    int limit = view.bytesOf(index);
-    int start = SegmentLookup.positionOf(view.segments().get(index), file, offset, limit);
+    int start = positionOf(index, file, offset);
     if (start != SegmentLookup.NOT_FOUND) {
       BatchScanner batches = scanner(index, file, start);
       while (nextIntact(index, batches)) {
@@ -215,22 +214,54 @@ final class TimeLookup {
     TimeIndex.Entry below = lastTimeBelow(index, timestampMs);
     long indexed =
         below != null && isConfirmed(index, file, below) ? below.offset() : segment.baseOffset();
-    int limit = view.bytesOf(index);
-    int start =
-        SegmentLookup.positionOf(segment, file, Math.max(indexed, view.logStartOffset()), limit);
-    if (start == SegmentLookup.NOT_FOUND) {
-      return Optional.empty();
+    int start = positionOf(index, file, Math.max(indexed, view.logStartOffset()));
+    return start == SegmentLookup.NOT_FOUND
+        ? Optional.empty()
+        : firstFrom(index, file, start, timestampMs);
+  }
+
+  /** Finds nothing if a damaged header makes the offset look like a gap; the segment is suspect. */
+  private int positionOf(int index, DiskFile file, long offset) throws IOException {
+    if (offset >= view.endOffsetOf(index)) {
+      return SegmentLookup.NOT_FOUND;
     }
-    BatchScanner batches = scanner(index, file, start);
-    while (nextIntact(index, batches)) {
+    Segment segment = view.segments().get(index);
+    int position = SegmentLookup.positionOf(segment, file, offset, view.bytesOf(index));
+    boolean isInGap =
+        position == SegmentLookup.NOT_FOUND || SegmentLookup.baseOffset(file, position) > offset;
+    return isInGap && !new VerifiedPrefetch(view, index).isIntactAround(offset)
+        ? SegmentLookup.NOT_FOUND
+        : position;
+  }
+
+  private Optional<TimestampAndOffset> firstFrom(
+      int index, DiskFile file, int position, long timestampMs) throws IOException {
+    BatchScanner batches = scanner(index, file, position);
+    for (long next = 0; nextIntact(index, batches); next = batches.batch().nextOffset()) {
+      if (batches.batch().baseOffset() < next) {
+        view.segments().get(index).health().suspect();
+        break;
+      }
       if (batches.batch().newestRecordTimestamp() >= timestampMs) {
         Optional<TimestampAndOffset> found = firstInBatch(batches.wholeBatch(), timestampMs);
         if (found.isPresent()) {
+          confirmPlace(index, file, found.get().offset(), batches.position());
           return found;
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** No checksum covers a batch's offsets and epoch. If they are wrong, the segment is suspect. */
+  private void confirmPlace(int index, DiskFile file, long offset, int position)
+      throws IOException {
+    Segment segment = view.segments().get(index);
+    if (offset < segment.baseOffset()
+        || SegmentLookup.positionOf(segment, file, offset, view.bytesOf(index)) != position
+        || !new VerifiedPrefetch(view, index).isIntactAround(offset)) {
+      segment.health().suspect();
+    }
   }
 
   /** The active segment's index may be ahead of the view. */

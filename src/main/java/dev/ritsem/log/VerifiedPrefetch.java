@@ -16,6 +16,7 @@ final class VerifiedPrefetch {
   private final int index;
   private final Segment segment;
   private boolean foundBatch;
+  private long foundBaseOffset = Long.MAX_VALUE;
 
   /** Whether the caller can wait until all headers of the segment are read. */
   private boolean mayReadAllHeaders;
@@ -68,6 +69,11 @@ final class VerifiedPrefetch {
     return foundBatch;
   }
 
+  /** Where the first of the verified batches begins; {@code Long.MAX_VALUE} without one. */
+  long foundBaseOffset() {
+    return foundBaseOffset;
+  }
+
   /** Readers that meet the same damage wait for the first one. */
   private void locateDamage(long offset, int bytes) throws IOException {
     synchronized (segment.health()) {
@@ -110,6 +116,7 @@ final class VerifiedPrefetch {
     int limit = view.bytesOf(index);
     int found = SegmentLookup.positionOf(segment, file, offset, limit);
     foundBatch = found != SegmentLookup.NOT_FOUND;
+    foundBaseOffset = foundBatch ? SegmentLookup.baseOffset(file, found) : Long.MAX_VALUE;
     int start = 0;
     long firstOffset = segment.baseOffset();
     OffsetIndex.Entry floor = segment.offsetIndex().floor(offset);
@@ -126,7 +133,9 @@ final class VerifiedPrefetch {
       }
     }
     long until = (found == SegmentLookup.NOT_FOUND ? limit : found) + (long) bytes;
-    long end = start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
+    // A lookup that stops before the window has met a header that only seems to have the offset.
+    boolean isMisled = start > limit || (foundBatch && found < start);
+    long end = isMisled ? -1 : window.verifyWindow(file, start, firstOffset, until);
     if (end >= 0
         && mayReadAllHeaders
         && !segment.health().hasDoubtfulOffsets(view.logStartOffset())

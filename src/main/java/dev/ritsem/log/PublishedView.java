@@ -338,7 +338,7 @@ record PublishedView(
     }
     // A newer view may have found damage in what was appended since.
     segment.health().damage().stream()
-        .filter(known -> known.position() >= bytesOf(index))
+        .filter(known -> known.position() >= bytesOf(index) && !done.damage().contains(known))
         .forEach(damage::add);
     segment.health().verified(damage);
   }

@@ -10,9 +10,11 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ final class UndecidedTransactions {
   private final Log log;
   private final PublishedView view;
   private final Map<Long, Undecided> byProducer = new TreeMap<>();
+  private final Set<Segment> verified = new HashSet<>();
 
   /** The batches below this offset are accounted for; -1 before the first range. */
   private long readUpTo = -1;
@@ -53,6 +56,7 @@ final class UndecidedTransactions {
       readUpTo = beginAtSnapshot(upTo);
     }
     for (int i = view.floor(readUpTo); i <= view.floor(upTo); i++) {
+      requireNoUnknownDamage(i);
       read(view.segments().get(i), upTo);
     }
     patch.forEachBatch(batch -> add(batch, null));
@@ -65,6 +69,15 @@ final class UndecidedTransactions {
     }
     readUpTo = patch.offsets().to();
     return open;
+  }
+
+  /** A damaged header would hide the batches behind it, and so their transactions. */
+  private void requireNoUnknownDamage(int index) throws IOException {
+    Segment segment = view.segments().get(index);
+    List<Damage> known = segment.health().damage();
+    if (verified.add(segment) && !known.containsAll(view.verify(index).damage())) {
+      throw new CorruptFileException(segment.file().path(), "it has more damage than was known");
+    }
   }
 
   /** Returns the offset from which on the records must be read. */
@@ -104,7 +117,7 @@ final class UndecidedTransactions {
       BatchScanner batches =
           segment.scanner(file, 0, segment.sizeInBytes(), ScanBuffer.ofThisThread());
       while (batches.next() && batches.batch().baseOffset() < upTo) {
-        RecordBatch batch = verified(segment, batches);
+        RecordBatch batch = batches.batch();
         if (batch.baseOffset() >= readUpTo) {
           OffsetRange offsets = new OffsetRange(batch.baseOffset(), batch.nextOffset());
           Damage range = new Damage(offsets, batches.position(), batches.endPosition());
@@ -114,14 +127,6 @@ final class UndecidedTransactions {
     } finally {
       segment.file().release();
     }
-  }
-
-  private static RecordBatch verified(Segment segment, BatchScanner batches) throws IOException {
-    if (!batches.hasValidChecksum()) {
-      segment.health().suspect();
-      throw new CorruptFileException(segment.file().path(), "a batch has a wrong checksum");
-    }
-    return batches.batch();
   }
 
   private void add(RecordBatch batch, @Nullable LastBatch place) {

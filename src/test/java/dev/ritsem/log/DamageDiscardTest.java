@@ -1,7 +1,9 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.LogRecord;
@@ -33,6 +35,22 @@ class DamageDiscardTest extends LogFixture {
     acceptLoss();
 
     assertThat(committedOffsets()).containsExactly(2L);
+  }
+
+  @Test
+  void unknownDamageDoesNotHideAnOpenTransaction() throws IOException {
+    write(2, 0);
+    write(1, 0);
+    end(2, ControlRecordType.COMMIT);
+    end(1, ControlRecordType.ABORT);
+    write(1, 1);
+    end(1, ControlRecordType.COMMIT);
+    damage(3);
+    List<SegmentPatch> lost = log.integrity().patches();
+    disk.corrupt(places.get(1).file(), places.get(1).position() + RecordBatch.MAGIC_AT);
+
+    assertThatThrownBy(() -> log.integrity().discard(lost)).isInstanceOf(LogIoException.class);
+    assertThat(log.integrity().damage()).hasSize(2);
   }
 
   @Test

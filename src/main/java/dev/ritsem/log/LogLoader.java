@@ -323,11 +323,17 @@ final class LogLoader {
 
   /**
    * The first leader epoch begins at the log start offset, also in Apache Kafka's logs. Without
-   * their file, a manifest tells even if it has no flushed records.
+   * their file, a manifest tells even if it has no flushed records. So does one that agrees with
+   * it, because the copy of a compacted log can begin before its first epoch.
    */
   private long startByEpochs() {
     LogManifest manifest = state.manifest();
-    if (written.entries().isEmpty() && !manifest.requiresNothing() && !manifest.isLost()) {
+    boolean agrees =
+        written.entries().isEmpty()
+            || (!config.isTiered()
+                && !manifest.epochs().isEmpty()
+                && manifest.epochs().get(0).offset() == written.entries().get(0).startOffset());
+    if (agrees && !manifest.requiresNothing() && !manifest.isLost()) {
       return Math.max(state.logStartOffset(), manifest.localStartOffset());
     }
     return config.isTiered() || written.entries().isEmpty()

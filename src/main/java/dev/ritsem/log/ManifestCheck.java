@@ -101,7 +101,7 @@ final class ManifestCheck {
     }
     if (manifest.flushedOffset() <= manifest.localStartOffset()
         && expected.startOffset() < found.get(0).baseOffset()
-        && found.get(0).sizeInBytes() > 0) {
+        && found.stream().anyMatch(segment -> segment.sizeInBytes() > 0)) {
       check.addIfMissing(expected.startOffset(), UNKNOWN_BYTES);
     }
     check.fillUnsealedGaps(expected.contiguousUpTo());
@@ -278,8 +278,26 @@ final class ManifestCheck {
       return false;
     }
     Segment segment = earlier.getValue();
-    return (sealed.isEmpty() && !doubtful.contains(segment.baseOffset()))
-        || endOfBatches(segment) > offset;
+    if (sealed.isEmpty() && !doubtful.contains(segment.baseOffset())) {
+      return true;
+    }
+    long end = endOfBatches(segment);
+    SealedSegment known = sealed.get(segment.baseOffset());
+    return end > offset
+        && (known == null || known.endOffset() > offset || mayBeMerged(segment, end));
+  }
+
+  /**
+   * A damaged base offset can also make a segment seem to end later than it did. A merged one ends
+   * where another one did, unless Apache Kafka has compacted it before.
+   */
+  private boolean mayBeMerged(Segment segment, long endOffset) {
+    boolean endsAtBoundary =
+        segments.containsKey(endOffset)
+            || sealed.values().stream().anyMatch(later -> later.endOffset() == endOffset);
+    return hasSealedSize(segment)
+        ? expected.compacted() && endsAtBoundary
+        : expected.compacted() || endsAtBoundary;
   }
 
   private boolean hasSealedSize(Segment segment) {

@@ -61,6 +61,17 @@ class MissingSegmentsTest extends TwinLogFixture {
   }
 
   @Test
+  void aMissingFirstSegmentIsNoticedAlthoughTheNextOneIsEmpty() {
+    log.close();
+    disk.put(segments().get(1), new byte[0]);
+    disk.lose(segments().get(0));
+
+    log = open(new OpenState(false, 0, 0, RECORDS));
+
+    assertThat(log.view().logStartOffset()).isZero();
+  }
+
+  @Test
   void aMissingFirstSegmentIsNoticedWithoutAManifest() {
     long endOffset = log.published().endOffsetOf(0);
     log.close();

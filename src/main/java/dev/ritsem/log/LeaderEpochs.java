@@ -162,10 +162,12 @@ final class LeaderEpochs {
     return new OffsetAndEpoch(endOffset, floor < 0 ? epoch : entries.get(floor).epoch());
   }
 
-  /** Whether a batch has the epoch in force at its offsets, if that is known. */
+  /** Whether a batch has the epoch in force at its offsets, or may precede the known ones. */
   boolean agreeWith(RecordBatch batch) {
     int epoch = epochAt(batch);
-    return epoch == UNKNOWN_EPOCH || batch.partitionLeaderEpoch() == epoch;
+    return epoch == UNKNOWN_EPOCH
+        ? entries.isEmpty() || batch.partitionLeaderEpoch() <= entries.get(0).epoch()
+        : batch.partitionLeaderEpoch() == epoch;
   }
 
   /** The epoch in force at a batch, or -1. The log start offset can lie within the batch. */

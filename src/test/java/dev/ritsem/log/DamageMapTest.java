@@ -94,6 +94,13 @@ class DamageMapTest {
   }
 
   @Test
+  void aWrongEpochInADeletedBatchDoesNotCondemnTheLaterOnes() throws IOException {
+    epochs = KnownEpochs.certain(LeaderEpochs.NONE.with(1, 102));
+
+    assertThat(intact(segment("100e1 101e9 102e1"), 103, 103)).isEqualTo("100 102");
+  }
+
+  @Test
   void zerosAfterABatchDoNotConfirmItsOffset() throws IOException {
     byte[] segment = segment("100 102");
 

@@ -134,8 +134,9 @@ class LeaderEpochsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"20, 4, true", "20, 2, false", "9, 3, true"})
-  void aBatchMustHaveTheEpochOfItsOffsetIfThatIsKnown(long offset, int epoch, boolean agrees) {
+  @CsvSource({"20, 4, true", "20, 2, false", "9, 1, true", "9, 2, true", "9, 3, false"})
+  void aBatchMustHaveTheEpochOfItsOffsetOrPrecedeTheKnownOnes(
+      long offset, int epoch, boolean agrees) {
     ByteBuffer batch = TestBatches.placed(offset, epoch, 0, "a");
 
     assertThat(EPOCHS.agreeWith(RecordBatch.at(batch, batch.position()))).isEqualTo(agrees);

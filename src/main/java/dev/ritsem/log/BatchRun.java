@@ -79,6 +79,10 @@ record BatchRun(
     return endPosition == next.position;
   }
 
+  boolean isContinuedBy(BatchRun next) {
+    return touches(next) && nextOffset == next.baseOffset;
+  }
+
   /** Whether both runs can be right. Bytes between them had at least one offset. */
   boolean mayPrecede(BatchRun later) {
     return nextOffset + (touches(later) ? 0 : 1) <= later.baseOffset

@@ -5,9 +5,10 @@ import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 
 /**
  * The intact and the damaged parts of a segment. Checksums leave out base offsets and leader
@@ -25,7 +26,8 @@ final class DamageMap {
     this.segmentBase = segmentBase;
     this.bounds = bounds;
     this.found = found;
-    this.intact = believed(largestConsistent(found.stream().filter(this::isPossible).toList()));
+    this.intact =
+        believed(found.stream().filter(this::isPossible).toList(), /* mayChooseAgain= */ true);
   }
 
   /** Reads the whole file. Blocks. */
@@ -117,9 +119,14 @@ final class DamageMap {
     return 4L * run.batches() + (run.isConfirmed() ? 2 : 0) + (run.epochDisputed() ? 0 : 1);
   }
 
-  /** Leaves out the runs for which it is not enough that nothing contradicts them. */
-  private List<BatchRun> believed(List<BatchRun> consistent) {
-    List<BatchRun> runs = new ArrayList<>(consistent);
+  /**
+   * The largest consistent set, without the runs for which it is not enough that nothing
+   * contradicts them.
+   *
+   * @param mayChooseAgain whether the runs get another chance that misplaced ones have outnumbered
+   */
+  private List<BatchRun> believed(List<BatchRun> possible, boolean mayChooseAgain) {
+    List<BatchRun> runs = new ArrayList<>(largestConsistent(possible));
     if (!runs.isEmpty() && !mayBeLast(runs.get(runs.size() - 1))) {
       runs.remove(runs.size() - 1);
     }
@@ -131,10 +138,25 @@ final class DamageMap {
     }
     // Damage leaves room for batches whose base offset or position is wrong.
     runs.removeIf(run -> !run.isConfirmed());
-    return IntStream.range(0, runs.size())
-        .filter(index -> !liesBetweenGapAndDamage(runs, index))
-        .mapToObj(runs::get)
-        .toList();
+    Set<BatchRun> misplaced = misplaced(runs);
+    Predicate<BatchRun> isInPlace = run -> !misplaced.contains(run);
+    return mayChooseAgain && !misplaced.isEmpty()
+        ? believed(possible.stream().filter(isInPlace).toList(), /* mayChooseAgain= */ false)
+        : runs.stream().filter(isInPlace).toList();
+  }
+
+  /** The runs between a gap and damage. Those that only a new epoch separates count as one. */
+  private Set<BatchRun> misplaced(List<BatchRun> runs) {
+    Set<BatchRun> misplaced = new HashSet<>();
+    for (int first = 0, last = 0; last < runs.size(); last++) {
+      if (last == runs.size() - 1 || !runs.get(last).isContinuedBy(runs.get(last + 1))) {
+        if (liesBetweenGapAndDamage(runs, first, last)) {
+          misplaced.addAll(runs.subList(first, last + 1));
+        }
+        first = last + 1;
+      }
+    }
+    return misplaced;
   }
 
   /**
@@ -150,7 +172,7 @@ final class DamageMap {
     for (int index = 0; index < runs.size(); ) {
       BatchRun run = runs.get(index);
       if (run.bytes() <= damagedBytes
-          && liesBetweenGapAndDamage(runs, index)
+          && liesBetweenGapAndDamage(runs, index, index)
           && rejected.stream().anyMatch(run::sharesOffsetsWith)) {
         runs.remove(index);
         // The run before it now borders on damage.
@@ -162,17 +184,19 @@ final class DamageMap {
     return List.copyOf(runs);
   }
 
-  /** Whether offsets without bytes are missing on one side of a run, and damage is on the other. */
-  private boolean liesBetweenGapAndDamage(List<BatchRun> runs, int index) {
-    BatchRun run = runs.get(index);
-    BatchRun before = index == 0 ? null : runs.get(index - 1);
-    BatchRun after = index == runs.size() - 1 ? null : runs.get(index + 1);
-    boolean followsDamage = run.position() > (before == null ? 0 : before.endPosition());
+  /**
+   * Whether offsets without bytes are missing on one side of some runs, and damage is on the other.
+   */
+  private boolean liesBetweenGapAndDamage(List<BatchRun> runs, int firstIndex, int lastIndex) {
+    BatchRun first = runs.get(firstIndex);
+    BatchRun last = runs.get(lastIndex);
+    BatchRun before = firstIndex == 0 ? null : runs.get(firstIndex - 1);
+    BatchRun after = lastIndex == runs.size() - 1 ? null : runs.get(lastIndex + 1);
+    boolean followsDamage = first.position() > (before == null ? 0 : before.endPosition());
     boolean precedesDamage =
-        run.endPosition() < (after == null ? bounds.sizeInBytes() : after.position());
-    long expectedOffset = before == null ? segmentBase : before.nextOffset();
-    boolean followsGap = run.baseOffset() > Math.max(expectedOffset, bounds.logStartOffset());
-    boolean precedesGap = after != null && run.nextOffset() < after.baseOffset();
+        last.endPosition() < (after == null ? bounds.sizeInBytes() : after.position());
+    boolean followsGap = first.baseOffset() > (before == null ? segmentBase : before.nextOffset());
+    boolean precedesGap = after != null && last.nextOffset() < after.baseOffset();
     return followsDamage != precedesDamage && (followsDamage ? precedesGap : followsGap);
   }
 

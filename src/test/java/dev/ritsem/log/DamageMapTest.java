@@ -86,6 +86,7 @@ class DamageMapTest {
           100e2 101e1 102e2          |     | 100  | 100 102
           100e1 101e7 102e1 103e1    |     | 100  | 100 102 103
           100e2 101e-1               |     | 100  | 100
+          100 101e1 102e1 102e1 103e2 104e2 106e2 107e2 | 108 | 108 | 100 101 102 106 107
           """)
   void theLargestSetOfBatchesThatCanAllBeRightIsIntact(
       String batches, @Nullable Long end, long kept, @Nullable String intact) throws IOException {

@@ -55,8 +55,8 @@ public final class SegmentPatch {
   private int bytes;
   private boolean hasGaps;
 
-  /** Whether the last collected batch follows a gap, which may be one of deleted records. */
-  private boolean endsAfterGap;
+  /** The end of the deleted offsets before the collected batches, which no copy has any more. */
+  private long deletedUpTo;
 
   /** Whether a gap that was taken for the sign of a cut file is real, and the file complete. */
   private boolean confirmsGap;
@@ -100,7 +100,7 @@ public final class SegmentPatch {
     nextOffset = Math.max(endOffset, log.logStartOffset());
     bytes = 0;
     hasGaps = false;
-    endsAfterGap = false;
+    deletedUpTo = endOffset;
     confirmsGap = false;
     beforeEnclosed = null;
     skipsDeleted = nextOffset > endOffset;
@@ -182,7 +182,9 @@ public final class SegmentPatch {
         boolean hasNoTime = batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP;
         hasSubstituteMarkers |= batch.isControl() && hasNoTime;
         copiesLoss |= hasNoTime && (batch.isControl() || batch.isEmpty());
-        endsAfterGap = batch.baseOffset() > endOffset;
+        if (endOffset == damage.offsets().from()) {
+          deletedUpTo = Math.min(nextOffset, batch.baseOffset());
+        }
         endOffset = batch.nextOffset();
         nextOffset = endOffset;
         at += batch.sizeInBytes();
@@ -385,7 +387,7 @@ public final class SegmentPatch {
     abortsTransactions = !aborted.isEmpty();
     long offset = damage.offsets().to() - aborted.size();
     if (endOffset < offset) {
-      write(emptyBatch(offset));
+      write(emptyBatch(endOffset, offset));
     }
     for (Undecided transaction : aborted) {
       ByteBuffer marker =
@@ -423,10 +425,14 @@ public final class SegmentPatch {
     }
   }
 
-  /** Whether the log still has this damage in this segment. */
+  /**
+   * Whether the log still has this damage in this segment, and no restart can bring back the
+   * deleted records that the patch leaves out.
+   */
   public boolean isCurrent(Log current) {
     return current == log
         && log.published().segments().contains(segment)
+        && deletedUpTo <= Math.max(damage.offsets().from(), log.integrity().durableLogStartOffset())
         && (found == null || segment.health().damage().contains(found));
   }
 
@@ -447,11 +453,12 @@ public final class SegmentPatch {
         disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))
             .close();
       }
-      if (hasGaps || (endsAfterGap && damage.endPosition() == segment.sizeInBytes())) {
+      if (hasGaps) {
         log.cleaning().markGapsOf(segment);
       }
       deleteIndexes(segment);
-      if (bytes == damage.endPosition() - damage.position()) {
+      if (bytes == damage.endPosition() - damage.position()
+          && deletedUpTo == damage.offsets().from()) {
         overwrite(records);
       } else {
         keepUncoveredBatches(records);
@@ -517,35 +524,48 @@ public final class SegmentPatch {
       Removal.copyAside(disk, records, damage.position(), damage.endPosition(), aside);
     }
     Path spliced = LogFileNames.withSuffix(records, LogFileNames.TEMPORARY);
+    long end;
     try (DiskFile old = disk.open(records);
         DiskFile patch = disk.open(file);
         DiskFile target = Removal.openEmpty(disk, spliced)) {
       FileRanges.copy(old, 0, damage.position(), target, 0);
-      long end = FileRanges.copy(patch, 0, bytes, target, damage.position());
-      if (endOffset < damage.offsets().to()) {
-        ByteBuffer empty = emptyBatch(damage.offsets().to());
-        int count = empty.remaining();
-        target.write(empty, end);
-        end += count;
-      }
+      end = fill(target, damage.position(), damage.offsets().from(), deletedUpTo);
+      end = FileRanges.copy(patch, 0, bytes, target, end);
+      end = fill(target, end, endOffset, damage.offsets().to());
       FileRanges.copy(old, damage.endPosition(), old.size(), target, end);
       target.force();
     }
     Removal.destroyByRename(disk, spliced, records);
+    if (damage.position() < segment.sizeInBytes()) {
+      // With the earlier size in the manifest, the next start would take the file for a cut one.
+      int rest = Math.max(0, segment.sizeInBytes() - damage.endPosition());
+      segment.setSizeInBytes(Math.toIntExact(end + rest));
+      segment.setChecksum(Segment.UNKNOWN_CHECKSUM);
+    }
   }
 
   /**
-   * A batch without records for the offsets that are still missing, as compaction leaves them: the
-   * segment keeps its end.
+   * Writes an empty batch for offsets without records, and returns the position behind it. A gap
+   * would leave room for a batch with a damaged base offset.
    */
-  private ByteBuffer emptyBatch(long upToOffset) {
-    long offset = endOffset;
+  private long fill(DiskFile target, long position, long fromOffset, long toOffset)
+      throws IOException {
+    if (fromOffset >= toOffset) {
+      return position;
+    }
+    target.write(emptyBatch(fromOffset, toOffset), position);
+    return position + RecordBatch.HEADER_BYTES;
+  }
+
+  /** A batch without records, as compaction leaves them. */
+  private ByteBuffer emptyBatch(long offset, long upToOffset) {
+    int epoch = epochs.epochAt(Math.max(offset, log.logStartOffset()));
     ByteBuffer batch =
         ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
             .putLong(RecordBatch.BASE_OFFSET_AT, offset)
             .putInt(
                 RecordBatch.LENGTH_AT, RecordBatch.HEADER_BYTES - RecordBatch.LOG_OVERHEAD_BYTES)
-            .putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, epochs.epochAt(offset))
+            .putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, epoch)
             .put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC_V2)
             .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (upToOffset - 1 - offset))
             .putLong(RecordBatch.BASE_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)

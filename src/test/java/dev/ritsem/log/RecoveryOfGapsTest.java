@@ -1,11 +1,13 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -200,37 +202,36 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.integrity().damage()).isEmpty();
   }
 
-  /** The mark weakens later checks. */
+  /** A gap would need the mark, which weakens later checks, and a batch could move into it. */
   @Test
-  void aRepairWhoseBatchesConfirmEachOtherLeavesNoMark() throws IOException {
-    copy(0, 0, 1, 2);
-    log.advanceHighWatermark(3);
-    log.deleteRecordsBefore(1);
+  void aRepairFillsTheOffsetsOfDeletedRecords() throws IOException {
+    copy(0, 0, 1, 2, 3);
+    log.advanceHighWatermark(4);
+    log.deleteRecordsBefore(2);
     byte[] bytes = disk.content(SEGMENT);
     Arrays.fill(bytes, (byte) 1);
     disk.put(SEGMENT, bytes);
     verify();
 
-    repairWith(1, 2);
+    repairWith(2, 3);
 
     assertThat(log.integrity().damage()).isEmpty();
     assertThat(hasMark()).isFalse();
+    assertThat(BatchIterator.over(ByteBuffer.wrap(disk.content(SEGMENT))))
+        .extracting(RecordBatch::baseOffset, RecordBatch::nextOffset)
+        .containsExactly(tuple(0L, 2L), tuple(2L, 3L), tuple(3L, 4L));
   }
 
   @Test
-  void aGapOfDeletedRecordsIsNoSignOfDamageAfterATornWrite() throws IOException {
-    copy(0, 0, 1, 2, 3, 4);
-    log.advanceHighWatermark(4);
-    log.deleteRecordsBefore(1);
-    LogManifest manifest = log.integrity().manifest();
-    disk.killProcess();
-    byte[] bytes = disk.content(SEGMENT);
-    disk.put(SEGMENT, Arrays.copyOfRange(bytes, bytes.length / 5, bytes.length - 5));
+  void aCopyThatBeginsWithAGapKeepsItsLogStartOffsetIfThatSegmentIsLost() {
+    copy(0, 2, 3);
+    log.roll();
+    copy(0, 4);
+    disk.lose(SEGMENT);
 
-    log = open(new OpenState(false, 0, 1, 2).with(manifest, 1));
+    killAndOpen(5);
 
-    assertThat(log.integrity().damage()).isEmpty();
-    assertThat(log.view().logEndOffset()).isEqualTo(4);
+    assertThat(log.logStartOffset()).isZero();
   }
 
   @Test

@@ -360,6 +360,45 @@ class SegmentPatchTest extends LogFixture {
   }
 
   @Test
+  void aSegmentThatARepairHasShortenedIsNotTakenForACutOne() throws IOException {
+    log.deleteRecordsBefore(8);
+    disk.corrupt(SEGMENT, RecordBatch.MAGIC_AT);
+    SegmentPatch patch = damage(6, 8);
+    add(patch, batch(8));
+    apply(patch);
+
+    log = open(new OpenState(true, 11, 8, 11).with(log.integrity().manifest(), 0));
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aSegmentKeepsItsSizeAndChecksumWhenAppendedBytesAreRemoved() throws IOException {
+    List<SealedSegment> sealed = log.integrity().manifest().segments();
+    disk.put(SEGMENT, Arrays.copyOf(segmentBytes(), 5 * BATCH_BYTES + 7));
+    damage();
+    SegmentPatch patch = damage();
+    assertThat(log.integrity().damage()).hasSize(1);
+
+    apply(patch);
+
+    assertThat(log.integrity().manifest().segments()).isEqualTo(sealed);
+  }
+
+  @Test
+  void aPatchWithoutDeletedRecordsWaitsUntilTheDeletionIsJournaled() throws IOException {
+    log.integrity().journaled(log.integrity().manifest());
+    log.deleteRecordsBefore(4);
+    SegmentPatch patch = damage(2, 4);
+    add(patch, batch(4));
+    assertThat(patch.isCurrent(log)).isFalse();
+
+    log.integrity().journaled(log.integrity().manifest());
+
+    assertThat(patch.isCurrent(log)).isTrue();
+  }
+
+  @Test
   void aPatchIsCurrentWhileItsLogHasTheDamage() throws IOException {
     SegmentPatch patch = damage(2);
     assertThat(patch.isCurrent(log)).isTrue();

@@ -128,19 +128,23 @@ public final class DerivedFiles {
             .indexingInto((same, transaction) -> aborted.add(transaction))
             .upTo(view.endOffsetOf(index), snapshots().offsets());
     // Damaged batches may be markers. After their repair the log is opened again.
-    if (firstDamaged == LogManifest.NO_REPLAY || !awaitsRepair()) {
+    if (firstDamaged == LogManifest.NO_REPLAY) {
       segment.transactionIndex().replace(aborted);
+    } else {
+      log.integrity().replayedAcross(firstDamaged);
     }
-  }
-
-  private boolean awaitsRepair() {
-    return log.integrity().needsVerification() || !log.integrity().damage().isEmpty();
   }
 
   private ProducerReplay replay(
       PublishedView view, int lastIndex, ProducerStates producers, long indexFrom) {
     LogHistory history = new LogHistory(view.segments().subList(0, lastIndex + 1), view.epochs());
-    return new ProducerReplay(snapshots(), producers, history, indexFrom);
+    return new ProducerReplay(
+        snapshots(),
+        producers,
+        history,
+        log.config(),
+        log.integrity().durableLogStartOffset(),
+        indexFrom);
   }
 
   /**

@@ -89,11 +89,15 @@ public final class LogIntegrity {
   }
 
   /**
-   * Whether the log is short, damaged or diverged, or a reader has met bytes that are not verified
-   * yet.
+   * Whether the log is short, damaged or diverged, a reader has met bytes that are not verified
+   * yet, or it {@link #awaitsReplay}.
    */
   public boolean isSuspect() {
-    return isShort() || diverged != null || needsVerification() || !damage().isEmpty();
+    return isShort()
+        || diverged != null
+        || needsVerification()
+        || !damage().isEmpty()
+        || replayFrom != LogManifest.NO_REPLAY;
   }
 
   /** See {@link LoadedLog#hasOutdatedSegment}. */
@@ -356,8 +360,22 @@ public final class LogIntegrity {
     return replayFrom;
   }
 
-  synchronized void replayedAcross(long damagedSegment) {
-    replayFrom = Math.min(replayFrom, damagedSegment);
+  /**
+   * Whether the state of the producers was computed across damage that no repair will remove: it is
+   * deleted, or was a passing read error. A {@link LogRepair.Replay} corrects the state.
+   */
+  public boolean awaitsReplay() {
+    return replayFrom != LogManifest.NO_REPLAY && !needsVerification() && damage().isEmpty();
+  }
+
+  void replayedAcross(long damagedSegment) {
+    synchronized (this) {
+      if (damagedSegment >= replayFrom) {
+        return;
+      }
+      replayFrom = damagedSegment;
+    }
+    changed();
   }
 
   // Records that are set aside.

@@ -138,7 +138,7 @@ final class LogLoader {
     }
     ProducerStates producers = new ProducerStates(partition);
     long replayFrom =
-        new ProducerReplay(snapshots, producers, history, rebuiltFrom)
+        new ProducerReplay(snapshots, producers, history, config, logStartOffset(), rebuiltFrom)
             .trustingFrom(state.cleanShutdown() ? Long.MAX_VALUE : state.recoveryPoint())
             .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);

@@ -57,6 +57,19 @@ public sealed interface LogRepair {
     }
   }
 
+  /** Changes no file: opening the log replays the batches that were unreadable the last time. */
+  record Replay(Log incomplete) implements LogRepair {
+    @Override
+    public boolean isCurrent(Log log) {
+      return log == incomplete;
+    }
+
+    @Override
+    public void run(Log log) {
+      log.close();
+    }
+  }
+
   /** Sets all records aside, so that a follower copies them again from its leader. */
   record Recopy(Log damaged) implements LogRepair {
     @Override

@@ -121,6 +121,10 @@ public final class LogTiering {
     Segment segment = view.segments().get(index);
     segment.verifyIndexes();
     log.derivedFiles().rebuild(view, index);
+    if (log.integrity().replayFrom() <= closed.baseOffset()) {
+      throw new CorruptFileException(
+          closed.records(), "it will be uploaded once its transactions are indexed without damage");
+    }
     if (!closed(view, index).equals(closed)) {
       throw new CorruptFileException(
           closed.records(), "it will be uploaded with its rebuilt indexes");

@@ -5,6 +5,8 @@ import dev.ritsem.log.producer.ProducerStates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,9 +197,19 @@ final class LogTruncation {
   private void replayProducers(long endOffset) throws IOException {
     producers.clear();
     LogHistory history = new LogHistory(chain.list(), epochs.epochs());
+    long logStartOffset = log.integrity().durableLogStartOffset();
+    long replayFrom = log.integrity().replayFrom();
+    // Later snapshots do not say that they lack the damaged batches.
+    boolean hasDamage =
+        replayFrom >= chain.firstBase()
+            && chain.list().stream()
+                .anyMatch(one -> one.health().damageFrom(logStartOffset) != null);
+    NavigableSet<Long> usable =
+        new TreeSet<>(snapshots.offsets().headSet(hasDamage ? replayFrom : endOffset, true));
     long firstDamaged =
-        new ProducerReplay(snapshots, producers, history, Long.MAX_VALUE)
-            .upTo(endOffset, snapshots.offsets());
+        new ProducerReplay(
+                snapshots, producers, history, log.config(), logStartOffset, Long.MAX_VALUE)
+            .upTo(endOffset, usable);
     log.integrity().replayedAcross(firstDamaged);
   }
 }

@@ -388,7 +388,6 @@ final class ManifestCheck {
             endOffset,
             expected.epochs(),
             expected.compacted() && segment.mayHaveGaps())
-        .withLogStartOffset(manifest.logStartOffset())
         .withBatchBytesMax(expected.batchBytesMax());
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerListing;
@@ -9,6 +10,8 @@ import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import org.slf4j.Logger;
@@ -21,12 +24,17 @@ import org.slf4j.LoggerFactory;
  * <p>Compaction may have removed the marker of a transaction that the snapshot has as open. It does
  * so only after all batches of the transaction, and it never passes an open one. So a transaction
  * without a batch has ended when the replay reaches an offset that compaction has removed.
+ *
+ * <p>A damaged header can look like such a gap. So a segment whose offsets are not contiguous is
+ * verified first, and a state that has passed damage is computed again after the repair.
  */
 final class ProducerReplay {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
 
   private final ProducerSnapshots snapshots;
   private final LogHistory history;
+  private final LogConfig config;
+  private final long logStartOffset;
 
   /** Segments from this base on get their transaction index from the replay. */
   private final long indexTransactionsFrom;
@@ -37,8 +45,10 @@ final class ProducerReplay {
   private long nextOffset;
 
   private long endOffset;
-
   private long uncheckedBefore = Long.MAX_VALUE;
+
+  /** Whether the batches from {@link #nextOffset} on are damaged, and so are no gap. */
+  private boolean isInDamage;
 
   /** After that, each open transaction has a batch in the log, and so keeps its marker. */
   private boolean hasPassedGap;
@@ -54,12 +64,17 @@ final class ProducerReplay {
 
   /**
    * @param producers an empty state, to be filled
+   * @param logStartOffset a durable one: no repair restores the records below it
    */
   ProducerReplay(
       ProducerSnapshots snapshots,
       ProducerStates producers,
       LogHistory history,
+      LogConfig config,
+      long logStartOffset,
       long indexTransactionsFrom) {
+    this.config = config;
+    this.logStartOffset = logStartOffset;
     this.snapshots = snapshots;
     this.producers = producers;
     this.history = history;
@@ -90,7 +105,6 @@ final class ProducerReplay {
     long from = restoreNewest(stored.headSet(Math.min(logEndOffset, indexTransactionsFrom), true));
     if (from < logEndOffset) {
       replay(from);
-      reach(logEndOffset);
     }
     return firstDamaged;
   }
@@ -129,44 +143,37 @@ final class ProducerReplay {
     nextOffset = from;
     for (Segment segment : history.segmentsFrom(from)) {
       if (segment.baseOffset() > from) {
-        reach(segment.baseOffset());
         // An existing snapshot may be incomplete, and earlier segments may be deleted later.
         snapshots.writeDurably(segment.baseOffset(), history, producers.all());
       }
       if (segment.sizeInBytes() > 0) {
-        replay(segment, from);
+        replay(segment);
       }
+      reach(endOf(segment));
     }
   }
 
-  private void replay(Segment segment, long from) throws IOException {
+  private long endOf(Segment segment) {
+    List<Segment> rest = history.segmentsFrom(segment.baseOffset());
+    return rest.size() > 1 ? rest.get(1).baseOffset() : endOffset;
+  }
+
+  private void replay(Segment segment) throws IOException {
     DiskFile file = segment.file().acquire();
     try {
-      BatchScanner batches = batchesFrom(segment, file, from);
-      while (batches.next() || skipNewDamage(segment, batches)) {
-        RecordBatch batch = batches.batch();
-        if (batch.baseOffset() > nextOffset && isDamagedBefore(segment, batch.baseOffset())) {
-          passedDamage(segment);
-        }
-        if (batch.baseOffset() < uncheckedBefore && !batches.hasValidChecksum()) {
-          passedDamage(segment);
-          continue;
-        }
-        batch = batches.batch();
-        // Kafka may keep the batch of a marker that it has removed.
-        boolean isRemoved = batch.isControl() && batch.isEmpty();
-        reach(isRemoved ? batch.nextOffset() : batch.baseOffset());
-        nextOffset = batch.nextOffset();
-        if (batch.hasProducerId()) {
-          EndTransactionMarker marker =
-              batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
-          AbortedTransaction aborted = producers.update(batch, marker);
-          if (aborted != null && segment.baseOffset() >= indexTransactionsFrom) {
-            index.add(segment, aborted);
-          }
+      long from = nextOffset;
+      boolean isChecked = endOf(segment) > uncheckedBefore || isContiguous(segment, file);
+      List<Damage> damage = isChecked ? segment.health().damage() : findDamage(segment);
+      // A lookup would trust the headers.
+      BatchScanner batches = batchesFrom(segment, file, isChecked ? from : 0).skipping(damage);
+      while (batches.next()) {
+        if (batches.batch().nextOffset() > from) {
+          passDamage(segment, damage, batches.batch().baseOffset());
+          replayBatch(segment, batches);
         }
       }
-      if (isDamagedBefore(segment, Long.MAX_VALUE)) {
+      passDamage(segment, damage, Long.MAX_VALUE);
+      if (!batches.isAtEnd()) {
         passedDamage(segment);
       }
     } finally {
@@ -174,25 +181,71 @@ final class ProducerReplay {
     }
   }
 
-  /** Moves to the next intact batch, if there is one. Deleted records are never repaired. */
-  private boolean skipNewDamage(Segment segment, BatchScanner batches) throws IOException {
-    if (batches.isAtEnd()) {
-      return false;
+  /** Whether the headers lead from the next offset to the end of the segment without a gap. */
+  private boolean isContiguous(Segment segment, DiskFile file) throws IOException {
+    long expected = nextOffset;
+    BatchScanner batches = batchesFrom(segment, file, expected);
+    while (batches.next()) {
+      if (batches.batch().baseOffset() != expected) {
+        return false;
+      }
+      expected = batches.batch().nextOffset();
     }
-    passedDamage(segment);
-    SegmentBounds bounds =
-        SegmentBounds.complete(
-            segment.sizeInBytes(), endOffset, KnownEpochs.NONE, /* compacted= */ true);
-    return batches.skipping(SegmentVerifier.damageOf(segment, bounds)).next();
+    return batches.isAtEnd() && expected == endOf(segment);
   }
 
-  /** Whether known damage lies between the replayed batches and an offset. */
-  private boolean isDamagedBefore(Segment segment, long offset) {
-    Damage damage = segment.health().damageFrom(nextOffset);
-    return damage != null && damage.offsets().from() < offset;
+  /** The known and the new damage, in order. The log's own verification locates the latter. */
+  private List<Damage> findDamage(Segment segment) throws IOException {
+    SegmentBounds bounds =
+        SegmentBounds.ofOpenLog(
+            segment, segment.sizeInBytes(), endOf(segment), history.epochs(), config);
+    List<Damage> damage = new ArrayList<>(SegmentVerifier.damageOf(segment, bounds));
+    if (!damage.isEmpty() && segment.health().damage().isEmpty()) {
+      segment.health().suspect();
+    }
+    damage.addAll(segment.health().damage());
+    damage.sort(Comparator.comparingInt(Damage::position));
+    return damage;
+  }
+
+  private void replayBatch(Segment segment, BatchScanner batches) throws IOException {
+    if (batches.batch().baseOffset() < uncheckedBefore && !batches.hasValidChecksum()) {
+      passedDamage(segment);
+      return;
+    }
+    RecordBatch batch = batches.batch();
+    // Kafka may keep the batch of a marker that it has removed.
+    boolean isRemoved = batch.isControl() && batch.isEmpty();
+    // A repair has written this one in place of damaged batches that were deleted.
+    boolean isFiller =
+        batch.isEmpty()
+            && batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP
+            && !batch.hasProducerId()
+            && batch.nextOffset() <= logStartOffset;
+    isInDamage |= isFiller;
+    reach(isRemoved || isFiller ? batch.nextOffset() : batch.baseOffset());
+    nextOffset = batch.nextOffset();
+    if (batch.hasProducerId()) {
+      EndTransactionMarker marker =
+          batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
+      AbortedTransaction aborted = producers.update(batch, marker);
+      if (aborted != null && segment.baseOffset() >= indexTransactionsFrom) {
+        index.add(segment, aborted);
+      }
+    }
+  }
+
+  /** Notes damage that lies between the replayed batches and an offset. */
+  private void passDamage(Segment segment, List<Damage> damage, long offset) {
+    for (Damage one : damage) {
+      if (offset > nextOffset && one.offsets().to() > nextOffset && one.offsets().from() < offset) {
+        passedDamage(segment);
+      }
+    }
   }
 
   private void passedDamage(Segment segment) {
+    isInDamage = true;
     producers.passedDamage(nextOffset);
     firstDamaged = Math.min(firstDamaged, segment.baseOffset());
     if (segment.health().damage().isEmpty()) {
@@ -200,39 +253,62 @@ final class ProducerReplay {
     }
   }
 
-  /** Ends the transactions without a batch if offsets are missing before this one. */
+  /** Moves to an offset, and ends the transactions whose markers may lie in a gap before it. */
   private void reach(long offset) throws IOException {
-    if (offset <= nextOffset || hasPassedGap) {
-      return;
-    }
-    hasPassedGap = true;
-    for (ProducerListing producer : producers.listing()) {
-      if (producer.transactionFirstOffset() >= 0 && !hasBatchBeforeGap(producer)) {
-        producers.forgetTransaction(producer.producerId());
+    boolean isGap = offset > nextOffset;
+    if (isGap && isInDamage && offset <= logStartOffset) {
+      // No repair restores deleted batches, so the producers before them become unknown.
+      producers.passedDamage(nextOffset);
+      producers.logStartsAt(logStartOffset);
+      firstDamaged = LogManifest.NO_REPLAY;
+    } else if (isGap && !isInDamage && !hasPassedGap) {
+      hasPassedGap = true;
+      for (ProducerListing open : openTransactions()) {
+        if (!mayHaveBatchBeforeGap(open)) {
+          producers.forgetTransaction(open.producerId());
+        }
       }
     }
+    isInDamage = false;
+    nextOffset = Math.max(nextOffset, offset);
   }
 
-  /** Whether the log has a batch of a producer's open transaction before the next offset. */
-  private boolean hasBatchBeforeGap(ProducerListing producer) throws IOException {
+  private List<ProducerListing> openTransactions() {
+    return producers.listing().stream().filter(one -> one.transactionFirstOffset() >= 0).toList();
+  }
+
+  /** Whether a producer's open transaction has a batch before the next offset, or damage there. */
+  private boolean mayHaveBatchBeforeGap(ProducerListing producer) throws IOException {
     long from = producer.transactionFirstOffset();
     for (Segment segment : history.segmentsFrom(from)) {
       if (segment.baseOffset() >= nextOffset || segment.sizeInBytes() == 0) {
         continue;
       }
-      DiskFile file = segment.file().acquire();
-      try {
-        BatchScanner batches = batchesFrom(segment, file, from);
-        while (batches.next() && batches.batch().baseOffset() < nextOffset) {
-          if (batches.batch().producerId() == producer.producerId()) {
-            return true;
-          }
-        }
-      } finally {
-        segment.file().release();
+      if (hasBatch(segment, producer)) {
+        return true;
+      }
+      if (findDamage(segment).stream()
+          .anyMatch(one -> one.offsets().to() > Math.max(from, logStartOffset))) {
+        passedDamage(segment);
+        return true;
       }
     }
     return false;
+  }
+
+  private boolean hasBatch(Segment segment, ProducerListing producer) throws IOException {
+    DiskFile file = segment.file().acquire();
+    try {
+      BatchScanner batches = batchesFrom(segment, file, producer.transactionFirstOffset());
+      while (batches.next() && batches.batch().baseOffset() < nextOffset) {
+        if (batches.batch().producerId() == producer.producerId()) {
+          return true;
+        }
+      }
+      return false;
+    } finally {
+      segment.file().release();
+    }
   }
 
   private static BatchScanner batchesFrom(Segment segment, DiskFile file, long offset)

@@ -306,16 +306,10 @@ record PublishedView(
   }
 
   SegmentVerifier verifier(int index, int endPosition, long endOffset) {
-    LogConfig config = source.config().get();
-    return new SegmentVerifier(
-        segments.get(index),
-        SegmentBounds.complete(
-                endPosition,
-                endOffset,
-                KnownEpochs.certain(epochs),
-                config.compacts() && segments.get(index).mayHaveGaps())
-            .withLogStartOffset(logStartOffset)
-            .withBatchBytesMax(config.batchBytesMax()));
+    Segment segment = segments.get(index);
+    SegmentBounds bounds =
+        SegmentBounds.ofOpenLog(segment, endPosition, endOffset, epochs, source.config().get());
+    return new SegmentVerifier(segment, bounds);
   }
 
   /** Verifies a whole segment at once, and notes the result. Blocks. */

@@ -1,12 +1,12 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.record.RecordBatch;
 
 /**
  * What is known about the batches of a segment, apart from the bytes of its file.
  *
  * @param sizeInBytes the size that the file should have
- * @param logStartOffset a repair leaves out the batches below it; 0 if it is not known
  * @param endOffset no batch ends after it; {@link #OPEN_END} if the end is to be found
  * @param keptOffset a batch ended at this offset, and all before it were flushed or committed
  * @param compacted whether gaps between the offsets of batches are usual
@@ -15,7 +15,6 @@ import dev.ritsem.record.RecordBatch;
  */
 record SegmentBounds(
     int sizeInBytes,
-    long logStartOffset,
     long endOffset,
     long keptOffset,
     KnownEpochs epochs,
@@ -33,7 +32,6 @@ record SegmentBounds(
       int batchBytesMax) {
     this(
         sizeInBytes,
-        /* logStartOffset= */ 0,
         endOffset,
         keptOffset,
         epochs,
@@ -49,13 +47,16 @@ record SegmentBounds(
         sizeInBytes, endOffset, endOffset, epochs, compacted, Integer.MAX_VALUE);
   }
 
-  SegmentBounds withBatchBytesMax(int bytes) {
-    return with(endOffset, compacted, bytes);
+  /** The bounds of a segment whose log is open, and so knows its epochs. */
+  static SegmentBounds ofOpenLog(
+      Segment segment, int sizeInBytes, long endOffset, LeaderEpochs epochs, LogConfig config) {
+    boolean compacted = config.compacts() && segment.mayHaveGaps();
+    return complete(sizeInBytes, endOffset, KnownEpochs.certain(epochs), compacted)
+        .withBatchBytesMax(config.batchBytesMax());
   }
 
-  SegmentBounds withLogStartOffset(long offset) {
-    return new SegmentBounds(
-        sizeInBytes, offset, endOffset, keptOffset, epochs, compacted, batchBytesMax, endsLog);
+  SegmentBounds withBatchBytesMax(int bytes) {
+    return with(endOffset, compacted, bytes);
   }
 
   SegmentBounds endingAtKeptOffset() {
@@ -67,8 +68,7 @@ record SegmentBounds(
   }
 
   private SegmentBounds with(long end, boolean hasGaps, int batchBytes) {
-    return new SegmentBounds(
-        sizeInBytes, logStartOffset, end, keptOffset, epochs, hasGaps, batchBytes, endsLog);
+    return new SegmentBounds(sizeInBytes, end, keptOffset, epochs, hasGaps, batchBytes, endsLog);
   }
 
   /** Whether a batch can be in the segment with this base offset. Its checksum is not read. */

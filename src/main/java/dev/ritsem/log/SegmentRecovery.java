@@ -93,7 +93,6 @@ final class SegmentRecovery {
   private SegmentBounds bounds(int bytes) {
     return new SegmentBounds(
         bytes,
-        state.logStartOffset(),
         endOffset,
         Math.min(endOffset, state.keptOffset()),
         epochs,

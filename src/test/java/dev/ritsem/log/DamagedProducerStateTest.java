@@ -9,6 +9,9 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a log knows of its producers and transactions across damage. */
@@ -63,6 +66,107 @@ class DamagedProducerStateTest extends TwinLogFixture {
     assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
     restart(() -> {});
     assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
+  }
+
+  @Test
+  void aTransactionStaysUndecidedThroughATruncation() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.ABORT);
+    log.appendAsLeader(TestBatches.transactional(7, 0, 1, NOW_MS, 1), 2);
+    endTransaction(ControlRecordType.COMMIT);
+    crashWithFlippedBit(marker);
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "uncommitted"), 2);
+
+    log.truncateTo(RECORDS + 4);
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aReplayEndsATransactionThatATruncationHasTakenFromAnIncompleteSnapshot() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.COMMIT);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    crashWithFlippedBit(marker);
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "kept"), 2);
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    log.flush();
+    log.deleteRecordsBefore(RECORDS + 3);
+    log.applyRetention();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "uncommitted"), 2);
+
+    log.truncateTo(RECORDS + 4);
+
+    assertThat(log.integrity().awaitsReplay()).isTrue();
+    reopenAfter(() -> new LogRepair.Replay(log).run(log));
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
+  }
+
+  @Test
+  void damageInDeletedRecordsNeedsOnlyOneMoreReplay() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "kept"), 2);
+    crashWithFlippedBit(0);
+    log.deleteRecordsBefore(RECORDS + 1);
+    assertThat(log.integrity().awaitsReplay()).isTrue();
+
+    reopenAfter(() -> new LogRepair.Replay(log).run(log));
+    run(log.integrity().verification(/* suspectOnly= */ true));
+
+    assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  @Test
+  void aTransactionEndsIfARepairLeavesOutItsDeletedMarker() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.COMMIT);
+    int kept = log.published().activeBytes();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "kept"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    Path segment = segments().get(segments().size() - 1);
+    ByteBuffer copy = ByteBuffer.wrap(disk.content(segment)).position(kept);
+    disk.corrupt(segment, kept + RecordBatch.HEADER_BYTES + 3);
+    crashWithFlippedBit(marker);
+    log.deleteRecordsBefore(RECORDS + 2);
+    SegmentPatch patch = log.integrity().patches().get(0);
+    patch.add(copy);
+
+    reopenAfter(() -> new LogRepair.Patch(List.of(patch)).run(log));
+
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
+  }
+
+  @Test
+  void aStateIsCompletedWhenItsBatchesAreReadableAgain() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.ABORT);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    Path segment = segments().get(segments().size() - 1);
+    byte[] intact = disk.content(segment);
+    crashWithFlippedBit(marker);
+    assertThat(log.integrity().awaitsReplay()).as("while the damage lasts").isFalse();
+
+    disk.put(segment, intact);
+    run(log.integrity().verification(/* suspectOnly= */ false));
+    assertThat(log.integrity().awaitsReplay()).isTrue();
+    assertThat(log.integrity().isSuspect()).isTrue();
+    reopenAfter(() -> new LogRepair.Replay(log).run(log));
+
+    assertThat(log.integrity().awaitsReplay()).isFalse();
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 3);
+    assertThat(log.view().abortedTransactions(RECORDS, RECORDS + 3)).hasSize(1);
   }
 
   @Test

@@ -129,7 +129,11 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
                       Optional.of(log.integrity().verification(/* suspectOnly= */ true))))
               .end());
     } else if (!noteDamage(id, log.integrity().damage())) {
-      recopyIfOutvoted(replica, log);
+      if (log.integrity().awaitsReplay()) {
+        await(id, replica.repair(new LogRepair.Replay(log)));
+      } else {
+        recopyIfOutvoted(replica, log);
+      }
     } else if (log.integrity().lacksRemoteProducers() && !isTurnOfRanges(id, log)) {
       await(id, restoreProducers(replica, log));
     } else {

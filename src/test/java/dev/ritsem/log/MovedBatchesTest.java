@@ -1,0 +1,181 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.WireException;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
+import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No checksum covers a base offset, so whatever reads batches must doubt where they are. */
+class MovedBatchesTest extends LogFixture {
+  private static final long PRODUCER = 7;
+  private static final CleanerLimits LIMITS = CompactedLogFixture.LIMITS;
+
+  @Test
+  void compactionDoesNotTakeCommittedRecordsForThoseOfALaterAbortedTransaction()
+      throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.reconfigure(config);
+    put(PRODUCER, 0);
+    closeSegment();
+    end(PRODUCER, ControlRecordType.COMMIT);
+    put(PRODUCER + 1, 0);
+    closeSegment();
+    put(PRODUCER, 1);
+    end(PRODUCER, ControlRecordType.ABORT);
+    end(PRODUCER + 1, ControlRecordType.COMMIT);
+    move(3, 0, 0);
+
+    LogCompaction compaction = log.cleaning().begin(log.cleaning().candidate(0), LIMITS, true);
+
+    assertThatThrownBy(() -> Compactions.finish(compaction)).isInstanceOf(WireException.class);
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  @Test
+  void compactionReportsABatchBeyondTheEndOfItsSegment() throws IOException {
+    append("a");
+    move(0, 0, 1);
+
+    try (SegmentReading reading =
+        SegmentReading.from(log.published(), 0, 0, ByteBuffer.allocate(4_096))) {
+      assertThatThrownBy(reading::next).isInstanceOf(WireException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "3", "90"})
+  void aReplayAcrossAMovedBatchKeepsTheOpenTransactionsAndIsRepeated(long baseOffset)
+      throws IOException {
+    config = config.with(TopicSettings.INDEX_INTERVAL_BYTES, 1);
+    log.reconfigure(config);
+    put(PRODUCER, 0);
+    List.of("a", "b", "c", "d", "e").forEach(this::append);
+    move(0, 1, baseOffset);
+
+    log.truncateTo(5);
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.integrity().manifest().replayFrom()).isZero();
+    assertThat(log.integrity().isSuspect()).isTrue();
+  }
+
+  @Test
+  void aReplayDoesNotTakeTheHoleInACutFileForAGap() throws IOException {
+    put(PRODUCER, 0);
+    append("a");
+    closeAndReopen();
+    disk.put(segment(0), Arrays.copyOf(disk.content(segment(0)), 30));
+    List.of("b", "c", "d", "e", "f").forEach(this::append);
+
+    log.truncateTo(6);
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+  }
+
+  @Test
+  void aSegmentThatSeemsToEndLaterDoesNotHideTheLossOfTheNextOne() throws IOException {
+    append("a", "b");
+    closeSegment();
+    append("c", "d");
+    closeSegment();
+    append("e");
+    log.close();
+    move(0, 0, 1);
+    disk.lose(segment(2));
+
+    log = open(new OpenState(true, 5, 0, 5).with(log.integrity().manifest(), 0));
+
+    assertThat(log.integrity().damage()).contains(new OffsetRange(2, 4));
+  }
+
+  @Test
+  void aReadBehindKnownDamageIsNotLedToAnEarlierBatchThatHasGrown() throws IOException {
+    config = config.with(TopicSettings.INDEX_INTERVAL_BYTES, 1_000);
+    log.reconfigure(config);
+    List.of("a", "b", "c").forEach(this::append);
+    byte[] bytes = disk.content(segment(0));
+    disk.corrupt(segment(0), 2 * bytes.length / 3 - 1);
+    TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+    disk.corrupt(segment(0), RecordBatch.LAST_OFFSET_DELTA_AT + 1);
+    clock.advanceMs(60_000);
+
+    log.view().readAhead(2, 1_000);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
+    assertThat(values(2)).containsExactly("c");
+  }
+
+  /** The batch of offset 2 moves, and the search is for its time. */
+  @ParameterizedTest
+  @CsvSource({"0, 0", "0, 1", "0, 3", "0, 90", "1, 0", "2, 0"})
+  void aSearchByTimeDoesNotAnswerWithAWrongOffset(long logStartOffset, long baseOffset)
+      throws IOException {
+    fill(4);
+    log.deleteRecordsBefore(logStartOffset);
+    move(0, 2, baseOffset);
+
+    assertThatThrownBy(() -> log.view().offsetForTimestamp(NOW_MS + 2))
+        .isInstanceOf(WireException.class);
+  }
+
+  @Test
+  void aSearchByTimeDoesNotSkipAClosedSegmentWhoseOnlyBatchHasMoved() throws IOException {
+    for (int i = 0; i < 2; i++) {
+      fill(1);
+      closeSegment();
+    }
+    move(1, 0, 0);
+
+    assertThatThrownBy(() -> log.view().offsetForTimestamp(NOW_MS + 1))
+        .isInstanceOf(WireException.class);
+  }
+
+  private void put(long producerId, int sequence) {
+    try (BatchBuilder batch =
+        new BatchBuilder(Compression.NONE)
+            .producer(producerId, (short) 0, sequence)
+            .transactional(true)) {
+      batch.append(
+          NOW_MS, ByteBuffer.allocate((int) producerId), ByteBuffer.allocate(1), List.of());
+      log.appendAsLeader(TestBatches.validated(batch.build(), NOW_MS), 0);
+    }
+  }
+
+  private void end(long producerId, ControlRecordType outcome) {
+    log.appendAsLeader(TestBatches.marker(producerId, outcome, NOW_MS), 0);
+    log.advanceHighWatermark(Long.MAX_VALUE);
+  }
+
+  private void closeSegment() {
+    log.roll();
+    log.flush();
+  }
+
+  private void move(long segmentBase, int batch, long baseOffset) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(segment(segmentBase)));
+    int position = 0;
+    for (int i = 0; i < batch; i++) {
+      position += RecordBatch.at(bytes, position).sizeInBytes();
+    }
+    disk.put(segment(segmentBase), bytes.putLong(position, baseOffset).array());
+  }
+
+  private static Path segment(long baseOffset) {
+    return LogFileNames.file(DIRECTORY, baseOffset, LogFileNames.LOG);
+  }
+}

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
@@ -212,8 +213,8 @@ final class ClusterObserver {
         && log.isOpen()
         && partition.hasNewCommits(log.view(), registration(partition))) {
       int epoch = log.view().latestEpoch();
-      if (images.stream()
-          .map(earlier -> TopicsImage.of(earlier).find(partition.id().topicId()))
+      if (Stream.concat(images.stream(), Stream.of(image))
+          .map(any -> TopicsImage.of(any).find(partition.id().topicId()))
           .filter(Objects::nonNull)
           .map(topic -> topic.partitions().get(partition.id().partition()))
           .anyMatch(then -> then.isLedBy(broker) && then.leaderEpoch() == epoch)) {

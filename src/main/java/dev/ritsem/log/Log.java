@@ -391,6 +391,15 @@ public final class Log implements Checkpointed {
     truncation.setAsideAll();
   }
 
+  /**
+   * Makes the manifest say that the log begins again at an offset. If that is stored before {@link
+   * #truncateFullyAndStartAt(long)}, the next start completes an interrupted removal.
+   */
+  public void prepareRestartAt(long offset) {
+    checkUsable();
+    integrity.restartingAt(offset);
+  }
+
   /** Removes everything; the next record gets the given offset. See {@link #truncateTo}. */
   public void truncateFullyAndStartAt(long offset) {
     checkUsable();
@@ -425,6 +434,7 @@ public final class Log implements Checkpointed {
     changedSinceOpen = true;
     source.readAheads().truncated();
     integrity.released(0);
+    integrity.restartingAt(LogIntegrity.NO_RESTART);
     producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     publish();

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * reads.
  */
 public final class LogIntegrity {
+  static final long NO_RESTART = -1;
 
   private final Log log;
   private final Disk disk;
@@ -42,6 +43,7 @@ public final class LogIntegrity {
   private volatile @Nullable OffsetRange diverged;
   private volatile long replayFrom;
   private volatile long released;
+  private volatile long restartingAt = NO_RESTART;
 
   /** Whether the manifest was lost, and the segments are not verified for a new one yet. */
   private volatile boolean awaitsVerification;
@@ -488,6 +490,9 @@ public final class LogIntegrity {
   }
 
   private LogManifest describe() {
+    if (restartingAt != NO_RESTART) {
+      return LogManifest.restartingAt(restartingAt, requiredEnd, requiredEpoch());
+    }
     PublishedView view = log.published();
     if (awaitsVerification && needsVerification()) {
       return LogManifest.lost(view.logStartOffset());
@@ -562,6 +567,11 @@ public final class LogIntegrity {
   public long durableLogStartOffset() {
     LogManifest last = journaled;
     return Math.min(log.logStartOffset(), last == null ? Long.MAX_VALUE : last.logStartOffset());
+  }
+
+  /** See {@link Log#prepareRestartAt}; {@link #NO_RESTART} once the log is empty. */
+  void restartingAt(long offset) {
+    restartingAt = offset;
   }
 
   /** Retention no longer needs the local segments before an offset. */

@@ -108,9 +108,9 @@ final class LogLoader {
     findSegments(files);
     indexChecksums.applyTo(segments, state.manifest().flushedOffset());
     long rebuiltFrom = Math.min(recover(files), forgetStateAcrossDamage(files));
-    if (logEndOffset < state.logStartOffset() && !segments.isEmpty()) {
+    if (!segments.isEmpty() && (logEndOffset < state.logStartOffset() || isRestartDue())) {
       LOG.warn(
-          "{}: the log ends at offset {}, below its log start offset {}; no record is readable",
+          "{}: the log ends at offset {} and starts at offset {}; no record is readable",
           directory,
           logEndOffset,
           state.logStartOffset());
@@ -148,6 +148,13 @@ final class LogLoader {
     }
     producers.expire(nowMs, config.producerIdExpirationMs());
     return loaded(producers, replayFrom, files, mark);
+  }
+
+  /** Whether a crash has come before {@link Log#prepareRestartAt a restart} removed anything. */
+  private boolean isRestartDue() {
+    return state.manifest().isRestarting()
+        && logEndOffset == state.logStartOffset()
+        && segments.get(0).baseOffset() < logEndOffset;
   }
 
   /**

@@ -115,6 +115,30 @@ public record LogManifest(
         REPLAY_ALL);
   }
 
+  /**
+   * The manifest of a log that is about to remove all records and to begin again at an offset.
+   * Their producers must not outlive them, because they may be of an abandoned history.
+   */
+  static LogManifest restartingAt(long offset, long requiredEnd, int requiredEpoch) {
+    return new LogManifest(
+        offset,
+        offset,
+        0,
+        requiredEnd,
+        requiredEpoch,
+        List.of(),
+        List.of(),
+        List.of(),
+        /* replayFrom= */ offset,
+        LogDigest.NOT_COPIED,
+        0);
+  }
+
+  /** See {@link #restartingAt}. Only for a log that has records below its start. */
+  boolean isRestarting() {
+    return replayFrom == logStartOffset && epochs.isEmpty();
+  }
+
   public boolean isLost() {
     return replayFrom == REPLAY_ALL;
   }

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a truncation, nothing that was derived from the removed records remains. */
 class LogTruncationTest extends LogFixture {
@@ -339,6 +341,42 @@ class LogTruncationTest extends LogFixture {
       return PartitionFiles.snapshots(disk, DIRECTORY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The process dies before each change of the disk in turn. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 7})
+  void theNextStartCompletesAnInterruptedRestart(long offsetsBehind) {
+    for (int changes = 0; ; changes++) {
+      LogFixture dying = new LogFixture() {};
+      dying.fill(30);
+      dying.log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 0);
+      dying.log.flush();
+      long offset = 31 + offsetsBehind;
+      dying.log.prepareRestartAt(offset);
+      OpenState journaled =
+          new OpenState(false, 31, 0, 30).with(dying.log.integrity().manifest(), 0);
+      AtomicInteger left = new AtomicInteger(changes);
+      SimulatedDisk atDeath = new SimulatedDisk();
+      dying.disk.beforeChange(
+          () -> {
+            if (left.getAndDecrement() == 0) {
+              atDeath.restore(dying.disk);
+            }
+          });
+      dying.log.truncateFullyAndStartAt(offset);
+      if (left.get() >= 0) {
+        assertThat(changes).isGreaterThan(3);
+        return;
+      }
+
+      Log started = Log.open(atDeath, DIRECTORY, ID, config, clock, journaled);
+
+      assertThat(started.integrity().isSuspect()).as("after %d changes", changes).isFalse();
+      assertThat(started.logStartOffset()).isEqualTo(offset);
+      assertThat(started.view().logEndOffset()).isEqualTo(offset);
+      assertThat(started.producers()).as("after %d changes", changes).isEmpty();
     }
   }
 }

@@ -415,7 +415,14 @@ public final class FollowerReplica implements ReplicaRole {
           log.id().topicPartition(),
           before.logEndOffset(),
           start.offset());
-      startAt(start.offset(), () -> log.truncateFullyAndStartAt(start.offset()));
+      Runnable restart = () -> log.truncateFullyAndStartAt(start.offset());
+      if (before.sizeInBytes() > 0 && before.logEndOffset() == start.offset()) {
+        // The log may be in sync, so it must still end there if this is interrupted.
+        nextTruncation = restart;
+        truncate(() -> log.prepareRestartAt(start.offset()));
+      } else {
+        startAt(start.offset(), restart);
+      }
     } else if (repair instanceof Repair.TruncateTo truncate) {
       truncateTo(truncate.offset(), before, response.endOffset());
     }

@@ -77,6 +77,7 @@ class FollowerReplicaTest {
 
     fetchOnce(follower, following, link, leader);
     truncate();
+    truncate();
     assertThat(follower.view().logEndOffset())
         .as("it may be in sync, and be elected before its next fetch")
         .isEqualTo(2);

@@ -91,6 +91,23 @@ class FollowerResponsesTest {
   }
 
   @Test
+  void theJournalHasTheLeadersLogStartOffsetBeforeALogIsReplaced() {
+    log.appendAsLeader(Batches.of("a"), 1);
+    log.flush();
+    respond(diverging(LeaderEpoch.NONE.value(), 1));
+
+    truncate();
+    assertThat(log.view().sizeInBytes()).isPositive();
+    assertThat(log.integrity().manifest().logStartOffset())
+        .as("so that an interruption does not look like a loss")
+        .isOne();
+
+    truncate();
+    assertThat(log.view().sizeInBytes()).isZero();
+    assertThat(link.take()).extracting(FollowerFetchRequest::fetchOffset).isEqualTo(1L);
+  }
+
+  @Test
   void aRestartPausesWhileLocalRecordsHaveNoVerifiedCopy() {
     commit(0);
 

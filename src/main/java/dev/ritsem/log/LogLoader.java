@@ -117,6 +117,10 @@ final class LogLoader {
       setAsideFrom(0);
       removeSnapshots(files, Set.of());
     }
+    if (state.manifest().isRestarting()) {
+      removeSnapshots(files, Set.of());
+      disk.forceDirectory(directory);
+    }
     if (segments.isEmpty()) {
       logEndOffset = state.logStartOffset();
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));

@@ -46,6 +46,7 @@ public record LogManifest(
   public static final long UNKNOWN_END = Long.MAX_VALUE;
 
   private static final long REPLAY_ALL = -1;
+  private static final long RESTARTING = -2;
 
   /** The manifest of a log about which nothing is known: whatever is found counts as complete. */
   public static final LogManifest EMPTY = startingAt(0);
@@ -129,14 +130,14 @@ public record LogManifest(
         List.of(),
         List.of(),
         List.of(),
-        /* replayFrom= */ offset,
+        RESTARTING,
         LogDigest.NOT_COPIED,
         0);
   }
 
-  /** See {@link #restartingAt}. Only for a log that has records below its start. */
+  /** See {@link #restartingAt}. */
   boolean isRestarting() {
-    return replayFrom == logStartOffset && epochs.isEmpty();
+    return replayFrom == RESTARTING;
   }
 
   public boolean isLost() {

@@ -352,6 +352,7 @@ class LogTruncationTest extends LogFixture {
       LogFixture dying = new LogFixture() {};
       dying.fill(30);
       dying.log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 0);
+      dying.log.roll();
       dying.log.flush();
       long offset = 31 + offsetsBehind;
       dying.log.prepareRestartAt(offset);

@@ -30,7 +30,8 @@ final class LogPurges {
     if (!file.exists() && !compacts) {
       return new LogPurges(file, PurgeMark.NONE);
     }
-    Optional<PurgeMark> stored = manifest.flushedOffset() > 0 ? file.read() : Optional.empty();
+    boolean hasManifest = manifest.flushedOffset() > 0 || !manifest.epochs().isEmpty();
+    Optional<PurgeMark> stored = hasManifest ? file.read() : Optional.empty();
     if (stored.isPresent()) {
       return new LogPurges(file, stored.get());
     }

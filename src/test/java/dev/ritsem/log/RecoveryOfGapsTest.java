@@ -234,6 +234,18 @@ class RecoveryOfGapsTest extends LogFixture {
     assertThat(log.logStartOffset()).isZero();
   }
 
+  /** Without it, the copy would start over, and count as a log that has lost records. */
+  @Test
+  void aCopyKeepsItsInheritedPurgeMarkIfItIsKilledBeforeItsFirstFlush() {
+    PurgeMark leaders = PurgeMark.NONE.next(20, 1_000, NOW_MS);
+    log.cleaning().continueFrom(leaders);
+    copy(0, 0, 5, 6);
+
+    killAndOpen(7);
+
+    assertThat(log.view().purgeMark()).isEqualTo(leaders);
+  }
+
   @Test
   void aSealedSegmentOfKafkaKeepsItsLastGapThroughARepair() throws IOException {
     copy(0, 0, 1, 2, 5);

@@ -26,7 +26,9 @@ final class SegmentIndexer {
                 && batches.batch().lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE
                 && batches.hasValidChecksum();
     segment.resetIndexes();
-    if (index(segment, bytes, intervalBytes, isIntact).position() < bytes) {
+    // The file may also have been cut since the log was opened.
+    if (index(segment, bytes, intervalBytes, isIntact).position()
+        < Math.max(bytes, segment.sizeInBytes())) {
       segment.health().suspect();
     }
     segment.writeIndexes();

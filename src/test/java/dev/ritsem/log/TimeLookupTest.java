@@ -60,6 +60,18 @@ class TimeLookupTest extends LogFixture {
     assertThat(log.integrity().needsVerification()).isTrue();
   }
 
+  @Test
+  void anIndexThatIsRebuiltFromACutFileMakesItsSegmentSuspect() throws IOException {
+    fill(3);
+    log.roll();
+    Segment segment = log.published().segments().get(0);
+    disk.put(segment.file().path(), new byte[0]);
+
+    SegmentIndexer.rebuild(segment, config.indexIntervalBytes());
+
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
   private TimeLookup lookup() {
     return new TimeLookup((PublishedView) log.view());
   }

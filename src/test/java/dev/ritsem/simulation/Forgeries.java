@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * What faults have written to one disk that may look valid: batches with an altered header or in a
@@ -46,11 +45,6 @@ final class Forgeries {
             content,
             batches,
             before));
-  }
-
-  /** From now on these batches count as genuine, wherever they are. */
-  void accept(Predicate<StoredBatch> genuine) {
-    all.forEach(forgery -> forgery.batches().values().removeIf(genuine));
   }
 
   /** The last damage does not happen after all. */

@@ -133,7 +133,6 @@ final class SegmentScanner {
 
   /** From now on a committed batch is garbage only if it is out of order. */
   void acceptMovedBatches() {
-    forgeries.accept(log::contains);
     checksOrder = true;
     forget();
   }
@@ -298,7 +297,8 @@ final class SegmentScanner {
         StoredBatch found = StoredBatch.at(buffer, position);
         StoredBatch batch =
             found == null
-                    || forgeries.contains(file, position, found)
+                    || (forgeries.contains(file, position, found)
+                        && !(checksOrder && log.contains(found)))
                     || (checksOrder && found.baseOffset() < nextOffset)
                 ? null
                 : found;

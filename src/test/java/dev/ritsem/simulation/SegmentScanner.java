@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
@@ -322,8 +323,15 @@ final class SegmentScanner {
             if (committed) {
               batch.records().forEach(record -> intact.set((int) record.offset()));
             }
-            return committed;
+            return committed || fillsDeletedOffsets(batch);
           });
+    }
+
+    /** A repair writes an empty batch in place of deleted records. */
+    private boolean fillsDeletedOffsets(StoredBatch batch) {
+      return batch.records().isEmpty()
+          && batch.timestampMs() == RecordBatch.NO_TIMESTAMP
+          && batch.nextOffset() <= log.deletableBefore();
     }
   }
 }

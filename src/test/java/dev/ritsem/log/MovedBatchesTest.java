@@ -87,20 +87,35 @@ class MovedBatchesTest extends LogFixture {
     assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
-  @Test
-  void aSegmentThatSeemsToEndLaterDoesNotHideTheLossOfTheNextOne() throws IOException {
-    append("a", "b");
-    closeSegment();
-    append("c", "d");
-    closeSegment();
-    append("e");
-    log.close();
-    move(0, 0, 1);
+  @ParameterizedTest
+  @CsvSource({"delete, 1", "delete, 2", "compact, 1"})
+  void aSegmentThatSeemsToEndLaterDoesNotHideTheLossOfTheNextOne(String policy, long baseOffset)
+      throws IOException {
+    closeLogOfThreeSegments(policy);
+    move(0, 0, baseOffset);
     disk.lose(segment(2));
 
     log = open(new OpenState(true, 5, 0, 5).with(log.integrity().manifest(), 0));
 
     assertThat(log.integrity().damage()).contains(new OffsetRange(2, 4));
+  }
+
+  /** Apache Kafka's compaction can end a segment early, and the policy may have changed since. */
+  @ParameterizedTest
+  @CsvSource({"compact, 4, true", "compact, 3, true", "delete, 4, true", "delete, 3, false"})
+  void aMergeThatTheJournalHasMissedIsNoLoss(String policy, long endOffset, boolean isBelieved)
+      throws IOException {
+    closeLogOfThreeSegments(policy);
+    ByteBuffer last = TestBatches.placed(endOffset - 1, 0, NOW_MS, "merged");
+    byte[] first = disk.content(segment(0));
+    disk.put(
+        segment(0),
+        ByteBuffer.allocate(first.length + last.remaining()).put(first).put(last).array());
+    disk.lose(segment(2));
+
+    log = open(new OpenState(true, 5, 0, 5).with(log.integrity().manifest(), 0));
+
+    assertThat(log.view().segmentCount()).isEqualTo(isBelieved ? 2 : 3);
   }
 
   @Test
@@ -159,6 +174,17 @@ class MovedBatchesTest extends LogFixture {
   private void end(long producerId, ControlRecordType outcome) {
     log.appendAsLeader(TestBatches.marker(producerId, outcome, NOW_MS), 0);
     log.advanceHighWatermark(Long.MAX_VALUE);
+  }
+
+  private void closeLogOfThreeSegments(String policy) {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of(policy));
+    log.reconfigure(config);
+    append("a", "b");
+    closeSegment();
+    append("c", "d");
+    closeSegment();
+    append("e");
+    log.close();
   }
 
   private void closeSegment() {

@@ -134,6 +134,36 @@ class ProducerReplayTest extends LogFixture {
   }
 
   @Test
+  void anOpenTransactionStaysOpenAcrossAGapIfDamageHidesItsBatch() throws IOException {
+    log.appendAsFollower(TestBatches.placed(THIRD_BASE, 0, NOW_MS, "after a gap"));
+    appendKeyed(1);
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.PRODUCER_ID_AT + 7);
+
+    log.truncateTo(THIRD_BASE + 1);
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.integrity().manifest().replayFrom()).isZero();
+  }
+
+  @Test
+  void damageBeforeTheSnapshotIsReportedAndNeedsNoSecondReplay() throws IOException {
+    appendKeyed(1);
+    appendKeyed(1);
+    closeAndReopen();
+    for (int i = 0; i < 8; i++) {
+      appendKeyed(1);
+    }
+    Path active = LogFileNames.file(DIRECTORY, SECOND_BASE, LogFileNames.LOG);
+    disk.put(active, ByteBuffer.wrap(disk.content(active)).putLong(0, SECOND_BASE + 2).array());
+
+    log.truncateTo(SECOND_BASE + 9);
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.integrity().needsVerification()).isTrue();
+    assertThat(log.integrity().manifest().replayFrom()).isEqualTo(LogManifest.NO_REPLAY);
+  }
+
+  @Test
   void anOpenTransactionStaysOpenIfRetentionHasDeletedItsSegment() {
     appendKeyed(1);
     log.flush();

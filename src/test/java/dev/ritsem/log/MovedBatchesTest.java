@@ -75,6 +75,18 @@ class MovedBatchesTest extends LogFixture {
   }
 
   @Test
+  void aTruncationDoesNotSilentlyTakeAnEarlierBatchThatHasGrown() throws IOException {
+    fill(2);
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(segment(0)));
+    disk.put(segment(0), bytes.putInt(RecordBatch.LAST_OFFSET_DELTA_AT, 1).array());
+
+    log.truncateTo(1);
+
+    assertThat(log.view().logEndOffset() == 1 || log.integrity().isShort()).isTrue();
+    assertThat(log.integrity().isSuspect()).isTrue();
+  }
+
+  @Test
   void aReplayDoesNotTakeTheHoleInACutFileForAGap() throws IOException {
     put(PRODUCER, 0);
     append("a");

@@ -399,6 +399,17 @@ class SegmentPatchTest extends LogFixture {
   }
 
   @Test
+  void theManifestHasTheNewSizeOfASegmentAndNotItsOldChecksum() throws IOException {
+    SegmentPatch patch = damage(2);
+    add(patch, batch(2, 1));
+
+    apply(patch);
+
+    assertThat(log.integrity().manifest().segments())
+        .containsExactly(new SealedSegment(0, 10, segmentBytes().length, Segment.UNKNOWN_CHECKSUM));
+  }
+
+  @Test
   void aPatchIsCurrentWhileItsLogHasTheDamage() throws IOException {
     SegmentPatch patch = damage(2);
     assertThat(patch.isCurrent(log)).isTrue();

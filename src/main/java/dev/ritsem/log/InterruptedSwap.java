@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,14 +16,16 @@ import org.slf4j.LoggerFactory;
  * Finishes what a process began that died while it put a cleaned segment in place. The order of
  * names that {@link SegmentChain#replace} gives decides: from the moment on at which the new
  * records are called {@code .log.swap}, they count; they are whole and durable before. So those
- * whose place they take are set aside, from the new segment's base up to where it ends. Without a
- * {@code .log.swap}, the old ones count, and other {@code .swap} files go. Each step may be the
- * last one again.
+ * whose place they take are set aside, from the new segment's base up to its {@linkplain #endMark
+ * end mark}. Without a {@code .log.swap}, the old ones count, and other {@code .swap} files go.
+ * Each step may be the last one again.
  */
 final class InterruptedSwap {
   private static final Logger LOG = LoggerFactory.getLogger(InterruptedSwap.class);
   private static final List<String> INDEXES =
       List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX, LogFileNames.TRANSACTION_INDEX);
+
+  private static final Pattern END_MARK = Pattern.compile("(\\d{20})\\.(\\d{1,18})\\.swap");
 
   private final Disk disk;
   private final Path directory;
@@ -37,6 +40,14 @@ final class InterruptedSwap {
   /** Whether a file is part of one. */
   static boolean isPart(Disk.Entry file) {
     return file.name().endsWith(LogFileNames.SWAP);
+  }
+
+  /**
+   * The empty file that tells during a swap where the replaced segments end. No checksum covers the
+   * offset of the last batch, so it must not decide which segments go.
+   */
+  static Path endMark(Path directory, long baseOffset, long endOffset) {
+    return LogFileNames.file(directory, baseOffset, "." + endOffset + LogFileNames.SWAP);
   }
 
   /** Brings a directory in order in which such files lie. */
@@ -60,14 +71,9 @@ final class InterruptedSwap {
   }
 
   private void finish(long baseOffset, Disk.Entry swap, List<Disk.Entry> files) throws IOException {
-    // Damaged headers must not reach the active segment, which compaction never replaces.
-    long activeBase =
-        files.stream()
-            .mapToLong(file -> LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(0))
-            .max()
-            .orElse(0);
+    OptionalLong marked = markedEnd(baseOffset, files);
     long endOffset =
-        Math.max(baseOffset + 1, endOf(swap, baseOffset, Math.max(activeBase, baseOffset)));
+        marked.isPresent() ? marked.getAsLong() : endOfBatches(swap, baseOffset, files);
     LOG.info(
         "{}: finishing an interrupted compaction of offsets {} to {}",
         directory,
@@ -97,16 +103,33 @@ final class InterruptedSwap {
     }
   }
 
-  /** The offset after the segment's last intact batch, which is where the next segment begins. */
-  private long endOf(Disk.Entry swap, long baseOffset, long endOffsetMax) throws IOException {
+  private static OptionalLong markedEnd(long baseOffset, List<Disk.Entry> files) {
+    return files.stream()
+        .map(file -> END_MARK.matcher(file.name()))
+        .filter(mark -> mark.matches() && mark.group(1).equals(LogFileNames.of(baseOffset, "")))
+        .mapToLong(mark -> Long.parseLong(mark.group(2)))
+        .max();
+  }
+
+  /**
+   * The offset after the last intact batch, for a swap without a mark, as Apache Kafka leaves it.
+   */
+  private long endOfBatches(Disk.Entry swap, long baseOffset, List<Disk.Entry> files)
+      throws IOException {
+    // Damaged headers must not reach the active segment, which compaction never replaces.
+    long activeBase =
+        files.stream()
+            .mapToLong(file -> LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(0))
+            .max()
+            .orElse(0);
     SegmentBounds bounds =
         SegmentBounds.complete(
             Math.toIntExact(swap.sizeInBytes()),
-            endOffsetMax,
+            Math.max(activeBase, baseOffset),
             KnownEpochs.NONE,
             /* compacted= */ true);
     try (DiskFile file = disk.openForReading(swap.path())) {
-      return DamageMap.of(file, baseOffset, bounds).nextOffset();
+      return Math.max(baseOffset + 1, DamageMap.of(file, baseOffset, bounds).nextOffset());
     }
   }
 

@@ -267,10 +267,14 @@ final class SegmentChain {
    */
   void replace(List<Segment> sources, Segment cleaned, LogConfig config, long nowMs)
       throws IOException {
+    int at = segments.indexOf(sources.get(0));
+    long endOffset = segments.get(at + sources.size()).baseOffset();
+    Path endMark = InterruptedSwap.endMark(directory, cleaned.baseOffset(), endOffset);
+    disk.open(endMark).close();
     cleaned.rename(LogFileNames.SWAP);
     markDeleted(sources, config, nowMs);
     cleaned.rename("");
-    int at = segments.indexOf(sources.get(0));
+    Removal.delete(disk, endMark);
     List<Segment> changed = new ArrayList<>(segments.subList(0, at));
     changed.add(cleaned);
     changed.addAll(segments.subList(at + sources.size(), segments.size()));

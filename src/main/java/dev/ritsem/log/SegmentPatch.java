@@ -445,7 +445,7 @@ public final class SegmentPatch {
     Path records = segment.file().path();
     try {
       KeyIndex keys = log.keyIndex();
-      long lostFrom = Math.min(skippedFrom, endOffset);
+      long lostFrom = copiesLoss ? damage.offsets().from() : Math.min(skippedFrom, endOffset);
       if (keys != null && lostFrom < damage.offsets().to()) {
         keys.truncateTo(lostFrom);
       }
@@ -558,7 +558,7 @@ public final class SegmentPatch {
   }
 
   /** A batch without records, as compaction leaves them. */
-  private ByteBuffer emptyBatch(long offset, long upToOffset) {
+  ByteBuffer emptyBatch(long offset, long upToOffset) {
     int epoch = epochs.epochAt(Math.max(offset, log.logStartOffset()));
     ByteBuffer batch =
         ByteBuffer.allocate(RecordBatch.HEADER_BYTES)

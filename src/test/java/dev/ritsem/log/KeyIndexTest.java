@@ -30,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(QuietLogs.class)
 class KeyIndexTest extends LogFixture {
@@ -158,8 +160,9 @@ class KeyIndexTest extends LogFixture {
     assertThat(log.integrity().needsVerification()).isTrue();
   }
 
-  @Test
-  void afterAnAcceptedLossOnlyTheLostRecordsCannotBeRead() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void afterAnAcceptedLossOnlyTheLostRecordsCannotBeRead(boolean leads) throws IOException {
     commit(List.of(new Numbered("a", 1)));
     int position = (int) log.view().sizeInBytes();
     commit(List.of(new Numbered("a", 2), new Numbered("b", 1)));
@@ -173,7 +176,12 @@ class KeyIndexTest extends LogFixture {
     SegmentPatch patch =
         new SegmentPatch(disk, log, log.published(), segment, segment.health().damage().get(0));
 
-    new LogRepair.Patch(log.integrity().discard(List.of(patch))).run(log);
+    if (leads) {
+      patch = log.integrity().discard(List.of(patch)).get(0);
+    } else {
+      patch.add(patch.emptyBatch(1, 3));
+    }
+    new LogRepair.Patch(List.of(patch)).run(log);
     closeAndReopen();
 
     assertEqualsModel();

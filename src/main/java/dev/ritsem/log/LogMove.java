@@ -323,18 +323,41 @@ public final class LogMove implements LogWork {
         INDEXES.forEach(suffix -> copiedNames.add(LogFileNames.of(segment.baseOffset(), suffix)));
       }
     }
+    Set<String> kept = keepLongerCopies(copies);
     for (Disk.Entry file : disk.list(source)) {
-      if (!isLeftOver(file.name())) {
+      if (!isLeftOver(file.name()) && !kept.contains(file.name())) {
         Long size = copies.remove(file.name());
         if (!copiedNames.contains(file.name()) || size == null || size != file.sizeInBytes()) {
           copyFile(file.path());
         }
       }
     }
+    copies.keySet().removeAll(kept);
     for (String gone : copies.keySet()) {
       Removal.destroy(disk, copy.resolve(gone));
     }
     disk.forceDirectory(copy);
+  }
+
+  /**
+   * Finds the segments whose original was cut or lost after it was copied, and forces their copies.
+   *
+   * @param copies the sizes of the copied files
+   * @return their file names
+   */
+  private Set<String> keepLongerCopies(Map<String, Long> copies) throws IOException {
+    Set<String> kept = new HashSet<>();
+    for (Segment segment : log.published().segments()) {
+      String name = LogFileNames.of(segment.baseOffset(), LogFileNames.LOG);
+      Long size = copied.get(segment);
+      if (size != null && size.equals(copies.get(name)) && size > segment.file().sizeOnDisk()) {
+        try (DiskFile records = disk.open(copy.resolve(name))) {
+          records.force();
+        }
+        kept.add(name);
+      }
+    }
+    return kept;
   }
 
   private static boolean isLeftOver(String name) {

@@ -33,6 +33,8 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogMoveTest {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
@@ -112,6 +114,28 @@ class LogMoveTest {
 
     Path moved = both.get(1).pathOf(ID.topicPartition()).resolve(segment.getFileName());
     assertThat(disk.durableCopy().content(moved)).isEqualTo(rest);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCopyOutlivesAnOriginalThatIsCutOrLost(boolean isLost) throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    values(RECORDS).forEach(value -> append(log, value));
+    Path segment = LogFileNames.file(log.directory(), 0, LogFileNames.LOG);
+    byte[] intact = disk.content(segment);
+    LogMove move = new LogMove(disk, log, both.get(0), both.get(1));
+    move.copy(Long.MAX_VALUE);
+    log.close();
+    if (isLost) {
+      disk.lose(segment);
+    } else {
+      disk.put(segment, Arrays.copyOf(intact, 500));
+    }
+
+    move.complete();
+
+    assertThat(disk.durableCopy().content(TO.resolve(FROM.relativize(segment)))).isEqualTo(intact);
   }
 
   @Test

@@ -76,8 +76,12 @@ final class UndecidedTransactions {
     Segment segment = view.segments().get(index);
     List<Damage> known = segment.health().damage();
     if (verified.add(segment) && !known.containsAll(view.verify(index).damage())) {
-      throw new CorruptFileException(segment.file().path(), "it has more damage than was known");
+      throw newDamage(segment);
     }
+  }
+
+  private static CorruptFileException newDamage(Segment segment) {
+    return new CorruptFileException(segment.file().path(), "it has more damage than was known");
   }
 
   /** Returns the offset from which on the records must be read. */
@@ -117,8 +121,12 @@ final class UndecidedTransactions {
       BatchScanner batches =
           segment.scanner(file, 0, segment.sizeInBytes(), ScanBuffer.ofThisThread());
       while (batches.next() && batches.batch().baseOffset() < upTo) {
-        RecordBatch batch = batches.batch();
-        if (batch.baseOffset() >= readUpTo) {
+        if (batches.batch().baseOffset() >= readUpTo) {
+          if (!batches.hasValidChecksum()) {
+            segment.health().suspect();
+            throw newDamage(segment);
+          }
+          RecordBatch batch = batches.batch();
           OffsetRange offsets = new OffsetRange(batch.baseOffset(), batch.nextOffset());
           Damage range = new Damage(offsets, batches.position(), batches.endPosition());
           add(batch, offsets.from() >= replaceableFrom ? new LastBatch(segment, range) : null);

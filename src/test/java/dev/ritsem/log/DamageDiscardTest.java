@@ -54,6 +54,20 @@ class DamageDiscardTest extends LogFixture {
   }
 
   @Test
+  void aBatchThatIsDamagedAfterItsVerificationIsNotBelieved() throws IOException {
+    LongStream.of(1, 2, 3, 4).forEach(producer -> write(producer, 0));
+    damage(0, 2);
+    List<SegmentPatch> lost = log.integrity().patches();
+    UndecidedTransactions transactions = new UndecidedTransactions(disk, log);
+    transactions.after(lost.get(0));
+
+    disk.corrupt(places.get(1).file(), places.get(1).position() + RecordBatch.PRODUCER_ID_AT);
+
+    assertThatThrownBy(() -> transactions.after(lost.get(1))).hasMessageContaining("more damage");
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  @Test
   void transactionsThatHadEndedOrBeginLaterKeepTheirOutcome() throws IOException {
     write(1, 0);
     end(1, ControlRecordType.COMMIT);

@@ -138,10 +138,18 @@ public final class SegmentStorage implements RemoteStorageManager {
     if (index == IndexType.TRANSACTION && stored.length() == 0) {
       throw new RemoteResourceNotFoundException("no aborted transactions in " + name(segment));
     }
-    return new VerifiedIndexStream(
-        objects.read(name(segment), layout.position(index), stored.length()),
-        name(segment),
-        stored.checksum());
+    InputStream bytes;
+    try {
+      bytes = objects.read(name(segment), layout.position(index), stored.length());
+    } catch (RemoteResourceNotFoundException lost) {
+      if (index != IndexType.TRANSACTION) {
+        throw lost;
+      }
+      // This exception would mean that no transaction was aborted. Without bytes, the checksum
+      // fails.
+      bytes = InputStream.nullInputStream();
+    }
+    return new VerifiedIndexStream(bytes, name(segment), stored.checksum());
   }
 
   private SegmentLayout layout(RemoteLogSegmentMetadata segment) throws RemoteStorageException {

@@ -44,6 +44,20 @@ class DirectoryStorageTest extends StorageContract {
   }
 
   @Test
+  void aLostTransactionIndexDoesNotPassForAnEmptyOne() throws Exception {
+    RemoteStorageManager storage = open();
+    CopiedSegment segment = CopiedSegment.write(directory, "orders", 0, 100, true);
+    segment.copyTo(storage);
+
+    Files.delete(files().get(0));
+
+    assertThatThrownBy(
+            () -> storage.fetchIndex(segment.metadata(), IndexType.TRANSACTION).readAllBytes())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("checksum mismatch");
+  }
+
+  @Test
   void aTruncatedFileIsReadUpToItsEnd() throws Exception {
     DirectoryStore store =
         new DirectoryStore(NioDisk.INSTANCE, directory, IdSource.from(new Random(1)));

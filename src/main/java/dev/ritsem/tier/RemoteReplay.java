@@ -111,8 +111,12 @@ final class RemoteReplay {
     List<AbortedTransaction> aborted = new ArrayList<>();
     try (ObjectWindow object = new ObjectWindow(storage, segment)) {
       long offset = segment.startOffset();
-      for (int position = 0; position < segment.segmentSizeInBytes() && offset < endOffset; ) {
+      // Only the next batch shows whether the offset of one that follows a gap is damaged.
+      boolean followsGap = false;
+      int position = 0;
+      while (position < segment.segmentSizeInBytes() && (offset < endOffset || followsGap)) {
         RecordBatch batch = batchAt(segment, object, position, offset);
+        followsGap = batch.baseOffset() > offset && offset < endOffset;
         AbortedTransaction transaction =
             batch.baseOffset() >= endOffset
                 ? null

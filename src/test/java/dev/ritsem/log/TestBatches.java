@@ -32,7 +32,8 @@ public final class TestBatches {
   }
 
   /** The marker that ends the transaction of a producer in its first epoch. */
-  static ValidatedBatches marker(long producerId, ControlRecordType outcome, long timestampMs) {
+  public static ValidatedBatches marker(
+      long producerId, ControlRecordType outcome, long timestampMs) {
     return validated(
         BatchBuilder.endTransaction(outcome, 1, producerId, (short) 0, timestampMs), timestampMs);
   }

@@ -13,6 +13,7 @@ import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -85,6 +86,27 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     remote.damageFile(withMarker, IndexType.TRANSACTION.name(), bytes -> new byte[3]);
 
     assertThat(abortedAtTheStart(log)).isOne();
+    log.abandon();
+  }
+
+  @Test
+  void aDamagedOffsetDoesNotEndTheRebuildBeforeTheMarker(@TempDir Path directory) throws Exception {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    log.roll();
+    log.appendAsLeader(TestBatches.of(clock.nowMs(), "between"), 0);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, clock.nowMs()), 0);
+    log.roll();
+    append(log, 1, 0);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(2);
+    RemoteLogSegmentMetadata withMarker = remote.segments().get(1);
+    indexes.forget(withMarker);
+
+    remote.damageFile(withMarker, IndexType.TRANSACTION.name(), bytes -> new byte[3]);
+    remote.damageRecords(withMarker, bytes -> ByteBuffer.wrap(bytes).putLong(0, 2).array());
+
+    assertThatThrownBy(() -> abortedAtTheStart(log)).isInstanceOf(WireException.class);
     log.abandon();
   }
 

@@ -6,12 +6,14 @@ import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.tier.config.TierSettings;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,9 +75,12 @@ final class DeletionCheck {
     if (nextObject() != null && running.compareAndSet(false, true)) {
       verifyLater();
     }
-    return firstUnverified(local, this::isRecent);
+    return firstUnverified(local, recentlyScanned());
   }
 
+  /**
+   * @param isVerified must not change: the damage is looked up once, and lacks that of later scans
+   */
   private long firstUnverified(OffsetRange range, Predicate<RemoteLogSegmentMetadata> isVerified) {
     CopiesOfRange copies = log.copiesOf(range);
     if (copies == null) {
@@ -90,16 +95,17 @@ final class DeletionCheck {
   /** Null if all are verified, or if the next records have to be uploaded again first. */
   private @Nullable RemoteLogSegmentMetadata nextObject() {
     OffsetRange range = wanted;
+    Predicate<RemoteLogSegmentMetadata> isRecent = recentlyScanned();
     CopiesOfRange copies = log.copiesOf(range);
     return copies == null
         ? null
-        : copies
-            .bestWith(firstUnverified(range, this::isRecent), one -> !isRecent(one))
-            .orElse(null);
+        : copies.bestWith(firstUnverified(range, isRecent), isRecent.negate()).orElse(null);
   }
 
-  private boolean isRecent(RemoteLogSegmentMetadata segment) {
-    return node.scans().isScannedWithin(segment, nanosOf(TierSettings.SCRUB_BEFORE_DELETE_MS));
+  private Predicate<RemoteLogSegmentMetadata> recentlyScanned() {
+    Set<RemoteLogSegmentId> scanned =
+        node.scans().scannedWithin(log.name(), nanosOf(TierSettings.SCRUB_BEFORE_DELETE_MS));
+    return segment -> scanned.contains(segment.remoteLogSegmentId());
   }
 
   /** A result must last until the next retention check, or the follower's next request. */
@@ -178,8 +184,7 @@ final class DeletionCheck {
     }
     failing = false;
     log.updateDamage();
-    progress =
-        new Progress(firstUnverified(wanted, one -> one.equals(segment) || isRecent(one)), null);
+    progress = new Progress(firstUnverified(wanted, recentlyScanned().or(segment::equals)), null);
     return true;
   }
 }

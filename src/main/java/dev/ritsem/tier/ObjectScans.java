@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -99,12 +100,13 @@ final class ObjectScans {
         .put(segment.remoteLogSegmentId(), clock.nanoTime());
   }
 
-  synchronized boolean isScannedWithin(RemoteLogSegmentMetadata segment, long nanos) {
-    Long last =
-        scannedNanos
-            .getOrDefault(segment.topicIdPartition(), Map.of())
-            .get(segment.remoteLogSegmentId());
-    return last != null && clock.nanoTime() - last <= nanos;
+  /** The objects of a partition whose last scan is at most so old, whatever it has found. */
+  synchronized Set<RemoteLogSegmentId> scannedWithin(TopicIdPartition partition, long nanos) {
+    long now = clock.nanoTime();
+    return scannedNanos.getOrDefault(partition, Map.of()).entrySet().stream()
+        .filter(scan -> now - scan.getValue() <= nanos)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   /** The known damage in the objects of a partition. */

@@ -1,7 +1,9 @@
 package dev.ritsem.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.RemoteStart;
@@ -9,11 +11,14 @@ import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.tier.config.TierSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +125,33 @@ class DeletionCheckTest extends TieredPartitionInMemory {
     waitForADay();
 
     assertThat(log.tiering().verifiedUpTo()).isEqualTo(copied.get(1).endOffset());
+  }
+
+  /** Another thread may end its scan whenever the check reads a setting. */
+  @Test
+  void aScanThatHasJustFoundDamageDoesNotVouchForItsObject() throws Exception {
+    remote.lose(copied.get(0));
+    for (int moment = 0; moment < 2 * copied.size(); moment++) {
+      restartNode();
+      TieredPartition partition = lead(log, 2);
+      assertThat(partition.refresh()).isTrue();
+      AtomicInteger readsLeft = new AtomicInteger(moment);
+      Supplier<Settings> scanning =
+          () -> {
+            if (readsLeft.getAndDecrement() == 0) {
+              assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
+            }
+            return settings;
+          };
+      TransferLimit limit =
+          new TransferLimit(clock, () -> settings, TierSettings.FETCH_MAX_BYTES_PER_SECOND);
+      DeletionCheck check =
+          new DeletionCheck(
+              new DeletionCheck.Services(scans, neverRun -> {}, limit, scanning, clock),
+              partition.log());
+
+      assertThat(check.verifiedUpTo(new OffsetRange(0, PER_SEGMENT))).isZero();
+    }
   }
 
   @Test

@@ -123,7 +123,8 @@ public final class LogTiering {
     log.derivedFiles().rebuild(view, index);
     if (log.integrity().replayFrom() <= closed.baseOffset()) {
       throw new CorruptFileException(
-          closed.records(), "it will be uploaded once its transactions are indexed without damage");
+          closed.records(),
+          "it will be uploaded after the repair of earlier damage; see 'ritsem health'");
     }
     if (!closed(view, index).equals(closed)) {
       throw new CorruptFileException(

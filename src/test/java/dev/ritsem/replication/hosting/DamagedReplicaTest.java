@@ -247,6 +247,39 @@ class DamagedReplicaTest {
   }
 
   @Test
+  void logsThatWereOpenedWithDamageRecoverWhenItIsDeleted() throws Exception {
+    try (ReplicationTestCluster cluster = start(Settings.defaults())) {
+      ALL.forEach(cluster::kill);
+      for (BrokerId id : ALL) {
+        flip(segment(cluster, id), 4);
+      }
+      ALL.forEach(cluster::restart);
+      Patience.await(
+          "a damaged replica leads",
+          () -> {
+            cluster.clock.advanceMs(50);
+            return cluster.registration().leader() != null
+                && cluster.registration().recovery().reports().size() == ALL.size();
+          });
+      BrokerId leader = Objects.requireNonNull(cluster.registration().leader());
+      cluster.awaitHighWatermark(leader, RECORDS);
+
+      var unused = cluster.leader(leader).deleteRecords(8);
+
+      Patience.await(
+          "all replicas have computed the state of their producers again",
+          () -> {
+            cluster.clock.advanceMs(50);
+            return ALL.stream()
+                .map(id -> ((PartitionHandle) cluster.partition(id)).log())
+                .allMatch(
+                    log ->
+                        log != null && log.logStartOffset() == 8 && !log.integrity().isSuspect());
+          });
+    }
+  }
+
+  @Test
   void aDeletionIsConfirmedWhenAllInSyncReplicasHaveIt() throws Exception {
     try (ReplicationTestCluster cluster = start(Settings.defaults())) {
       cluster.isolate(THREE);

@@ -74,6 +74,12 @@ final class DamagedFollower {
     reopen(isClean);
   }
 
+  /** The machine loses what was not flushed, and the follower copies it again. */
+  void losePower(Random random) {
+    disk.crash(random);
+    reopen(/* isClean= */ false);
+  }
+
   private void reopen(boolean isClean) {
     log =
         open(
@@ -158,6 +164,7 @@ final class DamagedFollower {
       log.integrity().acceptEnd();
       scrub();
     }
+    isCutOrLost = false;
   }
 
   private void scrub() {

@@ -109,7 +109,7 @@ class RepairedLogPropertyTest {
     }
 
     private void step() {
-      switch (random.nextInt(25)) {
+      switch (random.nextInt(26)) {
         case 0, 1 -> damage();
         case 2 -> elect();
         case 3 -> note("roll", () -> follower.attempt(() -> follower.log().roll()));
@@ -122,6 +122,7 @@ class RepairedLogPropertyTest {
         case 11 -> applyRetention();
         case 12 -> healAndCompare();
         case 13, 14 -> read();
+        case 16 -> note("lose power", () -> follower.losePower(random));
         case 15 -> lookUpTime();
         default -> produce();
       }

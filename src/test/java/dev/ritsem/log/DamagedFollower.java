@@ -100,6 +100,10 @@ final class DamagedFollower {
       log.truncateFullyAndStartAt(leader.logStartOffset());
     }
     while (log.view().logEndOffset() < leader.view().logEndOffset()) {
+      long end = log.view().logEndOffset();
+      if (!leader.view().purgeMark().from(end).equals(log.view().purgeMark().from(end))) {
+        log.cleaning().continueFrom(leader.view().purgeMark());
+      }
       journal();
       log.appendAsFollower(readLeader(log.view().logEndOffset()));
     }

@@ -53,7 +53,9 @@ class RepairedLogPropertyTest {
       LogCleaning cleaning = log.cleaning();
       LogWork compaction =
           cleaning.begin(
-              cleaning.candidate(0), CompactedLogFixture.LIMITS, /* deletionsExpire= */ false);
+              cleaning.candidate(0),
+              CompactedLogFixture.LIMITS,
+              /* deletionsExpire= */ !log.integrity().isSuspect());
       for (LogWork.Step step = compaction.step();
           !(step instanceof LogWork.End);
           step = compaction.step()) {
@@ -86,6 +88,7 @@ class RepairedLogPropertyTest {
           LogConfig.defaults()
               .with(TopicSettings.SEGMENT_BYTES, 600)
               .with(TopicSettings.RETENTION_MS, RETENTION_MS)
+              .with(TopicSettings.DELETE_RETENTION_MS, 2L)
               .with(TopicSettings.INDEX_INTERVAL_BYTES, 150)
               .with(
                   TopicSettings.CLEANUP_POLICY,
@@ -187,7 +190,8 @@ class RepairedLogPropertyTest {
               .transactional(producer > 0)) {
         for (int records = 1 + random.nextInt(3); records > 0; records--) {
           ByteBuffer key = ByteBuffer.wrap(new byte[] {(byte) random.nextInt(8)});
-          builder.append(clock.nowMs(), key, ByteBuffer.allocate(4), List.of());
+          ByteBuffer value = random.nextInt(4) == 0 ? null : ByteBuffer.allocate(4);
+          builder.append(clock.nowMs(), key, value, List.of());
         }
         return builder.build();
       }
@@ -303,7 +307,13 @@ class RepairedLogPropertyTest {
     private List<Long> committed(LogView view) {
       Map<Object, Long> latest = new HashMap<>();
       for (LogRecord record : new CommittedLogReader(view).read(200).committed) {
-        latest.put(leader.config().compacts() ? record.key() : record.offset(), record.offset());
+        if (!leader.config().compacts()) {
+          latest.put(record.offset(), record.offset());
+        } else if (record.value() == null) {
+          latest.remove(record.key());
+        } else {
+          latest.put(record.key(), record.offset());
+        }
       }
       return latest.values().stream().sorted().toList();
     }

@@ -128,7 +128,7 @@ class LogTieringTest extends LogFixture {
 
     assertThatNoException().isThrownBy(() -> log.tiering().verify(closed.get(0)));
     assertThatThrownBy(() -> log.tiering().verify(closed.get(2)))
-        .hasMessageContaining("indexed without damage");
+        .hasMessageContaining("after the repair of earlier damage");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.index.OffsetIndex;
 import dev.ritsem.model.WireException;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,12 @@ final class SegmentRead {
     DiskFile file = view.open(index);
     LogRead read = null;
     try {
-      read = read(file, damage, upToOffset);
+      LogRead found = read(file, damage, upToOffset);
+      if (!Objects.equals(damage, segment.health().damageFrom(offset))) {
+        // Another thread has just located damage, which the lookup may have taken for a gap.
+        throw damaged();
+      }
+      read = found;
       return read;
     } finally {
       if (read == null || read.isEmpty()) {

@@ -1,15 +1,19 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordsSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -52,6 +56,21 @@ class DamagedFreshRecordsTest {
         }
       }
     }
+  }
+
+  @Test
+  void aReadDoesNotPassDamageThatIsLocatedMeanwhile() throws IOException {
+    Running running = new Running(Trust.VERIFIED_IN_CLOSED_SEGMENT);
+    running.log.closeIdleFiles();
+    running.log.closeIdleFiles();
+    running.disk.corrupt(SEGMENT, RecordBatch.MAGIC_AT);
+    SegmentHealth health = running.log.published().segments().get(0).health();
+    int batchBytes = running.disk.content(SEGMENT).length / BATCHES;
+    Damage damage = new Damage(new OffsetRange(0, RECORDS_PER_BATCH), 0, batchBytes);
+    running.disk.beforeOpen(() -> health.verified(List.of(damage)));
+
+    assertThatThrownBy(() -> running.read(1, batchBytes)).isInstanceOf(WireException.class);
+    assertThat(health.isSuspect()).isFalse();
   }
 
   private static final class Running extends LogFixture {

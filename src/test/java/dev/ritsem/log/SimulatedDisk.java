@@ -49,6 +49,7 @@ public final class SimulatedDisk implements Disk {
   private final Set<Path> unforcedNames = new HashSet<>();
 
   private Runnable beforeChange = () -> {};
+  private Runnable beforeOpen = () -> {};
   private long bytesRead;
   private Predicate<Path> isDenied = file -> false;
   private LongSupplier nowMs = () -> 0;
@@ -225,6 +226,10 @@ public final class SimulatedDisk implements Disk {
     beforeChange = action;
   }
 
+  synchronized void beforeOpen(Runnable action) {
+    beforeOpen = action;
+  }
+
   public synchronized void refuseTruncate(boolean refuse) {
     refusesTruncate = refuse;
   }
@@ -242,6 +247,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   private void checkOpenable(Path file) throws IOException {
+    beforeOpen.run();
     if (isDenied.test(file)) {
       throw new AccessDeniedException(file.toString());
     }

@@ -334,7 +334,7 @@ record PublishedView(
     segment.health().damage().stream()
         .filter(known -> known.position() >= bytesOf(index) && !done.damage().contains(known))
         .forEach(damage::add);
-    segment.health().verified(damage);
+    segment.health().verified(damage, done.findingsAtStart());
   }
 
   /** False if the file of a segment was removed, although it may still be open. Blocks. */

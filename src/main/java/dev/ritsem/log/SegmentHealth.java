@@ -1,12 +1,20 @@
 package dev.ritsem.log;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What readers have found out about the file of a segment. Thread-safe. */
 final class SegmentHealth {
-  private volatile List<Damage> damage = List.of();
-  private volatile boolean suspect;
+  /**
+   * @param damage in order
+   * @param isSuspect whether there may be more
+   */
+  record Findings(List<Damage> damage, boolean isSuspect) {}
+
+  private final AtomicReference<Findings> findings =
+      new AtomicReference<>(new Findings(List.of(), false));
   private volatile boolean sealed;
   private volatile boolean removed;
   private volatile boolean lacksSnapshot;
@@ -18,14 +26,18 @@ final class SegmentHealth {
     listener = changed;
   }
 
+  Findings findings() {
+    return findings.get();
+  }
+
   /** The known damage, in order. */
   List<Damage> damage() {
-    return damage;
+    return findings().damage();
   }
 
   /** The first damage that concerns a reader at an offset; null if there is none. */
   @Nullable Damage damageFrom(long offset) {
-    List<Damage> known = damage;
+    List<Damage> known = damage();
     for (int i = 0; i < known.size(); i++) {
       if (known.get(i).offsets().to() > offset) {
         return known.get(i);
@@ -36,22 +48,38 @@ final class SegmentHealth {
 
   /** A reader has met bytes that cannot be right. The segment must be verified to locate them. */
   void suspect() {
-    if (!suspect) {
-      suspect = true;
-      listener.run();
-    }
+    change(known -> new Findings(known.damage(), true));
   }
 
   boolean isSuspect() {
-    return suspect;
+    return findings().isSuspect();
   }
 
   /** Sets the result of verifying the whole segment. */
   void verified(List<Damage> found) {
-    boolean changes = suspect || !found.equals(damage);
-    damage = List.copyOf(found);
-    suspect = false;
-    if (changes) {
+    verified(found, findings());
+  }
+
+  /**
+   * The same for a verification that has taken some time. What others have found meanwhile stays,
+   * because it may be in bytes that were read before they went bad.
+   */
+  void verified(List<Damage> found, Findings atStart) {
+    change(
+        known -> {
+          if (known.equals(atStart)) {
+            return new Findings(List.copyOf(found), false);
+          }
+          return known.damage().containsAll(found)
+              ? known
+              : new Findings(
+                  found.containsAll(known.damage()) ? List.copyOf(found) : known.damage(), true);
+        });
+  }
+
+  private void change(UnaryOperator<Findings> change) {
+    Findings before = findings.getAndUpdate(change);
+    if (!change.apply(before).equals(before)) {
       listener.run();
     }
   }

@@ -20,6 +20,7 @@ final class SegmentVerifier {
 
   private final Segment segment;
   private final SegmentBounds bounds;
+  private final SegmentHealth.Findings findingsAtStart;
   private List<Damage> damage = List.of();
 
   private int position;
@@ -32,6 +33,7 @@ final class SegmentVerifier {
   SegmentVerifier(Segment segment, SegmentBounds bounds) {
     this.segment = segment;
     this.bounds = bounds;
+    this.findingsAtStart = segment.health().findings();
     this.nextOffset = segment.baseOffset();
   }
 
@@ -40,6 +42,10 @@ final class SegmentVerifier {
     SegmentVerifier verifier = new SegmentVerifier(segment, bounds);
     verifier.verify(Integer.MAX_VALUE);
     return verifier.damage();
+  }
+
+  SegmentHealth.Findings findingsAtStart() {
+    return findingsAtStart;
   }
 
   boolean isDone() {

@@ -22,6 +22,9 @@ final class LogFlusher {
   /** Held while waiting for the disk; never taken by the writer. */
   private final ReentrantLock flushing = new ReentrantLock();
 
+  /** Linux reports a failed flush only once, so a later one proves nothing. Guarded by flushing. */
+  private @Nullable IOException failure;
+
   // Guarded by this, for moments only: the writer moves the points back when it truncates, and a
   // flush that began before that must not move them on again.
   private long recoveryPoint;
@@ -117,12 +120,22 @@ final class LogFlusher {
       if (!isNeeded(view, target)) {
         return;
       }
+      requireNoFailure();
       forceSegments(directory, view, Math.min(recoveryPoint(), closedUpTo()), target);
       forceEpochs(directory);
       forceNames(directory, view, begun);
       advance(view, target, begun);
+    } catch (IOException e) {
+      failure = e;
+      throw e;
     } finally {
       flushing.unlock();
+    }
+  }
+
+  private void requireNoFailure() throws IOException {
+    if (failure != null) {
+      throw failure;
     }
   }
 
@@ -138,6 +151,7 @@ final class LogFlusher {
   void close(Path directory, PublishedView view, @Nullable Path snapshot) throws IOException {
     flushing.lock();
     try {
+      requireNoFailure();
       List<Segment> segments = view.segments();
       boolean records = view.logEndOffset() > recoveryPoint();
       for (int i = view.floor(Math.min(recoveryPoint(), closedUpTo())); i < segments.size(); i++) {

@@ -10,6 +10,7 @@ import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class FailedFlushTest extends LogFixture {
@@ -30,6 +31,22 @@ class FailedFlushTest extends LogFixture {
       Path file = segment.file().path();
       assertThat(durable.content(file)).isEqualTo(disk.content(file));
     }
+  }
+
+  /** The other thread does not know yet that the log is broken. */
+  @Test
+  void aFlushThatHasWaitedForAFailedOneFailsToo() {
+    fill(5);
+    LogFlusher flusher = new LogFlusher(disk, 0, 0, NOW_MS);
+    ThrowingCallable flush =
+        () -> flusher.flush(DIRECTORY, log.published(), 5, flusher.begin(NOW_MS));
+    disk.failNextFlush(file -> file.toString().endsWith(LogFileNames.LOG));
+    assertThatThrownBy(flush).isInstanceOf(IOException.class);
+
+    assertThatThrownBy(flush).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> flusher.close(DIRECTORY, log.published(), null))
+        .isInstanceOf(IOException.class);
+    assertThat(flusher.recoveryPoint()).isZero();
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public final class LogIntegrity {
   /** The last one that was made or loaded. Guarded by this. */
   private LogManifest latest;
 
+  private final AtomicInteger patchCount = new AtomicInteger();
   private final ManifestMark mark;
   private final SetAsideRecords setAside;
   private final boolean hasOutdatedSegment;
@@ -344,6 +346,10 @@ public final class LogIntegrity {
           .forEach(damage -> patches.add(new SegmentPatch(disk, log, view, segment, damage)));
     }
     return patches;
+  }
+
+  int nextPatchNumber() {
+    return patchCount.getAndIncrement();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.UndecidedTransactions.Undecided;
 import dev.ritsem.log.disk.BadSectors;
+import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
@@ -89,7 +90,9 @@ public final class SegmentPatch {
     this.epochs = view.epochs();
     this.segment = segment;
     this.damage = damage;
-    this.file = LogFileNames.file(log.directory(), damage.offsets().from(), SUFFIX);
+    // Another attempt can begin while this patch waits to be applied.
+    String suffix = "." + log.integrity().nextPatchNumber() + SUFFIX;
+    this.file = LogFileNames.file(log.directory(), damage.offsets().from(), suffix);
     this.found = segment.health().damage().contains(damage) ? damage : null;
     clear();
   }
@@ -444,6 +447,7 @@ public final class SegmentPatch {
   public void apply() {
     Path records = segment.file().path();
     try {
+      requireCollectedBatches();
       KeyIndex keys = log.keyIndex();
       long lostFrom = copiesLoss ? damage.offsets().from() : Math.min(skippedFrom, endOffset);
       if (keys != null && lostFrom < damage.offsets().to()) {
@@ -478,6 +482,18 @@ public final class SegmentPatch {
     } catch (IOException e) {
       FailedFlush.noteIfPossible(disk, log.directory(), e);
       throw new LogIoException("repair", records, e);
+    }
+  }
+
+  /** Missing ones would become a gap that nothing notices. */
+  private void requireCollectedBatches() throws IOException {
+    try (DiskFile patch = disk.open(file)) {
+      BatchScanner batches = new BatchScanner(patch, 0, bytes, ScanBuffer.ofThisThread());
+      while (!batches.isAtEnd()) {
+        if (!batches.next() || !batches.hasValidChecksum()) {
+          throw new CorruptFileException(file, "it has changed since it was written");
+        }
+      }
     }
   }
 

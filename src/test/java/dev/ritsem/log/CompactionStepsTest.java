@@ -122,7 +122,7 @@ class CompactionStepsTest extends CompactedLogFixture {
     log = open(closed.with(LogManifest.lost(0), 0));
     log.integrity().patches().get(0).skipRest(List.of());
     byte[] emptyBatch =
-        disk.content(LogFileNames.file(DIRECTORY, 1, ".patch" + LogFileNames.TEMPORARY));
+        disk.content(LogFileNames.file(DIRECTORY, 1, ".0.patch" + LogFileNames.TEMPORARY));
 
     SegmentPatch patch = log.integrity().patches().get(0);
     patch.add(ByteBuffer.wrap(emptyBatch));

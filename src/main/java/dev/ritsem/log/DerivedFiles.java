@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,9 @@ public final class DerivedFiles {
 
   /** Segments with foreign indexes, or without an intact snapshot at their base offset. */
   private final Set<Segment> doubtful = ConcurrentHashMap.newKeySet();
+
+  /** The segment whose files are being rebuilt. */
+  private volatile @Nullable Segment rebuilding;
 
   /** The last snapshot for which retention has waited. For the log's writer. */
   private long awaitedSnapshot = -1;
@@ -94,10 +98,19 @@ public final class DerivedFiles {
   /** Rebuilds those files of a segment that are damaged or foreign. Blocks. */
   synchronized void rebuild(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
+    rebuilding = segment;
     doubtful.remove(segment);
-    if (segment.health().isRemoved()) {
-      return;
+    try {
+      if (!segment.health().isRemoved()) {
+        rebuildFiles(view, index);
+      }
+    } finally {
+      rebuilding = null;
     }
+  }
+
+  private void rebuildFiles(PublishedView view, int index) throws IOException {
+    Segment segment = view.segments().get(index);
     if (index > 0) {
       Path unused = snapshotAt(view, segment.baseOffset());
     } else {
@@ -222,7 +235,9 @@ public final class DerivedFiles {
   boolean prepareAsFirst(Segment segment) throws IOException {
     PublishedView view = log.published();
     long offset = segment.baseOffset();
-    if (view.lacksRemoteProducers() || (awaitedSnapshot == offset && doubtful.contains(segment))) {
+    boolean isAwaited =
+        awaitedSnapshot == offset && (doubtful.contains(segment) || segment.equals(rebuilding));
+    if (view.lacksRemoteProducers() || isAwaited) {
       return false;
     }
     List<ProducerState> producers = snapshots().readOriginal(offset, view.history());

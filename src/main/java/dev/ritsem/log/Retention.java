@@ -156,9 +156,11 @@ final class Retention {
   private long newestMs(int index) throws IOException {
     Segment segment = view.segments().get(index);
     try {
+      // In this order, because another thread may turn a suspicion into damage meanwhile.
+      long indexedMs = indexedNewestMs(index);
       return segment.health().damage().isEmpty()
-          ? indexedNewestMs(index)
-          : Math.max(indexedNewestMs(index), lastWriteMs(view, index));
+          ? indexedMs
+          : Math.max(indexedMs, lastWriteMs(view, index));
     } catch (IOException e) {
       if (FileFaults.isPassing(e)) {
         throw e;

@@ -113,6 +113,44 @@ class LogRetentionTest extends LogFixture {
   }
 
   @Test
+  void damageThatIsLocatedDuringTheCheckCounts() {
+    disk.stampWith(clock::nowMs);
+    for (int i = 0; i < 3; i++) {
+      log.appendAsLeader(TestBatches.of(NOW_MS - 5_000, "a"), 0);
+    }
+    log.roll();
+    log.flush();
+    clock.advanceMs(1_000);
+    int bytes = firstSegment().sizeInBytes() / 3;
+    Damage damage = new Damage(new OffsetRange(1, 2), bytes, 2 * bytes);
+
+    disk.beforeOpen(() -> firstSegment().health().verified(List.of(damage)));
+
+    assertThat(newestOfFirstSegmentMs()).isEqualTo(NOW_MS);
+  }
+
+  @Test
+  void retentionWaitsUntilTheRebuildOfASnapshotHasEnded() {
+    log.reconfigure(config.with(TopicSettings.RETENTION_MS, 1_000L));
+    append("old");
+    log.roll();
+    log.flush();
+    clock.advanceMs(10_000);
+    append("young");
+    disk.put(LogFileNames.file(DIRECTORY, 1, LogFileNames.PRODUCER_SNAPSHOT), new byte[3]);
+    assertThat(log.applyRetention()).isZero();
+
+    disk.beforeOpen(
+        () -> {
+          disk.beforeOpen(() -> {});
+          assertThat(log.applyRetention()).isZero();
+        });
+    log.derivedFiles().rebuild();
+
+    assertThat(log.applyRetention()).isOne();
+  }
+
+  @Test
   void retainsAtMostRetentionBytes() {
     fill(100);
     log.flush();

@@ -42,6 +42,7 @@ final class FileRecordsSlice implements RecordsSlice {
     if (remaining <= 0) {
       return 0;
     }
+    requireUncut();
     long at = position + from;
     long sent = open.transferTo(at, remaining, channel);
     if (sent == 0 && open.size() <= at) {
@@ -55,12 +56,7 @@ final class FileRecordsSlice implements RecordsSlice {
   @Override
   public ByteBuffer toByteBuffer() throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(sizeInBytes);
-    int read = open.read(bytes, position);
-    if (read < sizeInBytes) {
-      throw new EOFException(
-          "%s contains only %d of the %d bytes expected at position %d"
-              .formatted(file.path(), read, sizeInBytes, position));
-    }
+    copyTo(bytes, 0);
     return bytes.flip();
   }
 
@@ -74,7 +70,15 @@ final class FileRecordsSlice implements RecordsSlice {
           "%s contains only %d of the %d bytes expected at position %d"
               .formatted(file.path(), read, wanted, position + from));
     }
+    requireUncut();
     target.position(target.position() + wanted);
+  }
+
+  /** A slice can wait for a slow consumer until other records have taken its place. */
+  private void requireUncut() throws EOFException {
+    if (file.isCutBefore(position + sizeInBytes)) {
+      throw new EOFException(file.path() + " was truncated after its records were read");
+    }
   }
 
   @Override

@@ -150,6 +150,8 @@ final class LogTruncation {
       log.copyMark().truncatedTo(endOffset);
       replayProducers(endOffset);
       log.truncated(nextLogStartOffset, endOffset);
+      // A flush that began since may still have used the longer view.
+      flusher.truncated(endOffset, chain.firstBase());
       log.integrity().truncatingFrom(Long.MAX_VALUE);
     } catch (IOException e) {
       throw log.breakDown("a truncation did not complete", e);

@@ -211,6 +211,7 @@ final class SegmentChain {
         .verified(
             kept.health().damage().stream().filter(one -> one.position() < position).toList());
     kept.health().removed();
+    kept.file().cutAt(position, reopened.file());
     List<Segment> left = new ArrayList<>(segments.subList(0, index));
     left.add(reopened);
     setSegments(left);

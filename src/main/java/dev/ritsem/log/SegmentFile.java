@@ -23,6 +23,13 @@ final class SegmentFile {
   /** Whether the writer may come back: then a reader opens the file for appends, too. */
   private boolean appendable;
 
+  /**
+   * @param successor the object through which the file is used from then on
+   */
+  private record Cut(int position, SegmentFile successor) {}
+
+  private volatile @Nullable Cut cut;
+
   SegmentFile(Disk disk, Path path) {
     this.disk = disk;
     this.path = path;
@@ -107,6 +114,21 @@ final class SegmentFile {
       restored.force();
     }
     return true;
+  }
+
+  /** Must be called before the file is truncated, and other batches take the place. */
+  void cutAt(int position, SegmentFile successor) {
+    cut = new Cut(position, successor);
+  }
+
+  /** Whether a truncation has removed bytes before a position since this object was in use. */
+  boolean isCutBefore(int position) {
+    for (Cut next = cut; next != null; next = next.successor().cut) {
+      if (next.position() < position) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The writer needs the file no more. */

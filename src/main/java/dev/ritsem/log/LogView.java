@@ -130,7 +130,8 @@ public interface LogView {
     return logStartOffset() >= localLogStartOffset()
         ? CompletableFuture.completedFuture(offsetForTimestamp(timestampMs))
         : remote()
-            .firstAtOrAfter(timestampMs, logStartOffset(), remoteMsMax)
+            .firstAtOrAfter(
+                timestampMs, new OffsetRange(logStartOffset(), localLogStartOffset()), remoteMsMax)
             .thenApplyAsync(
                 found -> found.isPresent() ? found : offsetForTimestamp(timestampMs), blocking);
   }

@@ -64,13 +64,15 @@ public interface RemoteLog {
   List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset, long localOffset);
 
   /**
-   * Finds the first record from an offset on that is not older than the timestamp.
+   * Finds the first record that is not older than the timestamp.
    *
+   * @param notLocal from the log start offset to the local log start offset
    * @param limitMs maximum time; 0 for that of the node's settings
-   * @return fails with a WireException, REQUEST_TIMED_OUT after the maximum time
+   * @return fails with a WireException: REQUEST_TIMED_OUT after the maximum time,
+   *     REPLICA_NOT_AVAILABLE if the record may be in a segment that is not known
    */
   CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
-      long timestampMs, long fromOffset, int limitMs);
+      long timestampMs, OffsetRange notLocal, int limitMs);
 
   /**
    * The tiered epoch of the topic in which all these records were copied. A log does not use those
@@ -148,7 +150,7 @@ public interface RemoteLog {
 
     @Override
     public CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
-        long timestampMs, long fromOffset, int limitMs) {
+        long timestampMs, OffsetRange notLocal, int limitMs) {
       return CompletableFuture.failedFuture(notAvailable());
     }
 

@@ -45,6 +45,7 @@ final class RemoteSegments {
 
   private final List<RemoteLogSegmentMetadata> all;
   private final Map<RemoteLogSegmentId, Long> abandonedFrom = new HashMap<>();
+  private final OffsetSet known = new OffsetSet();
   private final List<OffsetRange> gaps;
   private final List<OffsetRange> skipped;
   private final List<OffsetRange> damaged;
@@ -63,7 +64,6 @@ final class RemoteSegments {
     this.damage = damage;
     this.usable = withoutReplaced(candidates);
     this.all = usable.stream().map(Usable::segment).toList();
-    OffsetSet known = new OffsetSet();
     for (Usable one : usable) {
       known.add(one.segment().startOffset(), one.endOffset());
       if (!one.isWhole()) {
@@ -228,6 +228,11 @@ final class RemoteSegments {
   /** The offsets of the log that are neither local nor in a known segment. */
   List<OffsetRange> gaps() {
     return gaps;
+  }
+
+  /** The first offset from a given one on that no segment has. */
+  long firstUnknownFrom(long offset) {
+    return known.firstAbsentFrom(offset);
   }
 
   /** The offsets without a segment that have a later one, although leaders upload in order. */

@@ -220,13 +220,12 @@ final class TieredLog implements RemoteLog {
 
   /** An offset that is not known is an error that clients retry: they must not reset theirs. */
   private static RemoteLogSegmentMetadata segmentWith(RemoteSegments known, long offset) {
-    return known
-        .find(offset)
-        .orElseThrow(
-            () ->
-                new WireException(
-                    ErrorCode.REPLICA_NOT_AVAILABLE,
-                    "No remote segment contains offset " + offset));
+    return known.find(offset).orElseThrow(() -> noSegmentWith(offset));
+  }
+
+  private static WireException noSegmentWith(long offset) {
+    return new WireException(
+        ErrorCode.REPLICA_NOT_AVAILABLE, "No remote segment contains offset " + offset);
   }
 
   @Override
@@ -268,11 +267,22 @@ final class TieredLog implements RemoteLog {
 
   @Override
   public CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
-      long timestampMs, long fromOffset, int limitMs) {
+      long timestampMs, OffsetRange notLocal, int limitMs) {
     RemoteSegments known = segments;
-    return known == null
-        ? CompletableFuture.failedFuture(notKnown())
-        : searches.firstAtOrAfter(known, timestampMs, fromOffset, limitMs);
+    if (known == null) {
+      return CompletableFuture.failedFuture(notKnown());
+    }
+    long unknown = known.firstUnknownFrom(notLocal.from());
+    return searches
+        .firstAtOrAfter(known, timestampMs, notLocal.from(), limitMs)
+        .thenApply(
+            found -> {
+              if (unknown < notLocal.to()
+                  && found.filter(one -> one.offset() < unknown).isEmpty()) {
+                throw noSegmentWith(unknown);
+              }
+              return found;
+            });
   }
 
   @Override

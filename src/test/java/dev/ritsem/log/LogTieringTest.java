@@ -84,7 +84,7 @@ class LogTieringTest extends LogFixture {
 
     @Override
     public CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
-        long timestampMs, long fromOffset, int limitMs) {
+        long timestampMs, OffsetRange notLocal, int limitMs) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
   }

@@ -2,8 +2,8 @@ package dev.ritsem.coordinator;
 
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
-import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
@@ -109,11 +109,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
   /** Returns the next offset to read. */
   private long replay(ByteBuffer batches, long fromOffset) {
     long next = fromOffset;
-    for (RecordBatch batch : BatchIterator.over(batches)) {
-      if (!batch.hasValidCrc()) {
-        throw new IllegalStateException(
-            "the batch at offset " + batch.baseOffset() + " is corrupt");
-      }
+    for (RecordBatch batch : IntactBatches.in(batches)) {
       try (RecordIterator records = RecordIterator.outlines(batch, format.valueBytesMax())) {
         while (records.hasNext()) {
           LogRecord record = records.next();

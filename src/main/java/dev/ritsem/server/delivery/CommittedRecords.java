@@ -11,7 +11,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.BatchIterator;
+import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
@@ -186,7 +186,7 @@ final class CommittedRecords {
     AbortedTransactions aborted = batches.aborted();
     long next = offset;
     long bytes = 0;
-    for (RecordBatch batch : BatchIterator.over(batches.bytes())) {
+    for (RecordBatch batch : IntactBatches.in(batches.bytes())) {
       if (!aborted.leaveOut(batch)) {
         try (RecordIterator all = RecordIterator.bounded(batch)) {
           while (all.hasNext()) {

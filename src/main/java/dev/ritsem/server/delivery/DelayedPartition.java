@@ -8,11 +8,11 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.BatchRejected;
 import dev.ritsem.record.BatchRules;
 import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Compression;
+import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
@@ -208,9 +208,13 @@ final class DelayedPartition {
       if (read.isEmpty()) {
         break;
       }
-      for (RecordBatch batch : BatchIterator.over(bytesOf(read))) {
+      long readFrom = offset;
+      for (RecordBatch batch : IntactBatches.in(bytesOf(read))) {
         newest = DeliveryHeaders.stateAfter(batch, name, newest);
         offset = Math.max(offset, batch.nextOffset());
+      }
+      if (offset == readFrom) {
+        throw new IllegalStateException("no complete batch at offset " + offset);
       }
     }
     return newest;

@@ -4,6 +4,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.DecompressedBytes;
+import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.record.RecordBatch;
@@ -75,8 +76,13 @@ public final class ExpiredRecords {
       changed |= remaining != batch;
       if (remaining != null) {
         kept.add(bytes(remaining));
-      } else if (!RecordBatch.fits(all, position) || decompressed.areTooMany()) {
+      } else if (!RecordBatch.fits(all, position)
+          || decompressed.areTooMany()
+          || (kept.isEmpty() && IntactBatches.mayHaveMoved(RecordBatch.at(all, position), batch))) {
+        // Readers trust the offset of the first batch, so the log must confirm that of the next
+        // one.
         kept.add(bytes(BatchFilter.emptied(batch)));
+        break;
       }
     }
     return changed ? joined(kept) : null;

@@ -8,8 +8,8 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.Compression;
+import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.record.RecordIterator;
@@ -185,7 +185,7 @@ public final class DeadLetterQueue {
     }
     Map<Long, Copy> records = new HashMap<>();
     try {
-      for (var batch : BatchIterator.over(read.records().toByteBuffer())) {
+      for (var batch : IntactBatches.in(read.records().toByteBuffer())) {
         try (RecordIterator all = RecordIterator.bounded(batch)) {
           long bytes = 0;
           while (all.hasNext() && bytes <= COPY_BYTES_MAX) {

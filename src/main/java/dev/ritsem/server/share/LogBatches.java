@@ -2,6 +2,7 @@ package dev.ritsem.server.share;
 
 import dev.ritsem.server.share.KeyOrder.RecordKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Batches that were read from the log, in order. */
 interface LogBatches extends Iterable<LogBatch> {
@@ -11,7 +12,7 @@ interface LogBatches extends Iterable<LogBatch> {
    * @param batch the last one that the iterator has returned
    * @param from first offset
    * @param end the offset after the last one
-   * @return the records that exist, in order
+   * @return the records that exist, in order; null if the batch is corrupt
    */
-  List<RecordKey> keys(LogBatch batch, long from, long end);
+  @Nullable List<RecordKey> keys(LogBatch batch, long from, long end);
 }

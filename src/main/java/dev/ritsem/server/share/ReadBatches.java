@@ -1,6 +1,7 @@
 package dev.ritsem.server.share;
 
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
@@ -12,10 +13,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of a slice, from their headers. A header is read only when it is needed; small
- * batches are read several at a time.
+ * batches are read several at a time. Whatever lies between them or is not for consumers is given
+ * up for good, so they end before a batch that is in doubt, like {@link IntactBatches}.
  */
 final class ReadBatches implements LogBatches {
   private static final int CHUNK_BYTES = 4096;
@@ -48,16 +53,14 @@ final class ReadBatches implements LogBatches {
   }
 
   @Override
-  public List<RecordKey> keys(LogBatch batch, long from, long end) {
-    int position = seen.size() < 2 ? 0 : seen.get(seen.size() - 2).endPosition();
-    ByteBuffer bytes = ByteBuffer.allocate(batch.endPosition() - position);
-    try {
-      records.copyTo(bytes, position);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  public @Nullable List<RecordKey> keys(LogBatch batch, long from, long end) {
+    RecordBatch whole =
+        read(seen.size() < 2 ? 0 : seen.get(seen.size() - 2).endPosition(), batch.endPosition());
+    if (!whole.hasValidCrc()) {
+      return null;
     }
     List<RecordKey> keys = new ArrayList<>();
-    try (RecordIterator all = RecordIterator.outlines(RecordBatch.at(bytes.flip(), 0))) {
+    try (RecordIterator all = RecordIterator.outlines(whole)) {
       while (all.hasNext()) {
         LogRecord record = all.next();
         if (record.offset() >= end) {
@@ -72,38 +75,78 @@ final class ReadBatches implements LogBatches {
     return keys;
   }
 
+  /** Reads bytes that begin with a batch. */
+  private RecordBatch read(int position, int endPosition) {
+    ByteBuffer bytes = ByteBuffer.allocate(endPosition - position);
+    try {
+      records.copyTo(bytes, position);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return RecordBatch.at(bytes.flip(), 0);
+  }
+
   private final class Headers implements Iterator<LogBatch> {
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private int chunkAt;
-    private int next;
+    private @Nullable LogBatch last;
+    private @Nullable LogBatch next;
 
     @Override
     public boolean hasNext() {
-      return records.sizeInBytes() - next >= RecordBatch.HEADER_BYTES;
+      if (next == null) {
+        next = readNext();
+      }
+      return next != null;
     }
 
     @Override
     public LogBatch next() {
-      if (next - chunkAt + RecordBatch.HEADER_BYTES > chunk.limit()) {
-        read();
+      if (!hasNext()) {
+        throw new NoSuchElementException();
       }
-      RecordBatch header = RecordBatch.at(chunk, next - chunkAt);
-      next += header.sizeInBytes();
-      boolean isForConsumers = !header.isControl() && !header.isEmpty() && !isAborted(header);
-      LogBatch batch = new LogBatch(header.baseOffset(), header.lastOffset(), isForConsumers, next);
-      seen.add(batch);
-      return batch;
+      last = Objects.requireNonNull(next);
+      next = null;
+      seen.add(last);
+      return last;
     }
 
-    private void read() {
-      try {
-        chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, records.sizeInBytes() - next));
-        records.copyTo(chunk, next);
-        chunk.flip();
-        chunkAt = next;
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
+    private @Nullable LogBatch readNext() {
+      int position = last == null ? 0 : last.endPosition();
+      RecordBatch header = headerAt(position);
+      if (header == null || (last != null && !follows(last, header))) {
+        return null;
       }
+      int end = position + header.sizeInBytes();
+      boolean isForConsumers = !header.isControl() && !header.isEmpty() && !isAborted(header);
+      return isForConsumers || read(position, end).hasValidCrc()
+          ? new LogBatch(header.baseOffset(), header.lastOffset(), isForConsumers, end)
+          : null;
+    }
+
+    /** A batch that follows a gap may have moved, unless the next one leaves room for it. */
+    private boolean follows(LogBatch earlier, RecordBatch header) {
+      if (header.baseOffset() <= earlier.lastOffset() + 1) {
+        return header.baseOffset() > earlier.lastOffset();
+      }
+      RecordBatch later = headerAt(earlier.endPosition() + header.sizeInBytes());
+      return later != null && later.baseOffset() > header.lastOffset();
+    }
+
+    /** Null unless a whole batch is there. */
+    private @Nullable RecordBatch headerAt(int position) {
+      int remaining = records.sizeInBytes() - position;
+      if (remaining < RecordBatch.HEADER_BYTES) {
+        return null;
+      }
+      if (position < chunkAt || position - chunkAt + RecordBatch.HEADER_BYTES > chunk.limit()) {
+        chunk = read(position, position + Math.min(CHUNK_BYTES, remaining)).buffer();
+        chunkAt = position;
+      }
+      RecordBatch header = RecordBatch.at(chunk, position - chunkAt);
+      return header.sizeInBytes() >= RecordBatch.HEADER_BYTES && header.sizeInBytes() <= remaining
+          ? header
+          : null;
     }
 
     private boolean isAborted(RecordBatch batch) {

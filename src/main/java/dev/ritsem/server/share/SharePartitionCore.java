@@ -170,7 +170,11 @@ final class SharePartitionCore {
     }
     long next = Math.max(from, order.end());
     long end = Math.min(batch.lastOffset() + 1, records.startOffset() + limits.inFlightMax());
-    for (RecordKey record : batches.keys(batch, next, end)) {
+    List<RecordKey> keys = batches.keys(batch, next, end);
+    if (keys == null) {
+      return;
+    }
+    for (RecordKey record : keys) {
       giveUp(next, record.offset() - 1);
       next = record.offset() + 1;
       InFlightRange range = records.at(record.offset());

@@ -20,6 +20,7 @@ import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,27 @@ class CommittedRecordsTest {
 
     assertThat(fetched.records()).extracting(LogRecord::offset).containsExactly(6L);
     assertThat(fetched.next()).isEqualTo(7);
+  }
+
+  @Test
+  void aCorruptRecordIsNotDelivered() {
+    ByteBuffer bytes = batch(5, NO_PRODUCER);
+    bytes.put(bytes.limit() - 2, (byte) 1);
+
+    assertThat(records(offset -> response(bytes)).fetch(5, 1_000))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("The batch at offset 5 is corrupt");
+  }
+
+  @Test
+  void aDamagedOffsetDoesNotMakeRecordsLookDeleted() throws Exception {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(1_000).put(batch(5, NO_PRODUCER)).put(batch(70, NO_PRODUCER)).flip();
+
+    assertThat(
+            records(offset -> response(bytes)).fetch(5, 1_000).toCompletableFuture().get().next())
+        .isEqualTo(6);
   }
 
   @Test

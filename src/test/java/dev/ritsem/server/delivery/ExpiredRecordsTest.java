@@ -65,6 +65,19 @@ class ExpiredRecordsTest {
   }
 
   @Test
+  void aBatchWhoseOffsetIsInDoubtDoesNotBecomeTheFirst() throws IOException {
+    RecordsSlice slice =
+        slice(
+            batch(Compression.NONE, 0, new Timed(oldMs, 0)),
+            batch(Compression.NONE, 65, new Timed(nowMs, 0)),
+            batch(Compression.NONE, 2, new Timed(nowMs, 0)));
+
+    assertThat(batches(expired.removeFrom(slice, CONFIG)))
+        .map(RecordBatch::nextOffset)
+        .containsExactly(1L);
+  }
+
+  @Test
   void aDamagedBatchGetsNoNewChecksum() throws IOException {
     ByteBuffer damaged = batch(Compression.NONE, 0, new Timed(oldMs, 0), new Timed(nowMs, 0));
     damaged.put(damaged.limit() - 10, (byte) 1);

@@ -94,8 +94,8 @@ class ClosedLogsTest {
       }
       if (closed != null && random.nextBoolean()) {
         // Nothing uses the log in this life of the node.
-        directory.checkpoints().writeHighWatermarks(List.of(closed));
-        directory.checkpoints().writeRecoveryPoints(List.of(closed));
+        directory.checkpoints().writeHighWatermarks(() -> List.of(closed));
+        directory.checkpoints().writeRecoveryPoints(() -> List.of(closed));
         if (random.nextInt(3) == 0) {
           disk.crash(random);
         } else {
@@ -118,9 +118,9 @@ class ClosedLogsTest {
         log.applyRetention();
       }
       log.flush();
-      directory.checkpoints().writeRecoveryPoints(List.of(log));
-      directory.checkpoints().writeLogStartOffsets(List.of(log));
-      directory.checkpoints().writeHighWatermarks(List.of(log));
+      directory.checkpoints().writeRecoveryPoints(() -> List.of(log));
+      directory.checkpoints().writeLogStartOffsets(() -> List.of(log));
+      directory.checkpoints().writeHighWatermarks(() -> List.of(log));
       if (random.nextInt(3) == 0) {
         disk.crash(random);
         assertThat(disk.files()).doesNotContain(FILE);

@@ -68,8 +68,8 @@ class DamagedFilesTest {
       log.close();
       directory.closeCleanly(List.of(log), 1);
     } else {
-      directory.checkpoints().writeHighWatermarks(List.of(log));
-      directory.checkpoints().writeLogStartOffsets(List.of(log));
+      directory.checkpoints().writeHighWatermarks(() -> List.of(log));
+      directory.checkpoints().writeLogStartOffsets(() -> List.of(log));
       disk.killProcess();
     }
 
@@ -143,7 +143,7 @@ class DamagedFilesTest {
       log.advanceHighWatermark(log.view().logEndOffset());
       if (random.nextInt(20) == 0) {
         log.flush();
-        directory.checkpoints().writeRecoveryPoints(List.of(log));
+        directory.checkpoints().writeRecoveryPoints(() -> List.of(log));
       }
     }
     for (int producer = 0; producer < open.length; producer++) {

@@ -109,9 +109,17 @@ public final class Checkpoints {
     }
   }
 
-  /** Writes the recovery points; the logs must be all those of the directory. */
-  public void writeRecoveryPoints(Collection<? extends Checkpointed> logs) {
-    recoveryPoints.write(() -> recoveryPointsOfNamed(logs));
+  /**
+   * All logs of the directory. They are listed under the lock of a file, so that a write never
+   * brings back the offset of a partition that was deleted meanwhile.
+   */
+  public interface AllLogs {
+    Collection<? extends Checkpointed> list();
+  }
+
+  /** Writes the recovery points. */
+  public void writeRecoveryPoints(AllLogs logs) {
+    recoveryPoints.write(() -> recoveryPointsOfNamed(logs.list()));
   }
 
   /** Closed logs have not forced the names of their directories; this forces all at once. */
@@ -125,14 +133,14 @@ public final class Checkpoints {
     return offsets;
   }
 
-  /** Writes the high watermarks; the logs must be all those of the directory. */
-  public void writeHighWatermarks(Collection<? extends Checkpointed> logs) {
-    highWatermarks.write(() -> offsets(logs, Checkpointed::highWatermark));
+  /** Writes the high watermarks. */
+  public void writeHighWatermarks(AllLogs logs) {
+    highWatermarks.write(() -> offsets(logs.list(), Checkpointed::highWatermark));
   }
 
-  /** Writes the log start offsets; the logs must be all those of the directory. */
-  public void writeLogStartOffsets(Collection<? extends Checkpointed> logs) {
-    logStartOffsets.write(() -> offsets(logs, Checkpointed::logStartOffset));
+  /** Writes the log start offsets. */
+  public void writeLogStartOffsets(AllLogs logs) {
+    logStartOffsets.write(() -> offsets(logs.list(), Checkpointed::logStartOffset));
   }
 
   /** Lowers the offsets of truncated or short logs. Required before the next append. */

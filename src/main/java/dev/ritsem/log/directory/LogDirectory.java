@@ -439,9 +439,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
    * @param brokerEpoch of this process; -1 if it has not registered
    */
   public void closeCleanly(Collection<? extends Checkpointed> logs, long brokerEpoch) {
-    checkpoints.writeRecoveryPoints(logs);
-    checkpoints.writeHighWatermarks(logs);
-    checkpoints.writeLogStartOffsets(logs);
+    checkpoints.writeRecoveryPoints(() -> logs);
+    checkpoints.writeHighWatermarks(() -> logs);
+    checkpoints.writeLogStartOffsets(() -> logs);
     try {
       ClosedLogs.write(disk, path, logs);
       mark.write(brokerEpoch);

@@ -215,8 +215,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   }
 
   private void work(Work work, ReplicaDirectory directory, @Nullable Close last) {
-    List<PartitionHandle> here =
-        parts.registry().all().stream().filter(one -> one.home() == directory).toList();
+    List<PartitionHandle> here = replicasIn(directory);
     switch (work) {
       case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
       case REMOVAL ->
@@ -234,6 +233,10 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     }
   }
 
+  private List<PartitionHandle> replicasIn(ReplicaDirectory directory) {
+    return parts.registry().all().stream().filter(one -> one.home() == directory).toList();
+  }
+
   private boolean areAllClosed(List<PartitionHandle> here, Set<PartitionHandle> closedCleanly) {
     return parts.allOpened().isDone()
         && here.stream().allMatch(one -> one.isAtRest() || closedCleanly.contains(one));
@@ -243,7 +246,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   private void write(
       Checkpoint checkpoint, ReplicaDirectory directory, List<PartitionHandle> here) {
     if (parts.allOpened().isDone() && here.stream().noneMatch(PartitionHandle::isOpening)) {
-      directory.write(checkpoint, directory.checkpointed(here));
+      directory.write(checkpoint, () -> directory.checkpointed(replicasIn(directory)));
     }
   }
 

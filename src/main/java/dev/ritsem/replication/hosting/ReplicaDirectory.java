@@ -13,6 +13,7 @@ import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.StoredTopicId.Checksum;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.directory.Checkpoints;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.directory.PartitionDirectory;
 import dev.ritsem.log.disk.Disk;
@@ -693,7 +694,7 @@ final class ReplicaDirectory implements LogHome {
   }
 
   /** Writes the checkpoint files. Blocks. */
-  void write(Checkpoint checkpoint, Collection<Checkpointed> logs) {
+  void write(Checkpoint checkpoint, Checkpoints.AllLogs logs) {
     if (!failed) {
       switch (checkpoint) {
         case HIGH_WATERMARKS -> directory.checkpoints().writeHighWatermarks(logs);

@@ -23,6 +23,7 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -373,7 +374,7 @@ class LogDirectoryTest {
         "0\n2\na-b 7 3\nother 0 5\n".getBytes(StandardCharsets.UTF_8));
 
     try (LogDirectory directory = open()) {
-      directory.checkpoints().writeLogStartOffsets(List.of(directory.checkpoints().last(ID)));
+      directory.checkpoints().writeLogStartOffsets(() -> List.of(directory.checkpoints().last(ID)));
     }
 
     try (LogDirectory directory = open()) {
@@ -409,12 +410,35 @@ class LogDirectoryTest {
   }
 
   @Test
+  void aCheckpointDoesNotBringBackAPartitionThatIsDeletedMeanwhile() throws InterruptedException {
+    LogDirectory directory = open();
+    Log log = log(directory);
+    log.appendAsLeader(TestBatches.of(1, "a"), 0);
+    log.flush();
+    Thread deletion = new Thread(() -> directory.checkpoints().forget(ID.topicPartition()));
+
+    directory
+        .checkpoints()
+        .writeRecoveryPoints(
+            () -> {
+              deletion.start();
+              Patience.await(
+                  "the deletion has ended or waits",
+                  () -> !deletion.isAlive() || deletion.getState() == Thread.State.BLOCKED);
+              return List.of(log);
+            });
+    deletion.join();
+
+    assertThat(directory.stateOf(ID.topicPartition(), false).recoveryPoint()).isZero();
+  }
+
+  @Test
   void removesADeletedPartitionAfterItsDelay() {
     LogDirectory directory = open();
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.flush();
-    directory.checkpoints().writeRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(() -> List.of(log));
 
     directory.delete(log);
 
@@ -448,7 +472,7 @@ class LogDirectoryTest {
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.appendAsLeader(TestBatches.of(1, "b"), 0);
     log.flush();
-    directory.checkpoints().writeRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(() -> List.of(log));
     log.truncateTo(1);
     directory.checkpoints().writeTruncations(List.of(log));
     assertThat(text("recovery-point-offset-checkpoint")).contains("a-b 7 1");
@@ -461,11 +485,11 @@ class LogDirectoryTest {
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.flush();
-    directory.checkpoints().writeRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(() -> List.of(log));
     directory.delete(log);
     assertThat(text("recovery-point-offset-checkpoint")).contains("a-b 7 1");
 
-    directory.checkpoints().writeRecoveryPoints(List.of());
+    directory.checkpoints().writeRecoveryPoints(() -> List.of());
     assertThat(text("recovery-point-offset-checkpoint")).doesNotContain("a-b");
   }
 
@@ -475,7 +499,7 @@ class LogDirectoryTest {
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a", "b"), 0);
     log.flush();
-    directory.checkpoints().writeRecoveryPoints(List.of(log));
+    directory.checkpoints().writeRecoveryPoints(() -> List.of(log));
     directory.delete(log);
     directory.close();
 

@@ -714,6 +714,10 @@ public final class Log implements Checkpointed {
     FailedFlush.noteIfPossible(disk, directory, failure);
   }
 
+  boolean isBroken() {
+    return broken != null;
+  }
+
   BrokenLogException breakDown(String reason, Throwable cause) {
     noteIfFailedFlush(cause);
     BrokenLogException failure = new BrokenLogException(directory, reason, cause);

@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.disk.Removal;
+import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import java.util.Set;
  * <p>A crash leaves one of these states, from which {@link #keepOne} continues:
  *
  * <ul>
- *   <li>an incomplete copy under another name, which the next start deletes;
+ *   <li>an incomplete copy under another name, which the next start deletes if the original exists;
  *   <li>two complete copies of the closed log, both marked. Nothing is appended to either before
  *       the other is gone;
  *   <li>one of them.
@@ -69,6 +70,9 @@ public final class LogMove implements LogWork {
 
     /** Makes a directory a stray partition, and returns its new path. */
     Path setAside(TopicIdPartition id, Path files);
+
+    /** Like {@link #setAside}, but does not block. */
+    void setAsideLater(TopicIdPartition id, Path copy);
   }
 
   private final Disk disk;
@@ -91,6 +95,9 @@ public final class LogMove implements LogWork {
   private final Map<String, Long> copiedRuns = new HashMap<>();
 
   private boolean isInPlace;
+
+  /** Whether a file of the log could not be read. */
+  private boolean hasFailedOriginal;
 
   /** Begins to move an open log. */
   public LogMove(Disk disk, Log log, Place from, Place to) {
@@ -143,7 +150,8 @@ public final class LogMove implements LogWork {
           completed.add(segment);
         }
       } catch (NoSuchFileException deleted) {
-        // By retention or compaction: the next view is without it.
+        // Usually by retention or compaction, and the next view is without it.
+        hasFailedOriginal |= !segment.health().isRemoved();
         completed.add(segment);
       } catch (IOException e) {
         throw new LogIoException("copy " + log.directory() + " to", copy, e);
@@ -182,10 +190,19 @@ public final class LogMove implements LogWork {
     }
   }
 
-  /** Ends the move: the log stays where it is. */
+  /** Ends the move: the log stays where it is. Does not block. */
   @Override
   public void abandon() {
-    to.removeLater(copy);
+    if (hasFailedOriginal || log.isBroken()) {
+      abandonFailedLog();
+    } else {
+      to.removeLater(copy);
+    }
+  }
+
+  /** Like {@link #abandon}, but the copy may have the last intact records, and is kept. */
+  public void abandonFailedLog() {
+    to.setAsideLater(log.id(), copy);
   }
 
   /** Ends a move whose original has vanished. Returns the stray directory with the copy. */
@@ -278,7 +295,7 @@ public final class LogMove implements LogWork {
       return 0;
     }
     long end = Math.min(size, position + Math.min(size, bytesMax));
-    try (DiskFile input = disk.openForReading(source);
+    try (DiskFile input = openOriginal(source);
         DiskFile output = disk.open(target)) {
       if (before == null) {
         Removal.destroyFrom(output, 0);
@@ -286,7 +303,7 @@ public final class LogMove implements LogWork {
       long start = position;
       while (position < end) {
         buffer.clear().limit((int) Math.min(BUFFER_BYTES, end - position));
-        int read = input.read(buffer, position);
+        int read = readOriginal(input, position);
         if (read == 0) {
           // Truncated meanwhile.
           break;
@@ -300,6 +317,24 @@ public final class LogMove implements LogWork {
         output.force();
       }
       return position - start;
+    }
+  }
+
+  private DiskFile openOriginal(Path file) throws IOException {
+    try {
+      return disk.openForReading(file);
+    } catch (IOException e) {
+      hasFailedOriginal |= !(e instanceof NoSuchFileException) && !FileFaults.isPassing(e);
+      throw e;
+    }
+  }
+
+  private int readOriginal(DiskFile input, long position) throws IOException {
+    try {
+      return input.read(buffer, position);
+    } catch (IOException e) {
+      hasFailedOriginal = true;
+      throw e;
     }
   }
 

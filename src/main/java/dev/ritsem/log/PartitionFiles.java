@@ -111,6 +111,23 @@ public final class PartitionFiles {
     }
   }
 
+  /** The sizes of the segments that are not empty, by base offset; none without the directory. */
+  public static NavigableMap<Long, Long> segmentSizes(Disk disk, Path directory) {
+    NavigableMap<Long, Long> sizes = new TreeMap<>();
+    try {
+      for (Disk.Entry file :
+          disk.exists(directory) ? disk.list(directory) : List.<Disk.Entry>of()) {
+        if (file.sizeInBytes() > 0) {
+          LogFileNames.offset(file.name(), LogFileNames.LOG)
+              .ifPresent(baseOffset -> sizes.put(baseOffset, file.sizeInBytes()));
+        }
+      }
+    } catch (IOException e) {
+      throw new LogIoException("inspect", directory, e);
+    }
+    return sizes;
+  }
+
   /** The offsets of the producer snapshots in a directory; removes nothing. */
   static NavigableSet<Long> snapshots(Disk disk, Path directory) throws IOException {
     TreeSet<Long> snapshots = new TreeSet<>();

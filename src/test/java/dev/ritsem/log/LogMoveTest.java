@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
@@ -34,6 +35,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LogMoveTest {
@@ -136,6 +138,63 @@ class LogMoveTest {
     move.complete();
 
     assertThat(disk.durableCopy().content(TO.resolve(FROM.relativize(segment)))).isEqualTo(intact);
+  }
+
+  enum Original {
+    INTACT,
+    UNREADABLE,
+    LOST
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anAbandonedCopyIsRemovedOnlyIfItsOriginalIsIntact(Original original) throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    values(RECORDS).forEach(value -> append(log, value));
+    LogMove move = new LogMove(disk, log, both.get(0), both.get(1));
+    move.copy(1_500);
+    if (original == Original.UNREADABLE) {
+      disk.breakSector(log.published().segments().get(3).file().path(), 0);
+      assertThatThrownBy(move::step).isInstanceOf(LogIoException.class);
+    } else if (original == Original.LOST) {
+      disk.loseDirectory(log.directory());
+      move.step();
+    }
+
+    move.abandon();
+
+    assertCopyIsSetAside(both, original != Original.INTACT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theNextStartRemovesACopyOnlyIfItFindsTheOriginal(boolean isLost) throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    values(RECORDS).forEach(value -> append(log, value));
+    new LogMove(disk, log, both.get(0), both.get(1)).copy(1_500);
+
+    disk.killProcess();
+    both = directories(disk, FROM, TO);
+    if (isLost) {
+      disk.loseDirectory(log.directory());
+      append(open(disk, both.get(0)), "in a new log");
+    }
+
+    assertCopyIsSetAside(both, isLost);
+  }
+
+  private void assertCopyIsSetAside(List<LogDirectory> both, boolean expected) {
+    LogDirectory to = both.get(1);
+    to.removeDeleted();
+    to.settleAbandonedCopies(both.subList(0, 1));
+
+    assertThat(to.hasStrayOf(ID)).isEqualTo(expected);
+    assertThat(
+            disk.filesBelow(TO).stream()
+                .anyMatch(file -> file.toString().endsWith(LogFileNames.LOG)))
+        .isEqualTo(expected);
   }
 
   @Test

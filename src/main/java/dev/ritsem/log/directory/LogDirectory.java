@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,10 +79,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
 
-  /** Kafka has no time behind the topic id. Its copies may be the only ones, so they stay. */
-  private static final Pattern FUTURE =
-      Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}[0-9a-f]+-future");
-
   private static final Pattern DELETED =
       Pattern.compile(".+-\\d{1,10}\\.[0-9a-f]{32,}" + LogFileNames.DELETED_DIRECTORY);
 
@@ -101,13 +98,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private final boolean hadPartitions;
   private final Checkpoints checkpoints;
 
-  /** Partitions whose move to this directory was interrupted. */
-  private final List<TopicPartition> interruptedMoves = new ArrayList<>();
-
   /** Deleted directories that still exist, with the time of their deletion. Guarded by the map. */
   private final Deque<PendingDeletion> pendingDeletions = new ArrayDeque<>();
 
   private final StrayPartitions strays;
+  private final AbandonedCopies abandonedCopies;
   private final ClosedLogs closedLogs;
 
   // Guarded by this.
@@ -127,6 +122,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.cleanShutdown = mark.exists();
     this.closedLogs = ClosedLogs.take(disk, path, cleanShutdown);
     this.strays = new StrayPartitions(disk, path, clock);
+    this.abandonedCopies = new AbandonedCopies(disk, path, strays);
     findPendingDeletions();
     Set<TopicPartition> present = partitionNames();
     this.hadPartitions = !present.isEmpty();
@@ -246,7 +242,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     if (closed != null) {
       checkpoints.settleLogStartOffset(id.topicPartition(), /* isTrusted= */ true);
     }
-    return interruptedMoves.contains(id.topicPartition()) ? null : closed;
+    return interruptedMoves().contains(id.topicPartition()) ? null : closed;
   }
 
   /**
@@ -417,7 +413,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** Partitions that were on their way to this directory when the node stopped. */
   public List<TopicPartition> interruptedMoves() {
-    return List.copyOf(interruptedMoves);
+    return abandonedCopies.interruptedMoves();
   }
 
   @Override
@@ -430,6 +426,20 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     synchronized (pendingDeletions) {
       pendingDeletions.add(new PendingDeletion(directory, clock.nowMs()));
     }
+  }
+
+  @Override
+  public void setAsideLater(TopicIdPartition id, Path copy) {
+    abandonedCopies.add(id, copy);
+  }
+
+  /**
+   * Removes the incomplete copies of earlier moves, unless their originals have failed or vanished.
+   *
+   * @param others the node's other online directories
+   */
+  public void settleAbandonedCopies(List<LogDirectory> others) {
+    abandonedCopies.settle(Stream.concat(Stream.of(this), others.stream()).toList());
   }
 
   /**
@@ -463,13 +473,8 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       boolean deleted =
           DELETED.matcher(entry.name()).matches()
               && !ForeignPartitions.isForeign(disk, entry.path());
-      Matcher future = FUTURE.matcher(entry.name());
-      if (entry.directory() && (deleted || future.matches())) {
+      if (entry.directory() && deleted) {
         pendingDeletions.add(new PendingDeletion(entry.path(), clock.nowMs()));
-      }
-      if (entry.directory() && future.matches()) {
-        interruptedMoves.add(
-            new TopicPartition(future.group(1), Integer.parseInt(future.group(2))));
       }
     }
   }

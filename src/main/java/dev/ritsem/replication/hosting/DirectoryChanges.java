@@ -112,7 +112,11 @@ final class DirectoryChanges {
    */
   void close(CopyReady copy, @Nullable HostedReplica replica, PartitionReplica.Close close) {
     TopicIdPartition id = copy.partition().id();
-    if (replica == null || replica.partition() != copy.partition() || offline.contains(id)) {
+    if (offline.contains(id)) {
+      copy.files().abandonFailedLog();
+      return;
+    }
+    if (replica == null || replica.partition() != copy.partition()) {
       copy.files().abandon();
       return;
     }
@@ -138,7 +142,7 @@ final class DirectoryChanges {
     }
     if (!clean) {
       switching.remove(partition.id().topicPartition());
-      copy.files().abandon();
+      copy.files().abandonFailedLog();
       return false;
     }
     ReplicaDirectory from = (ReplicaDirectory) partition.home();

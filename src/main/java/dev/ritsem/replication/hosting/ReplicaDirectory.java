@@ -9,6 +9,7 @@ import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogMove;
 import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.OpenState;
+import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.StoredTopicId.Checksum;
 import dev.ritsem.log.config.LogConfig;
@@ -581,13 +582,7 @@ final class ReplicaDirectory implements LogHome {
 
   /** A log that could not be created has files without records. */
   private boolean hasRecords(Path path) {
-    try {
-      return disk.exists(path)
-          && disk.list(path).stream()
-              .anyMatch(file -> file.name().endsWith(".log") && file.sizeInBytes() > 0);
-    } catch (IOException e) {
-      throw new LogIoException("inspect", path, e);
-    }
+    return !PartitionFiles.segmentSizes(disk, path).isEmpty();
   }
 
   private boolean isThere(Path path) {
@@ -673,6 +668,7 @@ final class ReplicaDirectory implements LogHome {
     if (!failed) {
       IndependentOperations removals = new IndependentOperations();
       removals.attempt(directory::removeDeleted);
+      removals.attempt(() -> directory.settleAbandonedCopies(others));
       removals.attempt(() -> directory.removeStrays(strayRetentionMs));
       logs.forEach(log -> removals.attempt(log::removeDeletedFiles));
       removals.reportFailure();

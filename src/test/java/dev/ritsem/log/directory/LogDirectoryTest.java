@@ -562,7 +562,7 @@ class LogDirectoryTest {
 
     LogDirectory directory = open();
     assertThat(directory.interruptedMoves()).containsExactly(new TopicPartition("a-b", 0));
-    assertThat(directory.removeDeleted()).isOne();
+    directory.settleAbandonedCopies(List.of());
     assertThat(disk.exists(copy)).isFalse();
   }
 

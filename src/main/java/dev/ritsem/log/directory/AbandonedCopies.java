@@ -1,0 +1,115 @@
+package dev.ritsem.log.directory;
+
+import dev.ritsem.log.PartitionFiles;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.IndependentOperations;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The incomplete copies of moves to a log directory that may have the last intact records of their
+ * partition. Such a copy is removed only if its original is in order, and set aside otherwise.
+ * Thread-safe.
+ */
+final class AbandonedCopies {
+  private static final Logger LOG = LoggerFactory.getLogger(AbandonedCopies.class);
+
+  /** Kafka has no time behind the topic id. Its copies may be the only ones, so they stay. */
+  private static final Pattern FUTURE =
+      Pattern.compile("(.+)-(\\d{1,9})\\.(\\p{XDigit}{16})(\\p{XDigit}{16})\\p{XDigit}+-future");
+
+  private record Copy(TopicIdPartition id, Path path, boolean hasFailedOriginal) {}
+
+  private final Disk disk;
+  private final StrayPartitions strays;
+  private final Queue<Copy> copies = new ConcurrentLinkedQueue<>();
+  private final List<TopicPartition> interruptedMoves;
+
+  /** Begins with the copies that the last process has left. */
+  AbandonedCopies(Disk disk, Path logDirectory, StrayPartitions strays) throws IOException {
+    this.disk = disk;
+    this.strays = strays;
+    for (Disk.Entry entry : disk.list(logDirectory)) {
+      Matcher name = FUTURE.matcher(entry.name());
+      if (entry.directory() && name.matches()) {
+        copies.add(new Copy(idIn(name), entry.path(), /* hasFailedOriginal= */ false));
+      }
+    }
+    this.interruptedMoves = copies.stream().map(copy -> copy.id().topicPartition()).toList();
+  }
+
+  private static TopicIdPartition idIn(Matcher name) {
+    TopicId topicId =
+        new TopicId(
+            Long.parseUnsignedLong(name.group(3), 16), Long.parseUnsignedLong(name.group(4), 16));
+    return new TopicIdPartition(topicId, name.group(1), Integer.parseInt(name.group(2)));
+  }
+
+  /** The partitions whose move the last process has not completed. */
+  List<TopicPartition> interruptedMoves() {
+    return interruptedMoves;
+  }
+
+  /** Adds a copy whose original has failed. Does not block. */
+  void add(TopicIdPartition id, Path path) {
+    copies.add(new Copy(id, path, /* hasFailedOriginal= */ true));
+  }
+
+  /**
+   * Removes the copies, or sets them aside. Blocks.
+   *
+   * @param online the log directories in which the originals can be
+   * @throws LogIoException if that fails for a copy; it is tried again the next time
+   */
+  synchronized void settle(List<LogDirectory> online) {
+    IndependentOperations operations = new IndependentOperations();
+    for (Copy copy : copies) {
+      if (operations.attempt(() -> settle(copy, online))) {
+        copies.remove(copy);
+      }
+    }
+    operations.reportFailure();
+  }
+
+  private void settle(Copy copy, List<LogDirectory> online) {
+    Map<Long, Long> copied = PartitionFiles.segmentSizes(disk, copy.path());
+    TopicPartition partition = copy.id().topicPartition();
+    if (copied.isEmpty()
+        || (!copy.hasFailedOriginal()
+            && online.stream().anyMatch(one -> hasAll(one.pathOf(partition), copied)))) {
+      PartitionFiles.removeAll(disk, copy.path());
+    } else {
+      LOG.warn(
+          "{}: the log may have lost records during its move; keeping the incomplete copy in {}",
+          partition,
+          strays.setAside(copy.id(), copy.path()));
+    }
+  }
+
+  /** Whether a log has segments of at least these sizes, or has deleted them. */
+  private boolean hasAll(Path log, Map<Long, Long> copied) {
+    try {
+      NavigableMap<Long, Long> sizes = PartitionFiles.segmentSizes(disk, log);
+      return !sizes.isEmpty()
+          && copied.keySet().stream()
+              .filter(baseOffset -> baseOffset >= sizes.firstKey())
+              .allMatch(baseOffset -> sizes.getOrDefault(baseOffset, 0L) >= copied.get(baseOffset));
+    } catch (LogIoException unreadable) {
+      LOG.warn("{} cannot be compared with its copy", log, unreadable);
+      return false;
+    }
+  }
+}

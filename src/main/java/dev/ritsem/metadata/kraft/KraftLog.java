@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,17 +158,50 @@ final class KraftLog {
       throw new KraftFormatException(
           "%s: the records starting at offset %d are missing".formatted(segment.path(), endOffset));
     }
-    for (RecordBatch batch : BatchIterator.over(disk.map(segment.path()))) {
+    ByteBuffer content = disk.map(segment.path());
+    long nextOffset = segment.baseOffset();
+    int position = 0;
+    RecordBatch previous = null;
+    for (RecordBatch batch : BatchIterator.over(content)) {
       if (!batch.hasValidCrc()) {
-        // Kafka was killed, or is writing. If more segments follow, the gap before them is found.
-        return;
+        break;
       }
+      if (batch.baseOffset() != nextOffset
+          || (previous != null && !hasEpochAfter(batch, previous))) {
+        throw corrupt(segment, nextOffset);
+      }
+      previous = batch;
+      nextOffset = batch.nextOffset();
+      position += batch.sizeInBytes();
       if (batch.baseOffset() >= endOffset) {
         apply(batch, segment.path());
-        endOffset = batch.nextOffset();
+        endOffset = nextOffset;
         epoch = batch.partitionLeaderEpoch();
       }
     }
+    // Kafka was killed, or is writing. If more segments follow, the gap before them is found.
+    if (hasBatchFrom(content, position + 1)) {
+      throw corrupt(segment, nextOffset);
+    }
+  }
+
+  /** No checksum covers the epoch. Each leader begins its own with a control batch. */
+  private static boolean hasEpochAfter(RecordBatch batch, RecordBatch previous) {
+    return batch.partitionLeaderEpoch() == previous.partitionLeaderEpoch()
+        || (batch.partitionLeaderEpoch() > previous.partitionLeaderEpoch() && batch.isControl());
+  }
+
+  private static boolean hasBatchFrom(ByteBuffer content, int position) {
+    return IntStream.range(position, content.limit())
+        .filter(at -> RecordBatch.fits(content, at))
+        .mapToObj(at -> RecordBatch.at(content, at))
+        .anyMatch(batch -> batch.magic() == RecordBatch.MAGIC_V2 && batch.hasValidCrc());
+  }
+
+  private static KraftFormatException corrupt(Segment segment, long offset) {
+    return new KraftFormatException(
+        "%s: the batch at offset %d is corrupt. Repair the metadata with Apache Kafka first"
+            .formatted(segment.path(), offset));
   }
 
   private void apply(RecordBatch batch, Path file) {

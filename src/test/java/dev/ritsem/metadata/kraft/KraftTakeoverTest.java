@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KraftTakeoverTest {
   private static final String LOG = "a/" + KraftTakeover.DIRECTORY + "/00000000000000000000.log";
@@ -146,6 +147,30 @@ class KraftTakeoverTest {
       }
     }
     assertThat(bytes).isZero();
+  }
+
+  /** It must not pass for the end of the log, or for one that is newer than the others. */
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        RecordBatch.BASE_OFFSET_AT + 4,
+        RecordBatch.LENGTH_AT,
+        RecordBatch.PARTITION_LEADER_EPOCH_AT,
+        RecordBatch.CRC_AT
+      })
+  void aCorruptBatchWithinTheLogIsRefused(int field) throws IOException {
+    KafkaData.STOPPED.unpackTo(data);
+    byte[] bytes = Files.readAllBytes(data.resolve(LOG));
+    for (RecordBatch batch : BatchIterator.over(ByteBuffer.wrap(bytes))) {
+      if (batch.baseOffset() == SNAPSHOT_END) {
+        bytes[batch.position() + field] ^= 1;
+      }
+    }
+    Files.write(data.resolve(LOG), bytes);
+
+    assertThatThrownBy(this::read)
+        .isInstanceOf(KraftFormatException.class)
+        .hasMessageContaining("the batch at offset 385 is corrupt");
   }
 
   @Test

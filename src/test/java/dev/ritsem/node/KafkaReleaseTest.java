@@ -11,6 +11,7 @@ import dev.ritsem.node.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -117,6 +118,9 @@ class KafkaReleaseTest {
     byte[] whole = Files.readAllBytes(file);
 
     Files.write(file, Arrays.copyOf(whole, whole.length - 1));
+    assertThatThrownBy(() -> release(data, file)).hasMessageContaining("is corrupt");
+    String text = new String(whole, StandardCharsets.ISO_8859_1);
+    Files.writeString(file, text.replaceFirst(" 000", " 001"), StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> release(data, file)).hasMessageContaining("is corrupt");
     Files.writeString(file, "something else");
     assertThatThrownBy(() -> release(data, file)).hasMessageContaining("file of a released node");

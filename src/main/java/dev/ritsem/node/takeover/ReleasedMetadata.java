@@ -1,6 +1,7 @@
 package dev.ritsem.node.takeover;
 
 import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.kraft.KraftRelease;
 import dev.ritsem.metadata.kraft.KraftSnapshotId;
@@ -23,8 +24,8 @@ record ReleasedMetadata(String clusterId, KraftSnapshotId id, ByteBuffer snapsho
   /** Writes the file; it has the keys of SCRAM users. */
   void write(Disk disk, Path directory) throws IOException {
     byte[] line =
-        "%s %s %s\n"
-            .formatted(FILE_NAME, clusterId, id.fileName())
+        "%s %s %s %s\n"
+            .formatted(FILE_NAME, clusterId, id.fileName(), checksum(id))
             .getBytes(StandardCharsets.US_ASCII);
     ByteBuffer content = ByteBuffer.allocate(line.length + snapshot.remaining());
     content.put(line).put(snapshot.duplicate()).flip();
@@ -44,15 +45,21 @@ record ReleasedMetadata(String clusterId, KraftSnapshotId id, ByteBuffer snapsho
     }
     String[] line =
         StandardCharsets.US_ASCII.decode(content.slice(0, end)).toString().split(" ", -1);
-    KraftSnapshotId id = line.length == 3 ? KraftSnapshotId.ofFile(line[2]) : null;
+    KraftSnapshotId id = line.length == 4 ? KraftSnapshotId.ofFile(line[2]) : null;
     if (id == null || !line[0].equals(FILE_NAME)) {
       throw new ReleaseRefusedException(
           "%s is not the %s file of a released node".formatted(file, FILE_NAME));
     }
     ByteBuffer snapshot = content.position(Math.min(end + 1, content.limit())).slice();
-    if (!KraftRelease.isComplete(snapshot)) {
+    if (!line[3].equals(checksum(id)) || !KraftRelease.isComplete(snapshot)) {
       throw new ReleaseRefusedException("%s is corrupt; copy it again".formatted(file));
     }
     return new ReleasedMetadata(line[1], id, snapshot);
+  }
+
+  /** The ID decides whether a node gives up its own metadata for these. */
+  private static String checksum(KraftSnapshotId id) {
+    return Long.toHexString(
+        CheckpointFile.checksum(StandardCharsets.US_ASCII.encode(id.fileName())));
   }
 }

@@ -48,11 +48,16 @@ final class CrashSurvivors {
       if (next != null && isOffsetConfirmed(bytes, garbage, position)) {
         missing.clear((int) garbage.afterOffset(), (int) next.baseOffset());
       } else if (garbage.afterOffset() >= kept || endOf(garbage, next, files) >= kept) {
-        missing.set((int) Math.max(garbage.afterOffset(), kept));
+        missing.set((int) Math.max(startOf(garbage), kept));
       }
     }
     int cut = missing.nextSetBit(0);
     return cut < 0 ? files.intact() : files.intact().get(0, cut);
+  }
+
+  /** The batch before garbage can have any base offset, because that may be damaged too. */
+  private int startOf(Garbage garbage) {
+    return (int) Math.max(0, Math.min(garbage.afterOffset(), log.endOffset()));
   }
 
   /** The offset after garbage, if that may hide the end of the log; otherwise -1. */
@@ -61,7 +66,7 @@ final class CrashSurvivors {
       return next.baseOffset();
     }
     return SegmentScanner.baseOffsetOf(garbage.file()) == scanner.activeBaseOffset(disk)
-        ? files.intact().nextSetBit((int) garbage.afterOffset())
+        ? files.intact().nextSetBit(startOf(garbage))
         : -1;
   }
 

@@ -15,7 +15,8 @@ enum Exclusion {
   /**
    * A power loss is assumed to take everything that is not flushed. Beyond a replica's checkpoints,
    * copies do not count if they follow bytes that look like an interrupted write, or end the log
-   * behind damage that hides their offsets.
+   * behind damage that hides their offsets. Only one running replica of a partition at a time loses
+   * its active segment.
    */
   NEWEST_RECORDS("The newest records can be lost if all replicas crash together"),
   /** Uncommitted batches are only cut off the end of the log, and only of a stopped broker. */

@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -38,7 +40,8 @@ final class FaultBudget {
   /** For each partition, the last process whose active segment was removed while it ran. */
   private final Map<TopicIdPartition, Life> unlinked = new HashMap<>();
 
-  private boolean anyDamage;
+  /** The partitions whose segments or objects a fault has ever damaged. */
+  private final Set<TopicIdPartition> damaged = new HashSet<>();
 
   FaultBudget(Cluster cluster) {
     this.cluster = cluster;
@@ -50,17 +53,21 @@ final class FaultBudget {
   /** Whether a machine may lose power now; if so, its disk counts as harmed. */
   boolean takePowerLoss(BrokerId victim) {
     observer.checkDisks();
-    if (cluster.scenario().flushBeforeAck() && !anyDamage) {
-      // The brokers promise that this takes no committed record.
+    // With that setting, the brokers promise that this takes no committed record from an intact
+    // log.
+    List<ObservedPartition> exposed =
+        observer.partitions().stream()
+            .filter(one -> !cluster.scenario().flushBeforeAck() || damaged.contains(one.id()))
+            .toList();
+    if (exposed.isEmpty()) {
       return true;
     }
     SimulatedDisk worst = cluster.machine(victim).disk().durableCopy();
     boolean allowed =
         !Exclusion.NEWEST_RECORDS.applies()
-            || observer.partitions().stream()
-                .allMatch(partition -> leavesCopies(partition, victim, worst));
+            || exposed.stream().allMatch(partition -> leavesCopies(partition, victim, worst));
     if (allowed) {
-      observer.partitions().forEach(partition -> partition.harm(victim));
+      exposed.forEach(partition -> partition.harm(victim));
     }
     return allowed;
   }
@@ -81,7 +88,7 @@ final class FaultBudget {
       }
       return false;
     }
-    anyDamage = true;
+    spared.take(damage);
     voters.take(damage);
     if (damage.changes(BrokerProcess.JOURNAL_CHECKPOINT)) {
       observer.report(invariant -> invariant.journalCheckpointAltered(damage.victim().id()));
@@ -111,6 +118,7 @@ final class FaultBudget {
         || partition.losesActiveSegment(damage)
         || hitsCopyOnItsWay(partition, damage)) {
       partition.harm(victim);
+      damaged.add(partition.id());
       observer.report(partition.id(), Invariant::segmentsAltered);
     }
     if (Exclusion.PAGE_CACHE.applies()) {
@@ -139,7 +147,10 @@ final class FaultBudget {
   /** Two replicas with removed files would confirm records of which no disk has a copy. */
   private boolean isUnlinkedElsewhere(ObservedPartition partition, BrokerId victim) {
     Life life = unlinked.get(partition.id());
-    return life != null && life.continues() && !life.machine().id().equals(victim);
+    return Exclusion.NEWEST_RECORDS.applies()
+        && life != null
+        && life.continues()
+        && !life.machine().id().equals(victim);
   }
 
   /** Whether the tier may lose some offsets now. */
@@ -158,7 +169,7 @@ final class FaultBudget {
       return false;
     }
     observer.checkDisks();
-    anyDamage = true;
+    damaged.add(partition.id());
     partition.harmTier(offsets);
     return true;
   }

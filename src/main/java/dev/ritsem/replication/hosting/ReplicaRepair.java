@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +72,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   private final List<SegmentPatch> patches;
   private final List<RepairSource> sources = new ArrayList<>();
 
+  /** The patches that were handed to the log's owner. */
+  private List<SegmentPatch> offered = List.of();
+
   /** The ranges for which this attempt has found an intact copy. */
   private final List<OffsetRange> restored = new ArrayList<>();
 
@@ -83,6 +87,8 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
 
   /** Whether a source has sent batches that contradict this log. */
   private boolean contradicted;
+
+  private boolean hasRemovedFiles;
 
   private ReplicaRepair(
       ActorContext<Command> context,
@@ -241,6 +247,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   }
 
   private Behavior<Command> apply(List<SegmentPatch> usable) {
+    offered = usable;
     return finish(
         usable.isEmpty() ? null : new LogRepair.Patch(usable),
         patches.stream().filter(one -> !usable.contains(one)).toList());
@@ -340,6 +347,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   }
 
   private Behavior<Command> onEnded(Ended end) {
+    if (!end.applied() && !hasRemovedFiles && (end.fault() != null || !offered.isEmpty())) {
+      return removeFilesAfter(end);
+    }
     if (end.fault() != null) {
       ended.completeExceptionally(end.fault());
     } else if (end.applied()) {
@@ -353,6 +363,18 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       }
     }
     return Behaviors.stopped();
+  }
+
+  /** Each attempt has its own files, so those of failed ones would pile up. */
+  private Behavior<Command> removeFilesAfter(Ended failed) {
+    hasRemovedFiles = true;
+    List<SegmentPatch> all = Stream.concat(patches.stream(), offered.stream()).toList();
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.runAsync(
+                () -> all.forEach(SegmentPatch::abandon), parts.blockingIo()),
+            (removed, fault) -> failed.fault() == null ? new Ended(false, fault) : failed);
+    return this;
   }
 
   private Behavior<Command> onPostStop() {

@@ -93,7 +93,7 @@ final class AbandonedCopies {
       PartitionFiles.removeAll(disk, copy.path());
     } else {
       LOG.warn(
-          "{}: the log may have lost records during its move; keeping the incomplete copy in {}",
+          "{}: the log has failed or shrunk since its move began; keeping the incomplete copy in {}",
           partition,
           strays.setAside(copy.id(), copy.path()));
     }

@@ -23,6 +23,7 @@ import dev.ritsem.server.handler.ColdReads;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.quota.ConnectionQuota;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -273,7 +274,7 @@ final class FetchOperation implements Runnable {
       sendElsewhere(wanted, partition, view, part);
     } catch (WireException e) {
       fail(part, e.error(), wanted.key());
-    } catch (LogIoException e) {
+    } catch (LogIoException | UncheckedIOException e) {
       log.warn("Failed to read {}", wanted.key(), e);
       fail(part, ErrorCode.KAFKA_STORAGE_ERROR, wanted.key());
     } catch (RuntimeException | Error e) {

@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerState;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.tier.RemoteBatches.Aborted;
 import dev.ritsem.tier.TierMetrics.Event;
 import java.io.IOException;
@@ -77,13 +78,17 @@ final class RemoteReader {
   }
 
   /**
-   * The aborted transactions that overlap the part in memory; null unless the markers before {@code
-   * localOffset} are known.
+   * The aborted transactions that overlap the part in memory; null unless it has all the offsets,
+   * and the markers before {@code localOffset} are known.
    */
   @Nullable List<AbortedTransaction> aborted(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset, long localOffset) {
-    RemoteBatches part = cache.find(id(segment), offset);
-    Aborted known = part == null ? null : part.aborted();
+      RemoteSegments segments,
+      RemoteLogSegmentMetadata segment,
+      OffsetRange read,
+      long localOffset) {
+    RemoteBatches part = cache.find(id(segment), read.from());
+    // The part that was read may have been evicted, and a shorter one may overlap it.
+    Aborted known = part == null || part.endOffset() < read.to() ? null : part.aborted();
     // A follower can begin after segments that it has not heard of yet.
     return known == null || known.isOutdated(segments) || known.searchedUpTo() < localOffset
         ? null

@@ -254,7 +254,11 @@ final class TieredLog implements RemoteLog {
       long fromOffset, long upToOffset, long localOffset) {
     RemoteSegments copied = loaded();
     List<AbortedTransaction> known =
-        reader.aborted(copied, segmentWith(copied, fromOffset), fromOffset, localOffset);
+        reader.aborted(
+            copied,
+            segmentWith(copied, fromOffset),
+            new OffsetRange(fromOffset, upToOffset),
+            localOffset);
     if (known == null) {
       throw new WireException(
           ErrorCode.REPLICA_NOT_AVAILABLE,

@@ -74,6 +74,18 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     log.abandon();
   }
 
+  @Test
+  void aPartInMemoryDoesNotAnswerForRecordsBeyondItsEnd(@TempDir Path directory) throws Exception {
+    Log log = withAbortedTransaction(directory);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(2);
+    assertThat(abortedAtTheStart(log)).isOne();
+
+    assertThatThrownBy(() -> log.view().abortedTransactions(0, 2))
+        .hasMessageContaining("must be reloaded");
+    log.abandon();
+  }
+
   /** The transaction begins in the object before the one with its marker. */
   @Test
   void aDamagedTransactionIndexIsRebuiltFromTheRecords(@TempDir Path directory) throws Exception {

@@ -84,8 +84,9 @@ final class ObjectScans {
 
   /** Scans an object, and updates what is known about its damage. Blocks. */
   void verify(RemoteLogSegmentMetadata segment) throws IOException, RemoteStorageException {
+    List<OffsetRange> before = knownDamage(segment);
     ScannedObject scanned = scan(segment);
-    remember(segment, scanned, /* forReaders= */ !scanned.damaged().isEmpty());
+    remember(segment, scanned, before, /* forReaders= */ !scanned.damaged().isEmpty());
   }
 
   /** Must be called before an object is deleted. */
@@ -155,8 +156,9 @@ final class ObjectScans {
       return other.join();
     }
     try {
+      List<OffsetRange> before = knownDamage(segment);
       ScannedObject scanned = scan(segment);
-      remember(segment, scanned, /* forReaders= */ true);
+      remember(segment, scanned, before, /* forReaders= */ true);
       own.complete(scanned);
       return scanned;
     } finally {
@@ -167,10 +169,23 @@ final class ObjectScans {
     }
   }
 
+  private synchronized List<OffsetRange> knownDamage(RemoteLogSegmentMetadata segment) {
+    return damage
+        .getOrDefault(segment.topicIdPartition(), Map.of())
+        .getOrDefault(segment.remoteLogSegmentId(), List.of());
+  }
+
+  /**
+   * @param atStart the damage that was known when the scan began. It does not erase later findings
+   */
   private synchronized void remember(
-      RemoteLogSegmentMetadata segment, ScannedObject scanned, boolean forReaders) {
+      RemoteLogSegmentMetadata segment,
+      ScannedObject scanned,
+      List<OffsetRange> atStart,
+      boolean forReaders) {
     RemoteLogSegmentId id = segment.remoteLogSegmentId();
-    if (deleted.find(id) != null) {
+    if (deleted.find(id) != null
+        || (scanned.damaged().isEmpty() && !atStart.containsAll(knownDamage(segment)))) {
       return;
     }
     scanned(segment);

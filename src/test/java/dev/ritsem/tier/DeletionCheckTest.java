@@ -155,6 +155,21 @@ class DeletionCheckTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void aSlowScanDoesNotEraseTheDamageThatALaterOneHasFound() throws Exception {
+    remote.damage(
+        intact -> {
+          remote.damage(content -> content);
+          damage(0);
+          assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
+          return intact;
+        });
+
+    scans.verify(copied.get(0));
+
+    assertThat(log.applyRetention()).isZero();
+  }
+
+  @Test
   void nothingIsDeletedWhileTheStorageFails() {
     waitForADay();
     remote.damage(

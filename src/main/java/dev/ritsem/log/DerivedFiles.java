@@ -29,6 +29,7 @@ public final class DerivedFiles {
 
   private final Log log;
   private final Disk disk;
+  private final Object fileChanges;
 
   /** Segments with foreign indexes, or without an intact snapshot at their base offset. */
   private final Set<Segment> doubtful = ConcurrentHashMap.newKeySet();
@@ -39,7 +40,11 @@ public final class DerivedFiles {
   /** The last snapshot for which retention has waited. For the log's writer. */
   private long awaitedSnapshot = -1;
 
-  DerivedFiles(Log log, Disk disk) {
+  /**
+   * @param fileChanges the lock without which the log is not closed
+   */
+  DerivedFiles(Log log, Disk disk, Object fileChanges) {
+    this.fileChanges = fileChanges;
     this.log = log;
     this.disk = disk;
   }
@@ -96,16 +101,18 @@ public final class DerivedFiles {
   }
 
   /** Rebuilds those files of a segment that are damaged or foreign. Blocks. */
-  synchronized void rebuild(PublishedView view, int index) throws IOException {
+  void rebuild(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
-    rebuilding = segment;
-    doubtful.remove(segment);
-    try {
-      if (!segment.health().isRemoved()) {
-        rebuildFiles(view, index);
+    synchronized (fileChanges) {
+      rebuilding = segment;
+      doubtful.remove(segment);
+      try {
+        if (log.isOpen() && !segment.health().isRemoved()) {
+          rebuildFiles(view, index);
+        }
+      } finally {
+        rebuilding = null;
       }
-    } finally {
-      rebuilding = null;
     }
   }
 
@@ -271,7 +278,17 @@ public final class DerivedFiles {
     if (offset == view.history().firstBase()) {
       restoreFirstSnapshot(view.history());
     } else if (!isIntact(view, offset)) {
-      LOG.info("{} is damaged or missing; rebuilding it from the records", snapshot);
+      rebuildSnapshot(view, offset);
+    }
+    return snapshot;
+  }
+
+  private void rebuildSnapshot(PublishedView view, long offset) throws IOException {
+    synchronized (fileChanges) {
+      if (!log.isOpen()) {
+        throw new NoSuchFileException(snapshots().at(offset).toString());
+      }
+      LOG.info("{} is damaged or missing; rebuilding it from the records", snapshots().at(offset));
       ProducerStates producers = new ProducerStates(log.id().topicPartition());
       long firstDamaged =
           replay(view, view.floor(offset - 1), producers, Long.MAX_VALUE)
@@ -279,7 +296,6 @@ public final class DerivedFiles {
       log.integrity().replayedAcross(firstDamaged);
       snapshots().writeDurably(offset, view.history(), producers.all());
     }
-    return snapshot;
   }
 
   private boolean isIntact(PublishedView view, long snapshotOffset) throws IOException {

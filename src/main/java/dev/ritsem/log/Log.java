@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,10 @@ public final class Log implements Checkpointed {
   private final PublishedView.Source source;
   private final ProducerStates producers;
   private final LogFlusher flusher;
+
+  /** Held by background work that changes files by their names. */
+  private final Object fileChanges = new Object();
+
   private final SegmentChain chain;
   private final ProducerSnapshots snapshots;
   private final LogAppender appender;
@@ -125,7 +130,7 @@ public final class Log implements Checkpointed {
             loaded.indexChecksums());
     this.snapshots = new ProducerSnapshots(disk, directory, id);
     this.integrity = new LogIntegrity(this, disk, flusher, state, loaded);
-    this.derivedFiles = new DerivedFiles(this, disk);
+    this.derivedFiles = new DerivedFiles(this, disk, fileChanges);
     chain.reportHealthTo(integrity::changed);
     this.purges = purges;
     this.cleaning =
@@ -651,11 +656,20 @@ public final class Log implements Checkpointed {
     return producers.isEmpty() ? null : snapshots.at(logEndOffset);
   }
 
+  /**
+   * Runs a change of the files on a background thread. Until it has ended, the log cannot be
+   * abandoned, and so no other one is opened in its directory.
+   */
+  public <T> T changeFiles(Supplier<T> change) {
+    synchronized (fileChanges) {
+      checkUsable();
+      return change.get();
+    }
+  }
+
   /** Lets go of all files without writing anything, as a crash would. */
   public void abandon() {
-    if (!closed) {
-      releaseSegments();
-    }
+    releaseSegments();
   }
 
   /**
@@ -671,7 +685,12 @@ public final class Log implements Checkpointed {
   }
 
   private void releaseSegments() {
-    closed = true;
+    synchronized (fileChanges) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+    }
     if (keyIndex != null) {
       keyIndex.close();
     }

@@ -7,6 +7,7 @@ import dev.ritsem.log.producer.ProducerStates;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The writer's part of compaction: starts a {@link LogCompaction} and installs the finished
@@ -25,6 +26,9 @@ public final class LogCleaning {
 
   /** The number of interruptions. */
   private final AtomicInteger interruptions = new AtomicInteger();
+
+  /** The last result of {@link #candidate}; null after an interruption. */
+  private volatile @Nullable CleanableLog offered;
 
   LogCleaning(
       Log log,
@@ -53,8 +57,10 @@ public final class LogCleaning {
   public CleanableLog candidate(long cleanedUpToOffset) {
     PublishedView view = log.published();
     try {
-      return CleanableLog.of(
-          view, log.config(), flusher.closedUpTo(), cleanedUpToOffset, log.nowMs());
+      CleanableLog target =
+          CleanableLog.of(view, log.config(), flusher.closedUpTo(), cleanedUpToOffset, log.nowMs());
+      offered = target;
+      return target;
     } catch (IOException e) {
       throw new LogIoException("scan", log.directory(), e);
     }
@@ -63,20 +69,20 @@ public final class LogCleaning {
   /**
    * Begins a compaction. For the writer's thread; does not block.
    *
-   * @param target the recent result of {@link #candidate}
+   * @param target the last result of {@link #candidate}. If the log was truncated or replaced
+   *     since, the compaction is overtaken from the start
    * @param deletionsExpire false while a replica may lack tombstones and markers: they stay
    */
   public LogCompaction begin(CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
     log.checkUsable();
     log.digests().compactionBegins();
+    int begun = interruptions.get();
+    if (!target.equals(offered) || target.upToOffset() > log.view().logEndOffset()) {
+      interrupt();
+    }
     return new LogCompaction(
         new LogCompaction.Source(
-            log,
-            disk,
-            log.published(),
-            log.config(),
-            ActiveProducers.of(producers),
-            interruptions.get()),
+            log, disk, log.published(), log.config(), ActiveProducers.of(producers), begun),
         target,
         limits,
         deletionsExpire,
@@ -174,6 +180,7 @@ public final class LogCleaning {
 
   /** Invalidates running compactions. */
   void interrupt() {
+    offered = null;
     interruptions.incrementAndGet();
   }
 

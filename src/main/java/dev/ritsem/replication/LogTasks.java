@@ -120,8 +120,7 @@ final class LogTasks {
   private CompletionStage<Void> run(Task task, Log log) {
     switch (task) {
       case TRUNCATION -> {
-        truncation.run();
-        return home.checkpointTruncation(log);
+        return log.changeFiles(() -> truncate(log));
       }
       case FLUSH -> {
         long begunNanos = clock.nanoTime();
@@ -130,11 +129,16 @@ final class LogTasks {
       }
       case INDEX_REBUILD -> log.derivedFiles().rebuild();
       case REPAIR -> {
-        return home.repair(log, Objects.requireNonNull(repair));
+        return log.changeFiles(() -> home.repair(log, Objects.requireNonNull(repair)));
       }
       case CLOSE -> log.close();
       case DELETE -> home.delete(log);
     }
     return CompletableFuture.completedStage(null);
+  }
+
+  private CompletionStage<Void> truncate(Log log) {
+    truncation.run();
+    return home.checkpointTruncation(log);
   }
 }

@@ -3,15 +3,18 @@ package dev.ritsem.simulation.invariant;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.metadata.topic.PartitionRecovery;
-import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Without disk faults and unclean elections no broker reports damage, divergence or lost offsets,
- * neither in its log nor to the controller.
+ * neither in its log nor to the controller. A follower that has set its log aside because its
+ * leader has purged tombstones is short by its own decision, and must report that.
  */
 public final class NoFalseAlarms implements Invariant {
 
@@ -19,6 +22,12 @@ public final class NoFalseAlarms implements Invariant {
       Pattern.compile(
           "are damaged|damaged records|lacks the committed|has lost|are lost|accept-data-loss");
 
+  private static final Pattern STARTS_OVER =
+      Pattern.compile("(\\S+): the log ends at offset \\d+, and the leader has removed tombstones");
+
+  private record Replica(BrokerId broker, String partition) {}
+
+  private final Set<Replica> startedOver = new HashSet<>();
   private boolean lossIsPossible;
 
   @Override
@@ -33,6 +42,10 @@ public final class NoFalseAlarms implements Invariant {
 
   @Override
   public void warned(BrokerId broker, String message) {
+    Matcher startsOver = STARTS_OVER.matcher(message);
+    if (startsOver.lookingAt()) {
+      startedOver.add(new Replica(broker, startsOver.group(1)));
+    }
     if (!lossIsPossible && ALARM.matcher(message).find()) {
       throw new Violation(NoFalseAlarms.class, "broker %s warns: %s".formatted(broker, message));
     }
@@ -44,13 +57,21 @@ public final class NoFalseAlarms implements Invariant {
       return;
     }
     for (TopicImage topic : TopicsImage.of(image).all()) {
-      for (PartitionRegistration partition : topic.partitions()) {
-        PartitionRecovery recovery = partition.recovery();
-        if (recovery.lost() != null || recovery.reports().stream().anyMatch(LogReport::isSuspect)) {
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        PartitionRecovery recovery = topic.partitions().get(index).recovery();
+        String name = topic.name() + "-" + index;
+        if (recovery.lost() != null
+            || recovery.reports().stream().anyMatch(report -> isAlarm(report, name))) {
           throw new Violation(
               NoFalseAlarms.class, "a partition of %s has %s".formatted(topic.name(), recovery));
         }
       }
     }
+  }
+
+  private boolean isAlarm(LogReport report, String partition) {
+    return startedOver.contains(new Replica(report.broker(), partition))
+        ? report.isDamaged() || report.diverged() != null
+        : report.isSuspect();
   }
 }

@@ -443,6 +443,8 @@ public final class Log implements Checkpointed {
     producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     publish();
+    // The cleaner may have examined the longer view meanwhile.
+    cleaning.interrupt();
     integrity.endsAt(endOffset);
     integrity.changed();
   }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * truncation or the end of the log {@link #interrupt}s the compaction.
  */
 public final class LogCleaning {
+  /** A number of interruptions that no log has. */
+  private static final int NEVER = -1;
+
   private final Log log;
   private final Disk disk;
   private final SegmentChain chain;
@@ -27,8 +30,10 @@ public final class LogCleaning {
   /** The number of interruptions. */
   private final AtomicInteger interruptions = new AtomicInteger();
 
-  /** The last result of {@link #candidate}; null after an interruption. */
-  private volatile @Nullable CleanableLog offered;
+  /** A result of {@link #candidate}, and the number of interruptions before it was computed. */
+  private record Offer(CleanableLog target, int interruptions) {}
+
+  private volatile @Nullable Offer lastOffer;
 
   LogCleaning(
       Log log,
@@ -55,11 +60,12 @@ public final class LogCleaning {
    * @param cleanedUpToOffset from the last {@link LogCompaction.Result}, or 0
    */
   public CleanableLog candidate(long cleanedUpToOffset) {
+    int known = interruptions.get();
     PublishedView view = log.published();
     try {
       CleanableLog target =
           CleanableLog.of(view, log.config(), flusher.closedUpTo(), cleanedUpToOffset, log.nowMs());
-      offered = target;
+      lastOffer = new Offer(target, known);
       return target;
     } catch (IOException e) {
       throw new LogIoException("scan", log.directory(), e);
@@ -76,10 +82,8 @@ public final class LogCleaning {
   public LogCompaction begin(CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
     log.checkUsable();
     log.digests().compactionBegins();
-    int begun = interruptions.get();
-    if (!target.equals(offered) || target.upToOffset() > log.view().logEndOffset()) {
-      interrupt();
-    }
+    Offer offer = lastOffer;
+    int begun = offer != null && offer.target().equals(target) ? offer.interruptions() : NEVER;
     return new LogCompaction(
         new LogCompaction.Source(
             log, disk, log.published(), log.config(), ActiveProducers.of(producers), begun),
@@ -180,7 +184,6 @@ public final class LogCleaning {
 
   /** Invalidates running compactions. */
   void interrupt() {
-    offered = null;
     interruptions.incrementAndGet();
   }
 

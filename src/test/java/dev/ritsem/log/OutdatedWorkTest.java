@@ -7,6 +7,8 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.testing.Patience;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Background work that was prepared for a log which has been closed or replaced since. */
@@ -21,6 +23,22 @@ class OutdatedWorkTest extends CompactedLogFixture {
 
     assertThat(compaction.step()).isEqualTo(LogWork.End.OVERTAKEN);
     assertThat(compaction.isCurrent()).isFalse();
+  }
+
+  @Test
+  void neitherDoesOneThatWasChosenDuringATruncation() {
+    segment("a", "a");
+    segment("b", "b");
+    List<CleanableLog> targets = new ArrayList<>();
+    disk.beforeChange(() -> targets.add(log.cleaning().candidate(0)));
+    log.truncateTo(3);
+    disk.beforeChange(() -> {});
+    segment("c", "c");
+
+    CleanableLog target = targets.get(targets.size() - 1);
+
+    assertThat(log.cleaning().begin(target, LIMITS, /* deletionsExpire= */ true).isCurrent())
+        .isFalse();
   }
 
   @Test

@@ -39,6 +39,7 @@ final class LogSelection {
         reports.stream()
             .filter(report -> report.endOffset() >= startOffset(reports))
             .filter(report -> !isLongerOnlyBehindHole(report, reports, candidates))
+            .filter(report -> !isNewerOnlyByDoubtfulEpoch(report, reports, candidates))
             .toList();
     Optional<LogReport> base =
         longest(usable.stream().filter(report -> candidates.contains(report.broker())));
@@ -61,6 +62,30 @@ final class LogSelection {
         && log.knowsWhatIsCommitted()
         && others.stream().allMatch(other -> log.continues(other) && other.requiredEnd() <= end)
         && others.stream().anyMatch(other -> candidates.contains(other.broker()));
+  }
+
+  /**
+   * Whether a damaged log has a last epoch that nothing confirms, and another candidate has more
+   * records in the epoch before. Without its journal, a replica takes the epochs from its batches,
+   * where no checksum covers them.
+   */
+  private static boolean isNewerOnlyByDoubtfulEpoch(
+      LogReport log, List<LogReport> reports, List<BrokerId> candidates) {
+    int epochs = log.epochs().size();
+    if (!log.isDamaged() || !log.isShort() || log.lostEnd() != null || epochs < 2) {
+      return false;
+    }
+    int epochBefore = log.epochs().get(epochs - 2).leaderEpoch();
+    List<LogReport> others = reports.stream().filter(other -> !other.equals(log)).toList();
+    return !log.hasCommittedAfter(epochBefore)
+        && others.stream()
+            .allMatch(other -> Math.max(other.lastEpoch(), other.requiredEpoch()) <= epochBefore)
+        && others.stream()
+            .anyMatch(
+                other ->
+                    candidates.contains(other.broker())
+                        && other.lastEpoch() == epochBefore
+                        && other.endOffset() > log.endOffset());
   }
 
   private static boolean mayReplace(LogReport report, LogReport candidate, int uncleanEpoch) {

@@ -492,6 +492,52 @@ class SuspectLogElectionTest extends ElectionFixture {
     assertThat(partition().leader()).isEqualTo(new BrokerId(1));
   }
 
+  /** Replica 0 has an epoch from offset 50 on that may be a flipped bit. Replica 1 lacks it. */
+  @ParameterizedTest
+  @CsvSource({
+    "NOTHING, 1",
+    "INTACT_LOG, 0",
+    "INTACT_JOURNAL, 0",
+    "KNOWN_END, 0",
+    "HIGH_WATERMARK, 0",
+    "OTHER_LOG, 0",
+    "EQUAL_END, 0",
+    "NO_CANDIDATE, 0"
+  })
+  void anEpochWinsAgainstALongerLogOnlyIfSomethingSupportsIt(String support, int winner) {
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 0);
+    OffsetAndEpoch doubtful = new OffsetAndEpoch(50, 1);
+    long requiredEnd =
+        Map.of("INTACT_JOURNAL", 0L, "KNOWN_END", 60L).getOrDefault(support, Long.MAX_VALUE);
+    LogReport damaged =
+        new LogReport(
+            new BrokerId(0),
+            1,
+            6,
+            0,
+            support.equals("HIGH_WATERMARK") ? 51 : 50,
+            52,
+            List.of(first, doubtful),
+            requiredEnd,
+            0,
+            support.equals("INTACT_LOG") ? List.of() : List.of(DAMAGE),
+            null,
+            false);
+    List<LogReport> reports =
+        List.of(
+            damaged,
+            logWithEpochs(1, support.equals("EQUAL_END") ? 52 : 100, first),
+            support.equals("OTHER_LOG")
+                ? logWithEpochs(2, 51, first, doubtful)
+                : logWithEpochs(2, 10, first));
+    List<BrokerId> candidates =
+        List.of(new BrokerId(0), new BrokerId(support.equals("NO_CANDIDATE") ? 2 : 1));
+
+    assertThat(LogSelection.best(reports, candidates, 0))
+        .map(LogReport::broker)
+        .hasValue(new BrokerId(winner));
+  }
+
   private void reportEpochs(int id, long end, OffsetAndEpoch... epochs) {
     cluster.report(
         cluster.topic("a"),

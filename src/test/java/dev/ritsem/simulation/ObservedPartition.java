@@ -148,6 +148,10 @@ final class ObservedPartition {
   /** A replica has the records in the tier as if they were on its disk. */
   ReplicaSight sight(BrokerId broker) {
     ScannedReplica files = files(broker);
+    if (log.isCompacted() && !harmedBefore.containsKey(broker) && !files.garbage().isEmpty()) {
+      // The forgeries on this disk were repaired; see acceptMovedBatches.
+      files = scanner(broker).acceptingMovedBatches().scan(disk(broker));
+    }
     files.intact().or(tierFiles().intact());
     Long harmed = harmedBefore.get(broker);
     if (harmed != null

@@ -138,6 +138,14 @@ final class SegmentScanner {
     forget();
   }
 
+  /** Another scanner of the same replica, which {@linkplain #acceptMovedBatches accepts them}. */
+  SegmentScanner acceptingMovedBatches() {
+    SegmentScanner other =
+        new SegmentScanner(log, directories.stream().map(Path::getParent).toList(), forgeries);
+    other.acceptMovedBatches();
+    return other;
+  }
+
   /** The batch that begins at the end of the committed log; null if the disk has none. */
   @Nullable StoredBatch findNext(SimulatedDisk disk) {
     StoredBatch found = newest != null && disk.exists(newest) ? findNext(disk, newest) : null;

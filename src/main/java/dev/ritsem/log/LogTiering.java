@@ -136,6 +136,22 @@ public final class LogTiering {
         segment.transactionIndex().file().fileCrc());
   }
 
+  /**
+   * Closes the active segment if it has records before an offset, so that they can be uploaded. For
+   * the log's writer.
+   *
+   * @return whether it did
+   */
+  public boolean rollIfActiveBefore(long offset) {
+    List<Segment> segments = log.published().segments();
+    Segment active = segments.get(segments.size() - 1);
+    boolean isNeeded = active.baseOffset() < offset && active.sizeInBytes() > 0;
+    if (isNeeded) {
+      log.roll();
+    }
+    return isNeeded;
+  }
+
   /** The size of the active segment. */
   public int activeBytes() {
     return log.published().activeBytes();

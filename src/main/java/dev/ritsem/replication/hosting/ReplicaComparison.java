@@ -293,6 +293,11 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     if (verified >= comparedFrom) {
       return conclude(due.partition(), due.digests());
     }
+    if (due.verifiedUpTo() < 0) {
+      // After a failed DeleteRecords request, a replica can begin within this log's active segment.
+      var unused =
+          replica.runOnLog("a roll", open -> open.tiering().rollIfActiveBefore(comparedFrom));
+    }
     int stalls = verified > due.verifiedUpTo() ? 0 : due.stalls() + 1;
     if (stalls > STALLS_MAX) {
       return finish(

@@ -198,6 +198,7 @@ final class ClusterObserver {
     if (open == null) {
       lookForBriefLeader(partition, broker, replica.log());
     } else {
+      partition.noteOpenLog(broker, open.view());
       if (leads || partition.hasLedUnseen(broker, open.view(), registration(partition))) {
         commit(partition, broker, open.view());
       }

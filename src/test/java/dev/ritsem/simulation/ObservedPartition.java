@@ -36,6 +36,11 @@ final class ObservedPartition {
    */
   private final Map<BrokerId, Long> harmedBefore = new TreeMap<>();
 
+  /** The number of segments that the last open log of a harmed replica had. */
+  private record OpenLog(Life process, int segmentCount) {}
+
+  private final Map<BrokerId, OpenLog> openLogs = new TreeMap<>();
+
   private final BitSet harmedInTier = new BitSet();
 
   /** The highest offset at which each replica's files began when a fault hit its disk. */
@@ -156,14 +161,32 @@ final class ObservedPartition {
     Long harmed = harmedBefore.get(broker);
     if (harmed != null
         && files.intact().length() > harmed
-        && defect(files, log.deletableBefore()) == null) {
+        && defect(files, log.deletableBefore()) == null
+        && !hasUnknownSegments(broker)) {
       harmedBefore.remove(broker);
+      openLogs.remove(broker);
     }
     BitSet lostInTier = log.requiredFrom(log.deletableBefore());
     lostInTier.and(harmedInTier);
     lostInTier.andNot(files.intact());
     return new ReplicaSight(
         broker, files, harmedBefore.containsKey(broker) || !lostInTier.isEmpty());
+  }
+
+  void noteOpenLog(BrokerId broker, LogView view) {
+    if (harmedBefore.containsKey(broker)) {
+      openLogs.put(
+          broker,
+          new OpenLog(Life.of(Objects.requireNonNull(machines.get(broker))), view.segmentCount()));
+    }
+  }
+
+  /** Files from a backup are no part of a running log, even if they have all its records. */
+  private boolean hasUnknownSegments(BrokerId broker) {
+    OpenLog open = openLogs.get(broker);
+    return open != null
+        && open.process().continues()
+        && scanner(broker).segments(disk(broker)).size() > open.segmentCount();
   }
 
   /**

@@ -193,6 +193,19 @@ class DamageMapTest {
     assertThat(intact(segment("100e1 101e3 102e3"), OPEN, BASE)).isEqualTo("100 101 102");
   }
 
+  @Test
+  void aDisputedEpochIsAlsoDoubtedInTheLastCommittedBatchOfALog() throws IOException {
+    LeaderEpochs first = LeaderEpochs.NONE.with(1, 0);
+    epochs = new KnownEpochs(first, 0, first, 9);
+    byte[] segment = segment("100e1 101e3");
+    disk.put(FILE, segment);
+
+    try (DiskFile file = disk.openForReading(FILE)) {
+      SegmentBounds bounds = bounds(segment, OPEN, 102).endingAtKeptOffset();
+      assertThat(DamageMap.of(file, BASE, bounds).nextOffset()).isEqualTo(101);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "99, 2, true, false",

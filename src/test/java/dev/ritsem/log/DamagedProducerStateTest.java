@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a log knows of its producers and transactions across damage. */
 class DamagedProducerStateTest extends TwinLogFixture {
@@ -68,9 +70,15 @@ class DamagedProducerStateTest extends TwinLogFixture {
     assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 4);
   }
 
-  @Test
-  void aTransactionStaysUndecidedThroughATruncation() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionStaysUndecidedThroughATruncation(boolean isInFirstSegment) throws IOException {
     log.roll();
+    if (isInFirstSegment) {
+      log.flush();
+      log.deleteRecordsBefore(RECORDS);
+      assertThat(log.applyRetention()).isPositive();
+    }
     log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
     int marker = log.published().activeBytes();
     endTransaction(ControlRecordType.ABORT);
@@ -121,6 +129,22 @@ class DamagedProducerStateTest extends TwinLogFixture {
     run(log.integrity().verification(/* suspectOnly= */ true));
 
     assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  @Test
+  void aProducerWhoseDamagedMarkerIsDeletedBeginsANewTransaction() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.COMMIT);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "kept"), 2);
+    log.appendAsLeader(TestBatches.transactional(7, 0, 1, NOW_MS, 1), 2);
+    crashWithFlippedBit(marker);
+    log.deleteRecordsBefore(RECORDS + 2);
+
+    reopenAfter(() -> new LogRepair.Replay(log).run(log));
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS + 3);
   }
 
   @Test
@@ -224,6 +248,6 @@ class DamagedProducerStateTest extends TwinLogFixture {
     disk.killProcess();
     disk.corrupt(
         segments().get(segments().size() - 1), batchOfActiveSegment + RecordBatch.HEADER_BYTES + 3);
-    log = open(new OpenState(false, 0, 0, end));
+    log = open(new OpenState(false, 0, log.logStartOffset(), end));
   }
 }

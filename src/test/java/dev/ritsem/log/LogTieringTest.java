@@ -117,6 +117,19 @@ class LogTieringTest extends LogFixture {
   }
 
   @Test
+  void theActiveSegmentIsRolledOnlyForAnOffsetWithinIt() {
+    log.roll();
+    long baseOffset = log.view().logEndOffset();
+    assertThat(log.tiering().rollIfActiveBefore(baseOffset + 1)).as("while it is empty").isFalse();
+    append("a");
+    int segments = log.view().segmentCount();
+
+    assertThat(log.tiering().rollIfActiveBefore(baseOffset)).isFalse();
+    assertThat(log.tiering().rollIfActiveBefore(baseOffset + 1)).isTrue();
+    assertThat(log.view().segmentCount()).isEqualTo(segments + 1);
+  }
+
+  @Test
   void noSegmentIsUploadedWithTransactionsThatWereIndexedAcrossDamage() throws IOException {
     fill(100);
     disk.killProcess();

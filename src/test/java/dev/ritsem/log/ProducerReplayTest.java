@@ -164,6 +164,37 @@ class ProducerReplayTest extends LogFixture {
   }
 
   @Test
+  void damageInDeletedRecordsKeepsNoTransactionOpenAcrossAGap() throws IOException {
+    log.deleteRecordsBefore(1);
+    log.appendAsFollower(TestBatches.placed(THIRD_BASE, 0, NOW_MS, "after a gap"));
+    appendKeyed(1);
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.PRODUCER_ID_AT + 7);
+
+    log.truncateTo(THIRD_BASE + 1);
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplayReadsTheRecordsBeforeItsSnapshotOnlyIfItMeetsAGap(boolean hasGap) throws IOException {
+    for (int i = 0; i < 4; i++) {
+      appendKeyed(1);
+    }
+    closeAndReopen();
+    log.appendAsFollower(TestBatches.placed(SECOND_BASE + (hasGap ? 5 : 4), 0, NOW_MS, "a"));
+    for (int i = 0; i < 5; i++) {
+      appendKeyed(1);
+    }
+    disk.corrupt(
+        LogFileNames.file(DIRECTORY, SECOND_BASE, LogFileNames.LOG), RecordBatch.HEADER_BYTES + 3);
+
+    log.truncateTo(log.view().logEndOffset() - 1);
+
+    assertThat(log.integrity().needsVerification()).isEqualTo(hasGap);
+  }
+
+  @Test
   void anOpenTransactionStaysOpenIfRetentionHasDeletedItsSegment() {
     appendKeyed(1);
     log.flush();

@@ -133,6 +133,42 @@ class RecoveryOfGapsTest extends LogFixture {
         .containsExactly(new OffsetRange(moved, 3));
   }
 
+  @Test
+  void aClosedSegmentThatWasCutBehindAMovedBatchHasNoGap() throws IOException {
+    copy(0, 0, 1, 2);
+    log.roll();
+    copy(0, 3);
+    log.flush();
+    byte[] bytes = disk.content(SEGMENT);
+    int batchBytes = bytes.length / 3;
+    ByteBuffer.wrap(bytes).putLong(batchBytes, 2);
+    disk.put(SEGMENT, Arrays.copyOf(bytes, 2 * batchBytes));
+    LogManifest manifest = log.integrity().manifest();
+    disk.killProcess();
+
+    log = open(new OpenState(false, 4, 0, 4).with(manifest, 1));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 3));
+  }
+
+  /** The patch is smaller by just the size that stands for a lost end. */
+  @Test
+  void aLostFileConfirmsNoGapOfAPatch() throws IOException {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.reconfigure(config);
+    copy(0, 0, 1);
+    int recordBytes = log.published().activeBytes() / 2 - RecordBatch.HEADER_BYTES;
+    log.roll();
+    disk.lose(SEGMENT);
+    log.published().verify(0);
+    SegmentPatch patch = log.integrity().patches().get(0);
+
+    patch.add(TestBatches.placed(1, 0, NOW_MS, "a".repeat(1 + recordBytes)));
+
+    assertThat(patch.isComplete()).isTrue();
+    assertThat(patch.fits()).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 5})
   void aTakeoverMarksTheGapsThatKafkaHasLeftUnderAnEarlierPolicy(int last) throws IOException {

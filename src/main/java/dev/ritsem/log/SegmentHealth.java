@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class SegmentHealth {
   }
 
   Findings findings() {
-    return findings.get();
+    return Objects.requireNonNull(findings.get());
   }
 
   /** The known damage, in order. */

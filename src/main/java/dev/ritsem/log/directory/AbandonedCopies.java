@@ -76,7 +76,7 @@ final class AbandonedCopies {
    */
   synchronized void settle(List<LogDirectory> online) {
     IndependentOperations operations = new IndependentOperations();
-    for (Copy copy : copies) {
+    for (Copy copy : List.copyOf(copies)) {
       if (operations.attempt(() -> settle(copy, online))) {
         copies.remove(copy);
       }
@@ -104,9 +104,9 @@ final class AbandonedCopies {
     try {
       NavigableMap<Long, Long> sizes = PartitionFiles.segmentSizes(disk, log);
       return !sizes.isEmpty()
-          && copied.keySet().stream()
-              .filter(baseOffset -> baseOffset >= sizes.firstKey())
-              .allMatch(baseOffset -> sizes.getOrDefault(baseOffset, 0L) >= copied.get(baseOffset));
+          && copied.entrySet().stream()
+              .filter(segment -> segment.getKey() >= sizes.firstKey())
+              .allMatch(segment -> sizes.getOrDefault(segment.getKey(), 0L) >= segment.getValue());
     } catch (LogIoException unreadable) {
       LOG.warn("{} cannot be compared with its copy", log, unreadable);
       return false;

@@ -185,6 +185,41 @@ class LogMoveTest {
     assertCopyIsSetAside(both, isLost);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMissingFirstSegmentIsDeletedOnlyIfTheLogStartOffsetSaysSo(boolean isLost)
+      throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    values(RECORDS).forEach(value -> append(log, value));
+    new LogMove(disk, log, both.get(0), both.get(1)).copy(1_500);
+    if (!isLost) {
+      log.deleteRecordsBefore(log.published().segments().get(1).baseOffset());
+    }
+    both.get(0).checkpoints().writeLogStartOffsets(() -> List.of(log));
+
+    disk.killProcess();
+    disk.delete(LogFileNames.file(log.directory(), 0, LogFileNames.LOG));
+
+    assertCopyIsSetAside(directories(disk, FROM, TO), isLost);
+  }
+
+  @Test
+  void theLogOfAnotherTopicIsNoOriginal() throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    values(RECORDS).forEach(value -> append(log, value));
+    new LogMove(disk, log, both.get(0), both.get(1)).copy(1_500);
+
+    disk.killProcess();
+    disk.loseDirectory(log.directory());
+    TopicIdPartition other = new TopicIdPartition(new TopicId(-1, -2), "orders", 0);
+    Log replacement = Log.open(disk, log.directory(), other, CONFIG, clock, OpenState.UNKNOWN);
+    values(RECORDS).forEach(value -> append(replacement, value));
+
+    assertCopyIsSetAside(directories(disk, FROM, TO), true);
+  }
+
   private void assertCopyIsSetAside(List<LogDirectory> both, boolean expected) {
     LogDirectory to = both.get(1);
     to.removeDeleted();

@@ -1,6 +1,7 @@
 package dev.ritsem.log.directory;
 
 import dev.ritsem.log.PartitionFiles;
+import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LogIoException;
@@ -86,28 +87,33 @@ final class AbandonedCopies {
 
   private void settle(Copy copy, List<LogDirectory> online) {
     Map<Long, Long> copied = PartitionFiles.segmentSizes(disk, copy.path());
-    TopicPartition partition = copy.id().topicPartition();
     if (copied.isEmpty()
         || (!copy.hasFailedOriginal()
-            && online.stream().anyMatch(one -> hasAll(one.pathOf(partition), copied)))) {
+            && online.stream().anyMatch(one -> hasAll(one, copy.id(), copied)))) {
       PartitionFiles.removeAll(disk, copy.path());
     } else {
       LOG.warn(
           "{}: the log has failed or shrunk since its move began; keeping the incomplete copy in {}",
-          partition,
+          copy.id().topicPartition(),
           strays.setAside(copy.id(), copy.path()));
     }
   }
 
-  /** Whether a log has segments of at least these sizes, or has deleted them. */
-  private boolean hasAll(Path log, Map<Long, Long> copied) {
+  /** Whether a directory has the log, with segments of at least these sizes or a later start. */
+  private boolean hasAll(LogDirectory directory, TopicIdPartition id, Map<Long, Long> copied) {
+    Path log = directory.pathOf(id.topicPartition());
     try {
       NavigableMap<Long, Long> sizes = PartitionFiles.segmentSizes(disk, log);
-      return !sizes.isEmpty()
-          && copied.entrySet().stream()
-              .filter(segment -> segment.getKey() >= sizes.firstKey())
-              .allMatch(segment -> sizes.getOrDefault(segment.getKey(), 0L) >= segment.getValue());
-    } catch (LogIoException unreadable) {
+      if (sizes.isEmpty()
+          || StoredTopicId.identify(disk, log).filter(one -> one.isOf(id.topicId())).isEmpty()) {
+        return false;
+      }
+      boolean hasItsStart =
+          sizes.firstKey() <= directory.checkpoints().checkedLogStartOffset(id.topicPartition());
+      return copied.entrySet().stream()
+          .filter(segment -> !hasItsStart || segment.getKey() >= sizes.firstKey())
+          .allMatch(segment -> sizes.getOrDefault(segment.getKey(), 0L) >= segment.getValue());
+    } catch (IOException | LogIoException unreadable) {
       LOG.warn("{} cannot be compared with its copy", log, unreadable);
       return false;
     }

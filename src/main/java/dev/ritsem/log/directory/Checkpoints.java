@@ -77,6 +77,11 @@ public final class Checkpoints {
         highWatermarks.offset(partition));
   }
 
+  /** The log start offset of a partition; 0 unless a checksum has confirmed it. */
+  long checkedLogStartOffset(TopicPartition partition) {
+    return logStartOffsets.checkedOffset(partition);
+  }
+
   /** Decides about a log start offset that was read without a checksum. */
   void settleLogStartOffset(TopicPartition partition, boolean isTrusted) {
     logStartOffsets.settleUnchecked(partition, isTrusted);

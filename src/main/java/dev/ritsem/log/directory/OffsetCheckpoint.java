@@ -69,6 +69,10 @@ final class OffsetCheckpoint {
     return offsets.getOrDefault(partition, 0L);
   }
 
+  synchronized long checkedOffset(TopicPartition partition) {
+    return unchecked.containsKey(partition) ? 0 : offset(partition);
+  }
+
   /** Keeps or drops a partition's offset, if it was read without a checksum. */
   synchronized void settleUnchecked(TopicPartition partition, boolean isTrusted) {
     Long offset = unchecked.remove(partition);

@@ -43,12 +43,19 @@ final class ObjectScans {
   /** The last objects that this node has deleted, which a running scan may still ask for. */
   private final LruCache<RemoteLogSegmentId, Boolean> deleted = new LruCache<>(DELETED_MAX);
 
-  /** The damaged offsets of the objects whose last scan has found any. */
-  private final Map<TopicIdPartition, Map<RemoteLogSegmentId, List<OffsetRange>>> damage =
-      new HashMap<>();
+  /** The objects whose last scan has found damage. */
+  private final Map<TopicIdPartition, Map<RemoteLogSegmentId, Finding>> damage = new HashMap<>();
 
   /** When each object was last scanned, by the clock's nanoTime. */
   private final Map<TopicIdPartition, Map<RemoteLogSegmentId, Long>> scannedNanos = new HashMap<>();
+
+  /** How many scans have found damage. */
+  private long findings;
+
+  /**
+   * @param number how many findings there were before this one
+   */
+  private record Finding(List<OffsetRange> offsets, long number) {}
 
   ObjectScans(
       RemoteStorageManager storage, StorageCalls calls, RemoteIndexes indexes, Clock clock) {
@@ -84,7 +91,7 @@ final class ObjectScans {
 
   /** Scans an object, and updates what is known about its damage. Blocks. */
   void verify(RemoteLogSegmentMetadata segment) throws IOException, RemoteStorageException {
-    List<OffsetRange> before = knownDamage(segment);
+    long before = findings();
     ScannedObject scanned = scan(segment);
     remember(segment, scanned, before, /* forReaders= */ !scanned.damaged().isEmpty());
   }
@@ -112,7 +119,8 @@ final class ObjectScans {
 
   /** The known damage in the objects of a partition. */
   synchronized Map<RemoteLogSegmentId, List<OffsetRange>> damageIn(TopicIdPartition partition) {
-    return Map.copyOf(damage.getOrDefault(partition, Map.of()));
+    return damage.getOrDefault(partition, Map.of()).entrySet().stream()
+        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, one -> one.getValue().offsets()));
   }
 
   /** Forgets the scans of a partition, except for those of the given segments. */
@@ -156,7 +164,7 @@ final class ObjectScans {
       return other.join();
     }
     try {
-      List<OffsetRange> before = knownDamage(segment);
+      long before = findings();
       ScannedObject scanned = scan(segment);
       remember(segment, scanned, before, /* forReaders= */ true);
       own.complete(scanned);
@@ -169,23 +177,24 @@ final class ObjectScans {
     }
   }
 
-  private synchronized List<OffsetRange> knownDamage(RemoteLogSegmentMetadata segment) {
-    return damage
-        .getOrDefault(segment.topicIdPartition(), Map.of())
-        .getOrDefault(segment.remoteLogSegmentId(), List.of());
+  private synchronized long findings() {
+    return findings;
   }
 
   /**
-   * @param atStart the damage that was known when the scan began. It does not erase later findings
+   * @param findingsBefore how many there were when the scan began. It does not erase later ones
    */
   private synchronized void remember(
       RemoteLogSegmentMetadata segment,
       ScannedObject scanned,
-      List<OffsetRange> atStart,
+      long findingsBefore,
       boolean forReaders) {
     RemoteLogSegmentId id = segment.remoteLogSegmentId();
+    TopicIdPartition partition = id.topicIdPartition();
+    Finding known = damage.getOrDefault(partition, Map.of()).get(id);
+    boolean isIntact = scanned.damaged().isEmpty();
     if (deleted.find(id) != null
-        || (scanned.damaged().isEmpty() && !atStart.containsAll(knownDamage(segment)))) {
+        || (isIntact && known != null && known.number() >= findingsBefore)) {
       return;
     }
     scanned(segment);
@@ -193,23 +202,20 @@ final class ObjectScans {
     if (forReaders) {
       recent.put(id, scanned);
     }
-    TopicIdPartition partition = id.topicIdPartition();
-    if (!scanned.damaged().isEmpty()) {
-      List<OffsetRange> before =
-          damage.computeIfAbsent(partition, first -> new HashMap<>()).put(id, scanned.damaged());
-      if (!scanned.damaged().equals(before)) {
-        logger.error(
-            "{}: offsets {} are damaged or missing in the remote segment {} with base offset {}",
-            partition.topicPartition(),
-            scanned.damaged(),
-            id.id(),
-            segment.startOffset());
-      }
-    } else {
-      Map<RemoteLogSegmentId, List<OffsetRange>> known = damage.get(partition);
-      if (known != null) {
-        known.remove(id);
-      }
+    if (isIntact) {
+      damage.getOrDefault(partition, new HashMap<>()).remove(id);
+      return;
+    }
+    damage
+        .computeIfAbsent(partition, first -> new HashMap<>())
+        .put(id, new Finding(scanned.damaged(), findings++));
+    if (known == null || !known.offsets().equals(scanned.damaged())) {
+      logger.error(
+          "{}: offsets {} are damaged or missing in the remote segment {} with base offset {}",
+          partition.topicPartition(),
+          scanned.damaged(),
+          id.id(),
+          segment.startOffset());
     }
   }
 }

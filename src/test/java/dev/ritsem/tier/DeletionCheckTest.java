@@ -170,6 +170,32 @@ class DeletionCheckTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void aSlowScanDoesNotEraseTheDamageThatALaterOneHasConfirmed() throws Exception {
+    remote.damage(content -> new byte[content.length]);
+    scans.verify(copied.get(0));
+    List<OffsetRange> found = damageInFirstObject();
+    remote.damage(
+        intact -> {
+          remote.damage(content -> new byte[content.length]);
+          assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
+          remote.damage(content -> content);
+          return intact;
+        });
+
+    scans.verify(copied.get(0));
+
+    assertThat(damageInFirstObject()).isNotEmpty().isEqualTo(found);
+    scans.verify(copied.get(0));
+    assertThat(damageInFirstObject()).isEmpty();
+  }
+
+  private List<OffsetRange> damageInFirstObject() {
+    return scans
+        .damageIn(copied.get(0).topicIdPartition())
+        .getOrDefault(copied.get(0).remoteLogSegmentId(), List.of());
+  }
+
+  @Test
   void nothingIsDeletedWhileTheStorageFails() {
     waitForADay();
     remote.damage(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param endOffset the offset after its last record
  * @param maxTimestamp the largest timestamp of its records; without one, the time of the last
  *     change of its file
- * @param transactionIndex null if no aborted transaction ends in the segment
+ * @param transactionIndex null or empty if no aborted transaction ends in the segment
  * @param producerSnapshot the state of the producers at the end offset
  * @param epochs the leader epochs from the start of the log to the end of the segment, each with
  *     its first offset

@@ -271,7 +271,8 @@ final class RemoteIndexes {
   }
 
   private static boolean hasSoundTransactions(RemoteLogSegmentMetadata segment, ByteBuffer index) {
-    if (index.limit() % TRANSACTION_ENTRY_BYTES != 0) {
+    if (index.limit() % TRANSACTION_ENTRY_BYTES != 0
+        || (index.limit() == 0 && SegmentIds.hasTransactionIndex(segment))) {
       return false;
     }
     return transactions(index).stream()

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -109,7 +110,7 @@ final class SegmentTransfer {
   RemoteLogSegmentMetadata copy(
       TopicIdPartition partition, ClosedSegment segment, IndexCrcs indexes, int tieredEpoch)
       throws RemoteStorageException, IOException, InterruptedException {
-    RemoteLogSegmentMetadata started = describe(partition, segment, tieredEpoch);
+    RemoteLogSegmentMetadata started = describe(partition, segment, indexes, tieredEpoch);
     metrics.count(partition.topic(), Event.COPY_REQUESTS, 1);
     await(metadata.addRemoteLogSegmentMetadata(started));
     Optional<CustomMetadata> stored = Optional.empty();
@@ -154,9 +155,10 @@ final class SegmentTransfer {
   }
 
   private RemoteLogSegmentMetadata describe(
-      TopicIdPartition partition, ClosedSegment segment, int tieredEpoch) {
+      TopicIdPartition partition, ClosedSegment segment, IndexCrcs indexes, int tieredEpoch) {
+    Uuid id = SegmentIds.of(sources.ids().nextUuid(), tieredEpoch, indexes.hasTransactions());
     return new RemoteLogSegmentMetadata(
-        new RemoteLogSegmentId(partition, SegmentIds.of(sources.ids().nextUuid(), tieredEpoch)),
+        new RemoteLogSegmentId(partition, id),
         segment.baseOffset(),
         segment.endOffset() - 1,
         segment.maxTimestamp(),

@@ -10,6 +10,7 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerState;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
@@ -98,6 +99,44 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     remote.damageFile(withMarker, IndexType.TRANSACTION.name(), bytes -> new byte[3]);
 
     assertThat(abortedAtTheStart(log)).isOne();
+    log.abandon();
+  }
+
+  /** A storage plugin responds to a lost index as to that of a segment that never had one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostTransactionIndexIsRebuiltAndReported(boolean isMissing, @TempDir Path directory)
+      throws Exception {
+    Log log = withAbortedTransaction(directory);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(2);
+    RemoteLogSegmentMetadata withMarker = remote.segments().get(1);
+    indexes.forget(withMarker);
+
+    remote.damageFile(withMarker, IndexType.TRANSACTION.name(), bytes -> new byte[0]);
+    remote.damage(content -> isMissing && content.length == 0 ? null : content);
+    remote.damageFile(withMarker, IndexType.OFFSET.name(), bytes -> new byte[8]);
+
+    assertThat(abortedAtTheStart(log)).isOne();
+    assertThat(scans.scan(withMarker).damaged()).containsExactly(new OffsetRange(1, 2));
+    log.abandon();
+  }
+
+  @Test
+  void anIndexThatATruncationHasEmptiedIsNotLost(@TempDir Path directory) throws Exception {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, clock.nowMs()), 0);
+    log.truncateTo(1);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.COMMIT, clock.nowMs()), 0);
+    log.roll();
+    append(log, 1, 0);
+    assertThat(LogFileNames.file(directory, 0, LogFileNames.TRANSACTION_INDEX)).isEmptyFile();
+
+    work(lead(log, 1));
+
+    assertThat(log.applyRetention()).isOne();
+    assertThat(abortedAtTheStart(log)).isZero();
     log.abandon();
   }
 

@@ -18,9 +18,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of a slice, from their headers. A header is read only when it is needed; small
- * batches are read several at a time. Whatever lies between them or is not for consumers is given
- * up for good, so they end before a batch that is in doubt, like {@link IntactBatches}.
+ * The batches of a slice. A batch is read only when it is needed; small batches are read several at
+ * a time. Whatever lies between them or is not for consumers is given up for good, and a consumer
+ * rejects a corrupt batch. So they end before a batch that is in doubt, like {@link IntactBatches}.
  */
 final class ReadBatches implements LogBatches {
   private static final int CHUNK_BYTES = 4096;
@@ -118,8 +118,10 @@ final class ReadBatches implements LogBatches {
         return null;
       }
       int end = position + header.sizeInBytes();
+      RecordBatch whole =
+          RecordBatch.fits(header.buffer(), header.position()) ? header : read(position, end);
       boolean isForConsumers = !header.isControl() && !header.isEmpty() && !isAborted(header);
-      return isForConsumers || read(position, end).hasValidCrc()
+      return whole.hasValidCrc()
           ? new LogBatch(header.baseOffset(), header.lastOffset(), isForConsumers, end)
           : null;
     }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches with one record each, which may have changed since the log has verified them. */
 class ReadBatchesTest {
@@ -43,11 +44,22 @@ class ReadBatchesTest {
     assertThat(IntactBatches.in(bytes)).hasSize(1);
   }
 
+  /** A consumer would reject it, and its group would never get the repaired records. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aCorruptBatchIsNotDelivered(int corrupt) {
+    ByteBuffer bytes = batchesAt(List.of(4L, 5L, 6L));
+    bytes.put(bytes.limit() / 3 * (corrupt + 1) - 2, (byte) 1);
+
+    assertThat(read(bytes)).hasSize(corrupt);
+  }
+
   @Test
   void theKeysOfACorruptBatchAreNotRead() {
     ByteBuffer bytes = batchesAt(List.of(4L));
-    ReadBatches batches = read(bytes.put(bytes.limit() - 2, (byte) 1));
+    ReadBatches batches = read(bytes);
     LogBatch batch = batches.iterator().next();
+    bytes.put(bytes.limit() - 2, (byte) 1);
 
     assertThat(batches.keys(batch, 4, 5)).isNull();
   }

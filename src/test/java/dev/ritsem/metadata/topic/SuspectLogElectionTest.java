@@ -496,46 +496,95 @@ class SuspectLogElectionTest extends ElectionFixture {
   @ParameterizedTest
   @CsvSource({
     "NOTHING, 1",
-    "INTACT_LOG, 0",
+    "HIGH_WATERMARK, 1",
+    "OTHER_FLIPPED_BIT, 1",
     "INTACT_JOURNAL, 0",
     "KNOWN_END, 0",
-    "HIGH_WATERMARK, 0",
     "OTHER_LOG, 0",
+    "LOST_BY_OTHER_LOG, 0",
     "EQUAL_END, 0",
-    "NO_CANDIDATE, 0"
+    "NO_CANDIDATE, 0",
+    "UNCLEAN_ELECTION, 0"
   })
   void anEpochWinsAgainstALongerLogOnlyIfSomethingSupportsIt(String support, int winner) {
-    OffsetAndEpoch first = new OffsetAndEpoch(0, 0);
-    OffsetAndEpoch doubtful = new OffsetAndEpoch(50, 1);
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 1);
+    OffsetAndEpoch doubtful = new OffsetAndEpoch(50, 3);
     long requiredEnd =
         Map.of("INTACT_JOURNAL", 0L, "KNOWN_END", 60L).getOrDefault(support, Long.MAX_VALUE);
-    LogReport damaged =
-        new LogReport(
-            new BrokerId(0),
-            1,
-            6,
-            0,
-            support.equals("HIGH_WATERMARK") ? 51 : 50,
-            52,
-            List.of(first, doubtful),
-            requiredEnd,
-            0,
-            support.equals("INTACT_LOG") ? List.of() : List.of(DAMAGE),
-            null,
-            false);
+    long highWatermark = support.equals("HIGH_WATERMARK") ? 51 : 50;
+    LogReport third =
+        switch (support) {
+          case "OTHER_LOG" -> logWithEpochs(2, 51, first, doubtful);
+          case "LOST_BY_OTHER_LOG" -> shortLog(2, 0, 10, 51, 3, first);
+          case "OTHER_FLIPPED_BIT" ->
+              shortLog(2, 0, 10, Long.MAX_VALUE, 0, first, new OffsetAndEpoch(9, 5));
+          default -> logWithEpochs(2, 10, first);
+        };
     List<LogReport> reports =
         List.of(
-            damaged,
+            shortLog(0, highWatermark, 52, requiredEnd, 0, first, doubtful),
             logWithEpochs(1, support.equals("EQUAL_END") ? 52 : 100, first),
-            support.equals("OTHER_LOG")
-                ? logWithEpochs(2, 51, first, doubtful)
-                : logWithEpochs(2, 10, first));
+            third);
     List<BrokerId> candidates =
         List.of(new BrokerId(0), new BrokerId(support.equals("NO_CANDIDATE") ? 2 : 1));
 
-    assertThat(LogSelection.best(reports, candidates, 0))
+    assertThat(LogSelection.best(reports, candidates, support.equals("UNCLEAN_ELECTION") ? 2 : 1))
         .map(LogReport::broker)
         .hasValue(new BrokerId(winner));
+  }
+
+  /** What follows damage may be the records of another partition. */
+  @ParameterizedTest
+  @CsvSource({"true, 50, 1", "true, 51, 0", "false, 50, 0"})
+  void aDamagedLongerLogRefutesOnlyTheUncommittedEpochOfAnotherDamagedOne(
+      boolean isDamaged, long highWatermark, int winner) {
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 1);
+    LogReport newer =
+        shortLog(0, highWatermark, 52, Long.MAX_VALUE, 0, first, new OffsetAndEpoch(50, 3));
+    List<LogReport> reports =
+        List.of(isDamaged ? withDamage(newer) : newer, withDamage(logWithEpochs(1, 100, first)));
+
+    assertThat(LogSelection.best(reports, List.of(new BrokerId(0), new BrokerId(1)), 0))
+        .map(LogReport::broker)
+        .hasValue(new BrokerId(winner));
+  }
+
+  private static LogReport withDamage(LogReport log) {
+    return new LogReport(
+        log.broker(),
+        1,
+        6,
+        0,
+        log.highWatermark(),
+        log.endOffset(),
+        log.epochs(),
+        log.requiredEnd(),
+        0,
+        List.of(DAMAGE),
+        null,
+        false);
+  }
+
+  private static LogReport shortLog(
+      int id,
+      long highWatermark,
+      long end,
+      long requiredEnd,
+      int requiredEpoch,
+      OffsetAndEpoch... epochs) {
+    return new LogReport(
+        new BrokerId(id),
+        1,
+        6,
+        0,
+        highWatermark,
+        end,
+        List.of(epochs),
+        requiredEnd,
+        requiredEpoch,
+        List.of(),
+        null,
+        false);
   }
 
   private void reportEpochs(int id, long end, OffsetAndEpoch... epochs) {

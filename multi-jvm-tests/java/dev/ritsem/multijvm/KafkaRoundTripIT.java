@@ -79,7 +79,7 @@ class KafkaRoundTripIT {
         .isNotZero();
     assertThat(
             new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings()))
-                .run(null)
+                .run(null, false)
                 .findings())
         .isEmpty();
     assertThat(Files.getPosixFilePermissions(snapshot()))
@@ -116,7 +116,7 @@ class KafkaRoundTripIT {
       assertThat(node.bootstrapServers()).isEqualTo(bootstrap());
     }
     KafkaRelease release = new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings()));
-    assertThat(release.run(null).findings()).isEmpty();
+    assertThat(release.run(null, false).findings()).isEmpty();
     String tier = more.remove("ritsem.tier");
     for (String missing : release.missingSettings()) {
       more.put(missing.split("=", 2)[0], missing.split("=", 2)[1]);

@@ -103,7 +103,9 @@ class KafkaClusterTakeoverIT {
                 "node.id", Integer.toString(id),
                 "log.dirs", logs(directory, id).toString(),
                 "controller.quorum.voters", voters));
-    return new KafkaRelease(SystemResources.REAL, settings).run(metadata).forOthers();
+    return new KafkaRelease(SystemResources.REAL, settings)
+        .run(metadata, /* force= */ id != 1)
+        .forOthers();
   }
 
   private static Path logs(Path directory, int id) {

@@ -9,6 +9,8 @@ import dev.ritsem.node.takeover.KafkaRelease;
 import dev.ritsem.node.takeover.KafkaRelease.Released;
 import dev.ritsem.node.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
+import dev.ritsem.testkit.ClusterPlan;
+import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,6 +133,53 @@ class KafkaReleaseTest {
     // Only the test's own file says that this node has a second voter.
     Files.delete(data.resolve("a/quorum-voters"));
     start().close();
+  }
+
+  /** Kafka could elect such a replica, and truncate the others to it. */
+  @Test
+  void aReplicaThatMayHaveLostRecordsIsReleasedOnlyByForce() throws Exception {
+    try (RitsemCluster cluster = RitsemCluster.start(ClusterPlan.of(3))) {
+      cluster.createTopic("orders", 1, 3, Map.of());
+      try (KafkaProducer<String, String> producer =
+          new KafkaProducer<>(
+              Map.of("bootstrap.servers", cluster.bootstrapServers()),
+              new StringSerializer(),
+              new StringSerializer())) {
+        producer.send(new ProducerRecord<>("orders", "on all replicas")).get();
+      }
+      List<RitsemNode> nodes = cluster.runningNodes();
+      cluster.stopNode(3);
+      cluster.killNode(1);
+
+      assertThatThrownBy(() -> releaseOf(nodes.get(0)).run(null, false))
+          .hasMessageContainingAll("may have lost records", "--force");
+      assertThat(releaseOf(nodes.get(2)).run(null, false).findings()).isEmpty();
+      assertThat(releaseOf(nodes.get(0)).run(null, true).findings()).isEmpty();
+    }
+  }
+
+  private static KafkaRelease releaseOf(RitsemNode node) throws IOException {
+    return new KafkaRelease(
+        SystemResources.REAL,
+        NodeSettings.of(
+            Map.of(
+                "node.id", node.nodeId().toString(),
+                "log.dirs", node.logDirectories().get(0).toString(),
+                "controller.quorum.voters", "1@127.0.0.1:1,2@127.0.0.1:2,3@127.0.0.1:3")));
+  }
+
+  @Test
+  void aKilledNodeWithoutOtherReplicasIsReleased() throws Exception {
+    KafkaData.STOPPED.unpackTo(data);
+    approve();
+    try (StartedNode node = start()) {
+      node.node().kill().toCompletableFuture().get();
+    }
+    assertThat(data.resolve("a/.kafka_cleanshutdown")).doesNotExist();
+
+    release();
+
+    assertThat(data.resolve("a/ritsem-released")).exists();
   }
 
   @Test
@@ -253,7 +305,7 @@ class KafkaReleaseTest {
   }
 
   private void release() throws Exception {
-    new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings(data))).run(null);
+    new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings(data))).run(null, false);
   }
 
   /** Releases a node that keeps the metadata together with another one. */
@@ -264,7 +316,7 @@ class KafkaReleaseTest {
     settings.put("controller.listener.names", "CONTROLLER");
     settings.put("controller.quorum.bootstrap.servers", "127.0.0.1:19093,127.0.0.1:29093");
     Files.writeString(directory.resolve("a/quorum-voters"), "1@127.0.0.1:19093,2@127.0.0.1:29093");
-    return new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings)).run(metadata);
+    return new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings)).run(metadata, false);
   }
 
   private StartedNode start() {

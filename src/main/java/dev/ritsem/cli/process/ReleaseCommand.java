@@ -59,13 +59,19 @@ public final class ReleaseCommand extends ActionCommand {
       description = "The metadata file that this command wrote on the first voter.")
   private @Nullable Path metadata;
 
+  @Option(
+      names = "--force",
+      description =
+          "Continue although the node was not shut down cleanly. After a power loss, Kafka can lose records.")
+  private boolean force;
+
   @Override
   public Integer call() throws IOException {
     Settings settings = new StartRequest(config, null, assignments, false, null).load().settings();
     KafkaRelease release = new KafkaRelease(SystemResources.REAL, settings);
     Released released;
     try {
-      released = release.run(metadata);
+      released = release.run(metadata, force);
     } catch (LogDirectoryException | ReleaseRefusedException e) {
       throw new ToolException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
     }

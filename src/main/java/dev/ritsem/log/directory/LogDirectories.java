@@ -143,6 +143,17 @@ public final class LogDirectories implements AutoCloseable {
     return paths.stream().filter(path -> !usable.contains(path)).toList();
   }
 
+  /** The usable directories that were not closed in order. */
+  public List<Path> mayHaveLostRecords() throws IOException {
+    List<Path> doubtful = new ArrayList<>();
+    for (Found directory : found) {
+      if (!new CleanShutdownMark(disk, directory.path()).exists()) {
+        doubtful.add(directory.path());
+      }
+    }
+    return doubtful;
+  }
+
   /**
    * Opens the usable directories as those of a cluster, and formats new ones for it. Each may be
    * closed separately.

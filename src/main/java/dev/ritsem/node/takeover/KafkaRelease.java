@@ -146,17 +146,22 @@ public final class KafkaRelease {
    * Gives the directories to Kafka.
    *
    * @param fromOther the file of another node that was released; null without one
+   * @param force whether to release logs that may have lost records
    * @throws LogDirectoryException if the node is running, or has no data here
-   * @throws ReleaseRefusedException if its metadata or those of the other node are not the newest
+   * @throws ReleaseRefusedException if its metadata or those of the other node are not the newest,
+   *     or Kafka could lose records
    */
-  public Released run(@Nullable Path fromOther) throws IOException {
+  public Released run(@Nullable Path fromOther, boolean force) throws IOException {
     Path first = directories.get(0);
     checkOwn(first);
     try (LogDirectories locked = LogDirectories.lock(disk, directories, self)) {
       List<Finding> findings = List.of();
       boolean released = isReleased(disk, first);
+      VoterRelease voter = new VoterRelease(machine, settings, locked, released);
+      if (!released && !force) {
+        requireCompleteLogs(locked, voter);
+      }
       if (keepsMetadata()) {
-        VoterRelease voter = new VoterRelease(machine, settings, locked, released);
         if (fromOther != null) {
           voter.accept(fromOther);
         } else if (!released) {
@@ -169,6 +174,19 @@ public final class KafkaRelease {
       removeOwnFiles(first);
       Path forOthers = first.resolve(ReleasedMetadata.FILE_NAME);
       return new Released(findings, disk.exists(forOthers) ? forOthers : null);
+    }
+  }
+
+  /** Kafka elects any member of the ISR without comparing the logs. */
+  private void requireCompleteLogs(LogDirectories locked, VoterRelease voter) throws IOException {
+    List<Path> doubtful = locked.mayHaveLostRecords();
+    if (!doubtful.isEmpty() && (!keepsMetadata() || voter.sharesPartitions())) {
+      throw new ReleaseRefusedException(
+          ("%s may have lost records: the node was not shut down cleanly."
+                  + " Kafka could truncate the other replicas to match. Start Ritsem on all"
+                  + " nodes, wait until 'ritsem health' reports no problems, stop the nodes, and run"
+                  + " this again. If only the process was killed, and the machine has not restarted, pass --force")
+              .formatted(doubtful.get(0)));
     }
   }
 

@@ -14,6 +14,7 @@ import dev.ritsem.metadata.kraft.KraftSnapshotId;
 import dev.ritsem.metadata.kraft.KraftTakeover;
 import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.metadata.kraft.KraftVoter;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.TopicId;
@@ -84,6 +85,13 @@ final class VoterRelease {
       metadata.write(disk, firstDirectory);
     }
     return release.findings();
+  }
+
+  /** Whether this node has a replica of a partition that has other replicas. */
+  boolean sharesPartitions() throws IOException {
+    return TopicsImage.of(stored().image()).all().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(one -> one.replicas().size() > 1 && one.replicas().contains(self));
   }
 
   private static void requireNoObstacle(List<Finding> findings) {

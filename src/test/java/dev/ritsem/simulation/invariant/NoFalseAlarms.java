@@ -27,7 +27,9 @@ public final class NoFalseAlarms implements Invariant {
 
   private record Replica(BrokerId broker, String partition) {}
 
+  /** These may report a short log until they are in sync again. */
   private final Set<Replica> startedOver = new HashSet<>();
+
   private boolean lossIsPossible;
 
   @Override
@@ -60,6 +62,9 @@ public final class NoFalseAlarms implements Invariant {
       for (int index = 0; index < topic.partitions().size(); index++) {
         PartitionRecovery recovery = topic.partitions().get(index).recovery();
         String name = topic.name() + "-" + index;
+        for (BrokerId inSync : topic.partitions().get(index).isr()) {
+          startedOver.remove(new Replica(inSync, name));
+        }
         if (recovery.lost() != null
             || recovery.reports().stream().anyMatch(report -> isAlarm(report, name))) {
           throw new Violation(

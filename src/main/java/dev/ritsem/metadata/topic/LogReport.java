@@ -128,6 +128,12 @@ public record LogReport(
         && epochs.get(0).offset() < other.requiredEnd;
   }
 
+  /** Whether the log has records of a leader epoch, or may have lost some. */
+  boolean confirms(int epoch) {
+    return requiredEpoch >= epoch
+        || epochs.stream().anyMatch(start -> start.leaderEpoch() == epoch);
+  }
+
   /** Whether the log has a committed record of a later leader epoch than the given one. */
   boolean hasCommittedAfter(int epoch) {
     return epochs.stream()

@@ -35,22 +35,11 @@ final class LogSelection {
   static Optional<LogReport> best(
       List<LogReport> reports, List<BrokerId> candidates, int uncleanEpoch) {
     // Whatever ends before a log start offset lacks records that were committed and then deleted.
-    List<LogReport> followable =
+    List<LogReport> usable =
         reports.stream()
             .filter(report -> report.endOffset() >= startOffset(reports))
             .filter(report -> !isLongerOnlyBehindHole(report, reports, candidates))
-            .toList();
-    List<LogReport> witnesses =
-        followable.stream()
-            .filter(report -> candidates.contains(report.broker()))
-            .filter(report -> uncleanEpoch <= report.lastEpoch())
-            .toList();
-    List<LogReport> usable =
-        followable.stream()
-            .filter(
-                report ->
-                    !hasDoubtfulEpoch(report, reports)
-                        || witnesses.stream().noneMatch(other -> refutes(other, report)))
+            .filter(report -> !isNewerOnlyByDoubtfulEpoch(report, reports, candidates))
             .toList();
     Optional<LogReport> base =
         longest(usable.stream().filter(report -> candidates.contains(report.broker())));
@@ -76,30 +65,25 @@ final class LogSelection {
   }
 
   /**
-   * Whether nothing confirms the last epoch of a log. Without its journal, a replica takes the
-   * epochs from its batches, where no checksum covers them.
+   * Whether nothing confirms the last epoch of a log, and another candidate has more records in the
+   * epoch before. Without its journal, a replica takes the epochs from its batches, where no
+   * checksum covers them. A damaged log may only seem longer, so it beats no intact one.
    */
-  private static boolean hasDoubtfulEpoch(LogReport log, List<LogReport> reports) {
-    return log.isShort()
-        && log.lostEnd() == null
-        && reports.stream()
-            .filter(other -> !other.equals(log))
-            .noneMatch(
-                other ->
-                    other.lastEpoch() == log.lastEpoch()
-                        || other.requiredEpoch() >= log.lastEpoch());
-  }
-
-  /**
-   * Whether a candidate shows that nothing was committed in the last epoch of a log: it had all
-   * committed records, and has older ones in their place. A damaged candidate may only seem longer,
-   * so it refutes less.
-   */
-  private static boolean refutes(LogReport candidate, LogReport log) {
-    return candidate.endOffset() > log.endOffset()
-        && candidate.lastEpoch() < log.lastEpoch()
-        && (!candidate.isDamaged()
-            || (log.isDamaged() && !log.hasCommittedAfter(candidate.lastEpoch())));
+  private static boolean isNewerOnlyByDoubtfulEpoch(
+      LogReport log, List<LogReport> reports, List<BrokerId> candidates) {
+    int epochs = log.epochs().size();
+    if (!log.isShort() || log.lostEnd() != null || epochs < 2) {
+      return false;
+    }
+    int epochBefore = log.epochs().get(epochs - 2).leaderEpoch();
+    List<LogReport> others = reports.stream().filter(other -> !other.equals(log)).toList();
+    return !log.hasCommittedAfter(epochBefore)
+        && others.stream().noneMatch(other -> other.confirms(log.lastEpoch()))
+        && others.stream()
+            .filter(other -> candidates.contains(other.broker()))
+            .filter(other -> log.isDamaged() || !other.isDamaged())
+            .anyMatch(
+                other -> other.lastEpoch() == epochBefore && other.endOffset() > log.endOffset());
   }
 
   private static boolean mayReplace(LogReport report, LogReport candidate, int uncleanEpoch) {

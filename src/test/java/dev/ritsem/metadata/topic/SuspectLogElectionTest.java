@@ -496,7 +496,7 @@ class SuspectLogElectionTest extends ElectionFixture {
   @ParameterizedTest
   @CsvSource({
     "NOTHING, 1",
-    "HIGH_WATERMARK, 1",
+    "HIGH_WATERMARK, 0",
     "OTHER_FLIPPED_BIT, 1",
     "INTACT_JOURNAL, 0",
     "KNOWN_END, 0",
@@ -504,7 +504,7 @@ class SuspectLogElectionTest extends ElectionFixture {
     "LOST_BY_OTHER_LOG, 0",
     "EQUAL_END, 0",
     "NO_CANDIDATE, 0",
-    "UNCLEAN_ELECTION, 0"
+    "SECOND_NEW_EPOCH, 0"
   })
   void anEpochWinsAgainstALongerLogOnlyIfSomethingSupportsIt(String support, int winner) {
     OffsetAndEpoch first = new OffsetAndEpoch(0, 1);
@@ -522,13 +522,15 @@ class SuspectLogElectionTest extends ElectionFixture {
         };
     List<LogReport> reports =
         List.of(
-            shortLog(0, highWatermark, 52, requiredEnd, 0, first, doubtful),
+            support.equals("SECOND_NEW_EPOCH")
+                ? shortLog(0, 49, 52, requiredEnd, 0, first, new OffsetAndEpoch(49, 2), doubtful)
+                : shortLog(0, highWatermark, 52, requiredEnd, 0, first, doubtful),
             logWithEpochs(1, support.equals("EQUAL_END") ? 52 : 100, first),
             third);
     List<BrokerId> candidates =
         List.of(new BrokerId(0), new BrokerId(support.equals("NO_CANDIDATE") ? 2 : 1));
 
-    assertThat(LogSelection.best(reports, candidates, support.equals("UNCLEAN_ELECTION") ? 2 : 1))
+    assertThat(LogSelection.best(reports, candidates, 0))
         .map(LogReport::broker)
         .hasValue(new BrokerId(winner));
   }
@@ -536,7 +538,7 @@ class SuspectLogElectionTest extends ElectionFixture {
   /** What follows damage may be the records of another partition. */
   @ParameterizedTest
   @CsvSource({"true, 50, 1", "true, 51, 0", "false, 50, 0"})
-  void aDamagedLongerLogRefutesOnlyTheUncommittedEpochOfAnotherDamagedOne(
+  void aDamagedLongerLogBeatsOnlyTheUncommittedEpochOfAnotherDamagedOne(
       boolean isDamaged, long highWatermark, int winner) {
     OffsetAndEpoch first = new OffsetAndEpoch(0, 1);
     LogReport newer =

@@ -143,9 +143,9 @@ public final class LogDirectories implements AutoCloseable {
     return paths.stream().filter(path -> !usable.contains(path)).toList();
   }
 
-  /** The usable directories that were not closed in order. */
+  /** The directories that were not closed in order, or cannot be read. */
   public List<Path> mayHaveLostRecords() throws IOException {
-    List<Path> doubtful = new ArrayList<>();
+    List<Path> doubtful = new ArrayList<>(offline());
     for (Found directory : found) {
       if (!new CleanShutdownMark(disk, directory.path()).exists()) {
         doubtful.add(directory.path());

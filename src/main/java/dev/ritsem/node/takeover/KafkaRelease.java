@@ -182,10 +182,10 @@ public final class KafkaRelease {
     List<Path> doubtful = locked.mayHaveLostRecords();
     if (!doubtful.isEmpty() && (!keepsMetadata() || voter.sharesPartitions())) {
       throw new ReleaseRefusedException(
-          ("%s may have lost records: the node was not shut down cleanly."
-                  + " Kafka could truncate the other replicas to match. Start Ritsem on all"
-                  + " nodes, wait until 'ritsem health' reports no problems, stop the nodes, and run"
-                  + " this again. If only the process was killed, and the machine has not restarted, pass --force")
+          ("%s may have lost records: it was not closed cleanly, and Kafka could truncate the other"
+                  + " replicas to match. Start Ritsem on all nodes, wait until 'ritsem health' reports no"
+                  + " problems, and stop them. If another node is released already, only --force is left. It is safe"
+                  + " if just the process was killed, and the machine has not restarted")
               .formatted(doubtful.get(0)));
     }
   }

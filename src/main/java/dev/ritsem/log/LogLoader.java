@@ -347,9 +347,14 @@ final class LogLoader {
     if (agrees && !manifest.requiresNothing() && !manifest.isLost()) {
       return Math.max(state.logStartOffset(), manifest.localStartOffset());
     }
-    return config.isTiered() || written.entries().isEmpty()
-        ? Long.MAX_VALUE
-        : Math.max(state.logStartOffset(), written.entries().get(0).startOffset());
+    if (config.isTiered()) {
+      return Long.MAX_VALUE;
+    }
+    if (written.entries().isEmpty()) {
+      // A generation is known only together with its start offset, at least from the mark.
+      return manifest.generation() > 0 ? state.logStartOffset() : Long.MAX_VALUE;
+    }
+    return Math.max(state.logStartOffset(), written.entries().get(0).startOffset());
   }
 
   /**

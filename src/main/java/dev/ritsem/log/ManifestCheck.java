@@ -88,7 +88,7 @@ final class ManifestCheck {
     if (found.isEmpty()) {
       return found;
     }
-    if (isUnjournaledRestart(manifest, found)) {
+    if (isUnjournaledRestart(manifest, found, expected)) {
       Removal.delete(disk, found.get(0).file().path());
       return List.of();
     }
@@ -113,14 +113,18 @@ final class ManifestCheck {
 
   /**
    * Whether a follower may have replaced its log by an empty one at a later offset just before a
-   * crash. Without that segment the log is short, and its leader tells it again where to begin.
+   * crash. Or the earlier segments are lost, so the name of this one must not become the log start
+   * offset. Without that segment the log is short, and its leader tells it again where to begin.
    */
-  private static boolean isUnjournaledRestart(LogManifest manifest, List<Segment> found) {
+  private static boolean isUnjournaledRestart(
+      LogManifest manifest, List<Segment> found, Expected expected) {
     Segment first = found.get(0);
+    boolean isJournaled = manifest.isLost() || manifest.generation() > 0;
     return found.size() == 1
         && first.sizeInBytes() == 0
         && first.baseOffset() > manifest.flushedOffset()
-        && manifest.epochsEnd() > manifest.localStartOffset();
+        && (manifest.epochsEnd() > manifest.localStartOffset()
+            || (isJournaled && expected.startOffset() < first.baseOffset()));
   }
 
   /** Takes old copies of segments out of the log that it has deleted since. */

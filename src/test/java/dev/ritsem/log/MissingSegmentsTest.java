@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Segment files that are lost, cut or longer than they should be. */
@@ -69,6 +70,27 @@ class MissingSegmentsTest extends TwinLogFixture {
     log = open(new OpenState(false, 0, 0, RECORDS));
 
     assertThat(log.view().logStartOffset()).isZero();
+  }
+
+  /** Other replicas delete what lies before a start offset that an election has seen. */
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aLogDoesNotStartAtItsLastSegmentAfterItHasLostTheOthersAndItsJournal(
+      boolean isLastEmpty, boolean hasEpochs) {
+    log.integrity().journaled(log.integrity().manifest().withGeneration(1));
+    if (isLastEmpty) {
+      log.roll();
+    }
+    log.close();
+    segments().subList(0, segments().size() - 1).forEach(disk::lose);
+    if (!hasEpochs) {
+      disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+    }
+
+    log = open(new OpenState(true, RECORDS, 0, RECORDS).with(LogManifest.lost(0), 2));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().isSuspect()).isTrue();
   }
 
   @Test

@@ -263,6 +263,10 @@ ritsem.server:type=ShareGroupDeadLetters:
   LostPerSec: Records that should have been written to a dead-letter topic but were not.
   WrittenPerSec: Records written to a dead-letter topic.
 
+ritsem.server:type=Supervision:
+  ActorRestartsPerSec: Actors that [failed](../internals/supervision.md) and were resumed, restarted or replaced. Each failure is a bug.
+  NodeRestartsPerSec: Restarts of the node within its process, because an actor has failed.
+
 jvm:
   jvm_gc_collection_seconds_count: Total number of garbage collections.
   jvm_gc_collection_seconds_sum: Total garbage collection time, in seconds.

@@ -141,7 +141,6 @@ class ConcurrencyRules {
         .containsOnly(
             "model.IdleThreads",
             "node.HostedNode",
-            "node.RitsemNode",
             "node.akka.NodeAkkaConfig",
             "node.assembly.RestartingNode");
   }

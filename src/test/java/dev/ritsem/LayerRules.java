@@ -48,13 +48,14 @@ class LayerRules {
           Map.entry("connectclient", "model config insight"),
           Map.entry("browse", "model record protocol routing insight registryclient"));
 
-  /** What every package of the broker may use of the client layer. */
-  private static final String BASICS = "model config calls record";
+  /** What every package of the broker may use. */
+  private static final String BASICS = "model config calls record supervision";
 
   /** Each package of the broker, and those that it may use besides the {@link #BASICS}. */
   private static final Map<String, String> BROKER =
       Map.ofEntries(
           Map.entry("akkainternal", ""),
+          Map.entry("supervision", ""),
           Map.entry("metrics", ""),
           Map.entry("log", "metrics"),
           Map.entry("metadata", "placement metrics log"),
@@ -71,9 +72,12 @@ class LayerRules {
               "schema transport routing registryclient log metadata security coordinator server"),
           Map.entry("http", "transport insight registryclient metrics security server registry"));
 
-  /** What a service knows of its node: the HTTP server's interface, and the calling user. */
+  /**
+   * What a service knows of its node: the HTTP server's interface, supervision, and the calling
+   * user.
+   */
   private static final DescribedPredicate<JavaClass> HOST_OF_SERVICES =
-      resideInAPackage("dev.ritsem.http").or(type(RequestAccess.class));
+      resideInAnyPackage("dev.ritsem.http", "dev.ritsem.supervision").or(type(RequestAccess.class));
 
   private static final String SERVICES = "service";
 

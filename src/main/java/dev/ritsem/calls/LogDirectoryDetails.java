@@ -14,16 +14,19 @@ import org.apache.kafka.common.TopicPartition;
  * @param files of the whole node
  * @param copies in the remote storage, of the partitions that the node leads
  * @param integrity of the whole node; only its first directory has it
+ * @param restarts of the node's actors; only its first directory has them
  */
 public record LogDirectoryDetails(
     List<Stray> strays,
     OpenFiles files,
     Map<TopicPartition, RemoteCopy> copies,
-    IntegrityReport integrity) {
+    IntegrityReport integrity,
+    List<Restart> restarts) {
 
   public LogDirectoryDetails {
     strays = List.copyOf(strays);
     copies = Map.copyOf(copies);
+    restarts = List.copyOf(restarts);
   }
 
   public LogDirectoryDetails(List<Stray> strays, OpenFiles files) {
@@ -32,7 +35,7 @@ public record LogDirectoryDetails(
 
   public LogDirectoryDetails(
       List<Stray> strays, OpenFiles files, Map<TopicPartition, RemoteCopy> copies) {
-    this(strays, files, copies, IntegrityReport.NONE);
+    this(strays, files, copies, IntegrityReport.NONE, List.of());
   }
 
   /**

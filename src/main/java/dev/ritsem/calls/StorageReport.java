@@ -14,15 +14,17 @@ import org.apache.kafka.common.TopicPartition;
  * @param strays by the absolute path of their log directory
  * @param files of the process; unknown unless few more can be opened
  * @param copies of the broker's tiered partitions
+ * @param restarts of the broker's actors, and of the broker because of them
  */
 public record StorageReport(
     Map<String, List<Stray>> strays,
     OpenFiles files,
     List<Copy> copies,
-    IntegrityReport integrity) {
+    IntegrityReport integrity,
+    List<Restart> restarts) {
   /** Of a broker that does not have the call, such as Apache Kafka's. */
   public static final StorageReport NONE =
-      new StorageReport(Map.of(), OpenFiles.UNKNOWN, List.of(), IntegrityReport.NONE);
+      new StorageReport(Map.of(), OpenFiles.UNKNOWN, List.of(), IntegrityReport.NONE, List.of());
 
   /** How far a partition is copied to the remote storage. */
   public record Copy(String topic, int partition, RemoteCopy state) {
@@ -44,6 +46,7 @@ public record StorageReport(
         copies.stream()
             .filter(copy -> partitions.contains(copy.id()))
             .collect(Collectors.toMap(Copy::id, Copy::state)),
-        isFirst ? integrity : IntegrityReport.NONE);
+        isFirst ? integrity : IntegrityReport.NONE,
+        isFirst ? restarts : List.of());
   }
 }

@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Props;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -17,6 +16,7 @@ import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.supervision.SupervisionTree;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -118,19 +118,19 @@ public final class CoordinatorRuntime<
     ConcurrentMap<Integer, CoordinatorHandle> handles = new ConcurrentHashMap<>();
     UndeliveredMessages.listen(system);
     ActorRef<CoordinatorSupervisor.Command> supervisor =
-        system.systemActorOf(
-            CoordinatorSupervisor.create(
-                new CoordinatorSupervisor.Parts(
-                    parts.self(),
-                    settings.topic().name(),
-                    contents,
-                    parts.clock(),
-                    parts.replicas(),
-                    leadership -> PartitionLoading.<E, Q, M>create(shared, leadership),
-                    parts.dispatcher(),
-                    handles)),
-            settings.topic().name() + "-coordinators",
-            Props.empty());
+        SupervisionTree.of(system)
+            .spawn(
+                CoordinatorSupervisor.create(
+                    new CoordinatorSupervisor.Parts(
+                        parts.self(),
+                        settings.topic().name(),
+                        contents,
+                        parts.clock(),
+                        parts.replicas(),
+                        leadership -> PartitionLoading.<E, Q, M>create(shared, leadership),
+                        parts.dispatcher(),
+                        handles)),
+                settings.topic().name() + "-coordinators");
     return new CoordinatorRuntime<>(
         parts.self(), shared, parts.images(), parts.lease(), handles, supervisor);
   }

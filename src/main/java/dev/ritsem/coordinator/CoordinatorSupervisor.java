@@ -18,7 +18,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.Replicas;
-import dev.ritsem.replication.dispatch.ErrorContainment;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -144,10 +144,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     this.loads = new LoadSummary(parts.topic(), parts.contents(), parts.clock());
   }
 
-  /**
-   * Not restarted: stopped supervision would leave coordinators on partitions that this broker does
-   * not lead.
-   */
+  /** A failure restarts the node, because requests wait in its coordinators. */
   static Behavior<Command> create(Parts parts) {
     return Behaviors.setup(
         context ->
@@ -235,8 +232,8 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     ActorRef<PartitionCoordinator.Command> actor =
         getContext()
             .spawnAnonymous(
-                ErrorContainment.of(
-                    PartitionCoordinator.Command.class,
+                Supervised.replaceable(
+                    parts.topic() + "-coordinator",
                     parts
                         .coordinator()
                         .create(

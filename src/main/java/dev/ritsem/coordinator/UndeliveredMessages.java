@@ -6,9 +6,10 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.ritsem.supervision.Supervised;
+import dev.ritsem.supervision.SupervisionTree;
 
 /**
  * Fails requests that reached a coordinator's mailbox after its actor stopped. Akka reports them as
@@ -25,7 +26,7 @@ final class UndeliveredMessages implements Extension {
     @Override
     public UndeliveredMessages createExtension(ActorSystem<?> system) {
       ActorRef<SuppressedDeadLetter> listener =
-          system.systemActorOf(listener(), "undelivered-to-coordinators", Props.empty());
+          SupervisionTree.of(system).spawn(listener(), "undelivered-to-coordinators");
       // Subscribed here and not by the actor, whose first turn may come too late.
       Adapter.toClassic(system)
           .eventStream()
@@ -40,12 +41,14 @@ final class UndeliveredMessages implements Extension {
   }
 
   private static Behavior<SuppressedDeadLetter> listener() {
-    return Behaviors.receiveMessage(
-        letter -> {
-          if (letter.message() instanceof Undeliverable message) {
-            message.undelivered();
-          }
-          return Behaviors.same();
-        });
+    return Supervised.resuming(
+        "undelivered-to-coordinators",
+        Behaviors.receiveMessage(
+            letter -> {
+              if (letter.message() instanceof Undeliverable message) {
+                message.undelivered();
+              }
+              return Behaviors.same();
+            }));
   }
 }

@@ -52,6 +52,7 @@ public record Health(
           FAILED_CONNECTORS,
           Redundancy.FEW_VOTERS,
           Redundancy.UNREPLICATED,
+          RestartProblems.REPEATED,
           LateCopies.KIND,
           DamagedRemoteSegments.KIND,
           DamageProblems.UNCOMPARED,
@@ -112,6 +113,10 @@ public record Health(
         one -> !one.partition().hasLeader());
     problems.addAll(DamageProblems.of(state, directories, suspects));
     disks(problems, directories.known());
+    directories
+        .known()
+        .forEach(
+            one -> problems.addAll(RestartProblems.of(one.broker(), one.details().restarts())));
     partitions(
         problems,
         state,

@@ -16,6 +16,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.supervision.Supervised;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public final class AkkaClusterMembers implements ClusterMembers {
 
   @Override
   public void watch(ActorContext<?> owner, Listener listener) {
-    owner.spawn(watching(listener), "members");
+    Supervised.child(owner, watching(listener), "members");
   }
 
   private Behavior<ClusterDomainEvent> watching(Listener listener) {

@@ -15,6 +15,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.WireException;
+import dev.ritsem.supervision.SupervisionTree;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,10 +86,11 @@ public final class BrokerSession implements LeadershipLease {
     this.arrivals = new ImageArrivals(parts.images());
     this.heldUntil = parts.clock().nanoTime();
     this.actor =
-        system.systemActorOf(
-            BrokerSessionActor.create(this),
-            "broker-session",
-            DispatcherSelector.fromConfig(DISPATCHER));
+        SupervisionTree.of(system)
+            .spawn(
+                BrokerSessionActor.create(this),
+                "broker-session",
+                DispatcherSelector.fromConfig(DISPATCHER));
   }
 
   /**

@@ -22,6 +22,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -126,8 +127,9 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
     this.confirmedSentAt = now - 1;
     // Both have the same type of reply.
     this.registrations =
-        context.spawn(forwarding(context.getSelf(), Registered::new), "registrations");
-    this.fencings = context.spawn(forwarding(context.getSelf(), Fenced::new), "fencings");
+        Supervised.child(context, forwarding(context.getSelf(), Registered::new), "registrations");
+    this.fencings =
+        Supervised.child(context, forwarding(context.getSelf(), Fenced::new), "fencings");
 
     this.images =
         parts.images().subscribe(image -> context.getSelf().tell(new ImageArrived(image)));

@@ -5,7 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.Terminated;
+import akka.actor.typed.PreRestart;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -30,6 +30,8 @@ import dev.ritsem.metadata.quorum.ObserverStatus;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdSource;
+import dev.ritsem.supervision.Supervised;
+import dev.ritsem.supervision.SupervisionTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +48,10 @@ import java.util.function.UnaryOperator;
  * next one does. Two may run for a while when the cluster is cut in two; then the quorum journal
  * lets only one of them commit.
  *
- * <p>It supervises the controller itself, the {@link BrokerFailureDetector}, the {@link ImageFeed}
- * and {@link VoterChanges}, and passes each message to its receiver. Heartbeats reach the detector
- * through the node's {@link HeartbeatReceiver}, so they do not wait for the controller's journal.
+ * <p>It restarts together with the controller itself, the {@link BrokerFailureDetector}, the {@link
+ * ImageFeed} and {@link VoterChanges}, and passes each message to its receiver. Heartbeats reach
+ * the detector through the node's {@link HeartbeatReceiver}, so they do not wait for the
+ * controller's journal.
  */
 public final class ControllerSingleton extends AbstractBehavior<ControllerMessage> {
   private static final String NAME = "controller";
@@ -86,9 +89,16 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
    *     a short time, and may be lost
    */
   public static ActorRef<ControllerMessage> start(ActorSystem<?> system, Parts parts) {
+    // Akka does not start a singleton again that has stopped. Only the end of its node moves it.
+    Behavior<ControllerMessage> watched =
+        Behaviors.setup(
+            context -> {
+              SupervisionTree.of(system).watch(context.getSelf());
+              return create(parts, UnaryOperator.identity());
+            });
     return ClusterSingleton.get(system)
         .init(
-            SingletonActor.of(create(parts, UnaryOperator.identity()), NAME)
+            SingletonActor.of(watched, NAME)
                 .withSettings(
                     ClusterSingletonSettings.create(system).withRole(ClusterRoles.VOTER)));
   }
@@ -100,7 +110,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
    */
   public static Behavior<ControllerMessage> create(
       Parts parts, UnaryOperator<CommitListener> commits) {
-    return Behaviors.setup(context -> new ControllerSingleton(context, parts, commits));
+    return Supervised.restarting(
+        "controller", Behaviors.setup(context -> new ControllerSingleton(context, parts, commits)));
   }
 
   private ControllerSingleton(
@@ -110,9 +121,10 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     BrokerStates brokers = new BrokerStates();
     // The detector and the feed receive the first commit, so they start before the controller. The
     // detector sends its requests to this actor, which passes them on.
-    this.feed = context.spawn(ImageFeed.create(), "image-feed");
+    this.feed = Supervised.child(context, ImageFeed.create(), "image-feed");
     ActorRef<BrokerFailureDetector.Command> detector =
-        context.spawn(
+        Supervised.child(
+            context,
             BrokerFailureDetector.create(
                 parts.timings(),
                 parts.members(),
@@ -124,7 +136,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
             "failure-detector",
             DispatcherSelector.fromConfig(BrokerSession.DISPATCHER));
     this.voters =
-        context.spawn(
+        Supervised.child(
+            context,
             VoterChanges.create(
                 new VoterChanges.Parts(
                     context.getSelf().narrow(),
@@ -136,7 +149,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                     parts.clock())),
             "voters");
     this.controller =
-        context.spawn(
+        Supervised.child(
+            context,
             ControllerActor.create(
                 parts.deployment(),
                 parts.settings(),
@@ -144,7 +158,6 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                 () -> brokers.observers(parts.clock()),
                 commits.apply(new Listener(feed, detector, voters))),
             "core");
-    context.watch(controller);
     this.heartbeats = parts.heartbeats();
     heartbeats.open(detector);
   }
@@ -154,8 +167,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     return newReceiveBuilder()
         .onMessage(ControllerActor.Command.class, this::onCommand)
         .onMessage(ImageFetchRequest.class, this::onImagePull)
-        .onSignal(Terminated.class, this::onTerminated)
-        .onSignal(PostStop.class, this::onPostStop)
+        .onSignal(PreRestart.class, signal -> onEnd())
+        .onSignal(PostStop.class, signal -> onEnd())
         .build();
   }
 
@@ -173,15 +186,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     return this;
   }
 
-  /** The controller stops itself only for an inconsistent journal, and must not continue then. */
-  private Behavior<ControllerMessage> onTerminated(Terminated stopped) {
-    getContext()
-        .getLog()
-        .error("The controller has stopped; the cluster metadata can no longer be changed");
-    return Behaviors.stopped();
-  }
-
-  private Behavior<ControllerMessage> onPostStop(PostStop stopped) {
+  private Behavior<ControllerMessage> onEnd() {
     heartbeats.close();
     return this;
   }

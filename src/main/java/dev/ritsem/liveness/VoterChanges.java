@@ -28,6 +28,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -135,7 +136,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     this.timers = timers;
     this.parts = parts;
     this.candidates = new VoterCandidates(parts.members());
-    this.named = context.spawn(forwarding(context.getSelf()), "named");
+    this.named = Supervised.child(context, forwarding(context.getSelf()), "named");
     this.changedAt = parts.clock().nanoTime();
     this.workingSince = changedAt;
     this.replacement = new VoterReplacement(parts.voterPolicy(), changedAt);

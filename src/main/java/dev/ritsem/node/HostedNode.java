@@ -14,6 +14,7 @@ import dev.ritsem.node.assembly.NodeAssembly;
 import dev.ritsem.node.assembly.NodeRun;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.ReplicationSettings;
+import dev.ritsem.supervision.Restarts;
 import dev.ritsem.transport.EventLoops;
 import java.time.Duration;
 import java.util.Map;
@@ -34,6 +35,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>{@link RitsemNode#stop} releases the node's ports, files and threads and leaves the system
  * running; a dozen idle actors stay until the system ends. If the system ends, the node stops
  * first.
+ *
+ * <p>If one of the node's actors fails beyond repair, the node stops; see {@link
+ * RitsemNode#stopped}.
  *
  * <p>The node stands alone. A node of a cluster restarts its actor system when the cluster has
  * removed it, so it has one of its own: {@link RitsemNode#start}.
@@ -57,6 +61,7 @@ public final class HostedNode implements AutoCloseable {
             SystemResources.REAL,
             Map.of(),
             metrics,
+            new Restarts(SystemResources.REAL.clock()),
             StartObserver.NONE);
     this.directories = assembly.lockDirectories();
     this.loops = EventLoops.of(settings);

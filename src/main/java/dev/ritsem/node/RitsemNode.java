@@ -19,12 +19,13 @@ import dev.ritsem.node.assembly.NodeRunEnd;
 import dev.ritsem.node.assembly.RestartingNode;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.node.cluster.KnownVoters;
+import dev.ritsem.supervision.Restarts;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * A running node, the counterpart of a Kafka broker and controller.
@@ -43,7 +44,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>With {@code controller.quorum.voters} among its settings the node belongs to a cluster. If the
  * others remove it, because it was paused or disconnected, it restarts by itself behind the same
- * object and listens at the same ports.
+ * object and listens at the same ports. So does any node after a failure of one of its main actors.
  */
 public final class RitsemNode {
   private final BrokerId nodeId;
@@ -61,7 +62,7 @@ public final class RitsemNode {
     this.end = end;
   }
 
-  /** A node that stands alone, and so is never restarted. */
+  /** A node in an application's actor system, which is never restarted. */
   static RitsemNode of(BrokerId nodeId, NodeRun run, Metrics metrics) {
     return new RitsemNode(nodeId, run, metrics, run.localBroker(), run.end());
   }
@@ -101,51 +102,18 @@ public final class RitsemNode {
     } catch (SettingsException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return clustered
-        ? startInCluster(settings, akka, resources, nodeId, observer)
-        : startAlone(settings, akka, resources, nodeId, observer);
-  }
-
-  // Every failure has to complete the stage, or the caller would wait forever.
-  @SuppressWarnings("IllegalCatch")
-  private static CompletionStage<RitsemNode> startAlone(
-      Settings settings,
-      Config akka,
-      SystemResources resources,
-      BrokerId nodeId,
-      StartObserver observer) {
-    CompletableFuture<RitsemNode> started = new CompletableFuture<>();
     Metrics metrics = new Metrics();
-    new Thread(
-            () -> {
-              try {
-                NodeRun run =
-                    new NodeAssembly(settings, akka, resources, Map.of(), metrics, observer).run();
-                started.complete(of(nodeId, run, metrics));
-              } catch (Throwable failure) {
-                started.completeExceptionally(failure);
-              }
-            },
-            "ritsem-start")
-        .start();
-    return started;
-  }
-
-  private static CompletionStage<RitsemNode> startInCluster(
-      Settings settings,
-      Config akka,
-      SystemResources resources,
-      BrokerId nodeId,
-      StartObserver observer) {
-    Metrics metrics = new Metrics();
+    Restarts restarts = new Restarts(resources.clock());
     RestartingNode node =
         new RestartingNode(
-            ports ->
-                new DiscoveringStart(
-                    settings,
-                    resources,
-                    observer,
-                    known -> new NodeAssembly(known, akka, resources, ports, metrics, observer)),
+            ports -> {
+              Function<Settings, NodeAssembly> assembly =
+                  known ->
+                      new NodeAssembly(known, akka, resources, ports, metrics, restarts, observer);
+              return clustered
+                  ? new DiscoveringStart(settings, resources, observer, assembly)
+                  : assembly.apply(settings);
+            },
             RestartingNode.Pauses.DEFAULT);
     return node.start("ritsem-node-" + nodeId)
         .thenApply(run -> new RitsemNode(nodeId, run, metrics, node, node));

@@ -112,7 +112,7 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
     this.brokerEpoch = brokerEpoch;
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because leaders wait for its answers. */
   public static Behavior<Command> create(
       Controller controller, BrokerId self, LongSupplier brokerEpoch) {
     return Behaviors.setup(

@@ -16,10 +16,10 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.LogTasks.Task;
 import dev.ritsem.replication.PartitionCommand.Maintenance;
-import dev.ritsem.replication.dispatch.ErrorContainment;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.FollowerReplica;
 import dev.ritsem.replication.role.LeaderReplica;
+import dev.ritsem.supervision.Supervised;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -93,10 +93,10 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     this.role = new CurrentRole(this, parts, context.getSelf(), timers, tasks);
   }
 
-  /** Not supervised: a fault stops it, and its parent takes the replica offline. */
+  /** A fault stops it. Its parent takes the replica offline, and the log is recovered. */
   static Behavior<PartitionCommand> create(Parts parts) {
-    return ErrorContainment.of(
-        PartitionCommand.class,
+    return Supervised.replaceable(
+        "log",
         Behaviors.setup(
             context ->
                 Behaviors.withStash(

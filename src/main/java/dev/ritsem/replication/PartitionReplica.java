@@ -33,6 +33,7 @@ import dev.ritsem.replication.journal.LocalJournalSetup;
 import dev.ritsem.replication.journal.LocalSnapshots;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.LeaderReplica;
+import dev.ritsem.supervision.Supervised;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -184,7 +185,8 @@ public final class PartitionReplica
   }
 
   public static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(context -> new PartitionReplica(context, parts));
+    return Supervised.replaceable(
+        "replica", Behaviors.setup(context -> new PartitionReplica(context, parts)));
   }
 
   private static PersistenceId persistenceId(Parts parts) {

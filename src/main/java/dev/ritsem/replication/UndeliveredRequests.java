@@ -4,11 +4,12 @@ import akka.actor.SuppressedDeadLetter;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.supervision.Supervised;
+import dev.ritsem.supervision.SupervisionTree;
 import java.util.Objects;
 
 /**
@@ -22,18 +23,20 @@ public final class UndeliveredRequests {
   /** Answers all messages that become dead letters after this call. */
   public static void listen(ActorSystem<?> system) {
     ActorRef<SuppressedDeadLetter> listener =
-        system.systemActorOf(create(), "undelivered-appends", Props.empty());
+        SupervisionTree.of(system).spawn(create(), "undelivered-appends");
     Adapter.toClassic(system)
         .eventStream()
         .subscribe(Adapter.toClassic(listener), SuppressedDeadLetter.class);
   }
 
   private static Behavior<SuppressedDeadLetter> create() {
-    return Behaviors.receiveMessage(
-        letter -> {
-          answer(letter.message());
-          return Behaviors.same();
-        });
+    return Supervised.resuming(
+        "undelivered-appends",
+        Behaviors.receiveMessage(
+            letter -> {
+              answer(letter.message());
+              return Behaviors.same();
+            }));
   }
 
   private static WireException refusalOf(PartitionHandle target) {

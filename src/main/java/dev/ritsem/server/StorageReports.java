@@ -17,6 +17,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.supervision.Restarts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public record StorageReports(
     List<Path> directories,
     Replicas replicas,
     ImagePublisher images,
+    Restarts restarts,
     boolean hasRemoteStorage,
     Clock clock) {
   private static final Logger log = LoggerFactory.getLogger(StorageReports.class);
@@ -59,7 +61,8 @@ public record StorageReports(
         strays,
         files.areMany() ? files : OpenFiles.UNKNOWN,
         copies(image),
-        IntegrityReports.of(self, image, replicas, clock.nowMs()));
+        IntegrityReports.of(self, image, replicas, clock.nowMs()),
+        restarts.recent());
   }
 
   /** None if the directory cannot be read; DescribeLogDirs reports it as failed then. */

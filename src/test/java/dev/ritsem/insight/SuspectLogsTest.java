@@ -264,6 +264,6 @@ class SuspectLogsTest {
         false,
         100_000_000_000L,
         Map.of(ORDERS, 1L),
-        new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(), integrity));
+        new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(), integrity, List.of()));
   }
 }

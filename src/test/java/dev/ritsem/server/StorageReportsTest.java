@@ -9,6 +9,7 @@ import dev.ritsem.calls.LogDirectoryDetails;
 import dev.ritsem.calls.LogDirectoryDetails.OpenFiles;
 import dev.ritsem.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.calls.RemoteCopy;
+import dev.ritsem.calls.Restart;
 import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.calls.StorageReport;
@@ -59,6 +60,7 @@ class StorageReportsTest {
             true);
     TopicPartition tiered = new TopicPartition("t", 0);
     RemoteCopy copy = new RemoteCopy(1, 2, 300, "slow", "wait", List.of(offsets));
+    List<Restart> restarts = List.of(new Restart("scrubber", false, 7));
     RitsemCall<RitsemCalls.Empty, StorageReport> call = RitsemCalls.DESCRIBE_STORAGE;
 
     StorageReport received =
@@ -68,10 +70,12 @@ class StorageReportsTest {
                     Map.of(),
                     OpenFiles.UNKNOWN,
                     List.of(new StorageReport.Copy("t", 0, copy)),
-                    integrity)));
+                    integrity,
+                    restarts)));
 
     assertThat(received.of("/a", Set.of(), true))
-        .isEqualTo(new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(), integrity));
+        .isEqualTo(
+            new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(), integrity, restarts));
     assertThat(received.of("/b", Set.of(tiered), false))
         .isEqualTo(new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(tiered, copy)));
   }

@@ -3,13 +3,14 @@ package dev.ritsem.liveness.membership;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ritsem.akkainternal.ClusterInternals;
+import dev.ritsem.supervision.Supervised;
+import dev.ritsem.supervision.SupervisionTree;
 
 /**
  * The notice to a downed member that it was removed. Akka sends no gossip to an unreachable member,
@@ -18,12 +19,14 @@ import dev.ritsem.akkainternal.ClusterInternals;
  * the incarnation, waits in the paused node's socket, and makes its Split Brain Resolver down it.
  */
 public final class RemovalNotice {
+  private static final String NAME = "removal-notice";
+
   private RemovalNotice() {}
 
   /** Notifies each downed member that is removed from now on. */
   public static void sendToDownedMembers(ActorSystem<?> system) {
     ActorRef<MemberRemoved> notices =
-        system.systemActorOf(notifying(system), "removal-notice", Props.empty());
+        SupervisionTree.of(system).spawn(Supervised.resuming(NAME, notifying(system)), NAME);
     Cluster.get(system).subscriptions().tell(Subscribe.create(notices, MemberRemoved.class));
   }
 

@@ -7,7 +7,6 @@ import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.persistence.typed.EventRejectedException;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.SnapshotFailed;
@@ -25,6 +24,7 @@ import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quorum.QuorumStatus;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -124,22 +124,18 @@ public final class ControllerActor
       ControllerCore core,
       Supplier<List<ObserverStatus>> observers,
       CommitListener commits) {
-    // The journal rejects writes that are too large, without storing anything. Request limits
-    // should prevent that; if it happens, the actor recovers.
-    return Behaviors.supervise(
-            Behaviors.<Command>setup(
-                context ->
-                    Behaviors.withTimers(
-                        timers -> {
-                          startTimers(timers, core.periodic());
-                          watchWriter(context);
-                          return new ControllerActor(
-                              context, deployment, settings, core, observers, commits);
-                        })))
-        .onFailure(
-            EventRejectedException.class,
-            SupervisorStrategy.restartWithBackoff(
-                RESTART_DELAY_MIN, RESTART_DELAY_MAX, RESTART_DELAY_JITTER));
+    // All that matters is in the journal, so the actor recovers from any failure.
+    return Supervised.restarting(
+        "controller",
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> {
+                      startTimers(timers, core.periodic());
+                      watchWriter(context);
+                      return new ControllerActor(
+                          context, deployment, settings, core, observers, commits);
+                    })));
   }
 
   private static void watchWriter(ActorContext<Command> context) {

@@ -2,12 +2,12 @@ package dev.ritsem.metadata.publishing;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import dev.ritsem.metadata.controller.ControllerMessage;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
+import dev.ritsem.supervision.SupervisionTree;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -47,7 +47,7 @@ public final class ImageFollower {
 
   public static ImageFollower start(ActorSystem<?> system, Parts parts) {
     return new ImageFollower(
-        system.systemActorOf(ImageFollowerActor.create(parts), "image-follower", Props.empty()),
+        SupervisionTree.of(system).spawn(ImageFollowerActor.create(parts), "image-follower"),
         parts.images());
   }
 

@@ -9,6 +9,7 @@ import akka.persistence.journal.japi.AsyncWriteJournal;
 import dev.ritsem.metadata.quorum.JournalCommand.DeleteEvents;
 import dev.ritsem.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.metadata.quorum.JournalCommand.WriteEvents;
+import dev.ritsem.supervision.SupervisionTree;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class QuorumJournal extends AsyncWriteJournal {
   private final Map<String, Integer> epochs = new ConcurrentHashMap<>();
 
   public QuorumJournal() {
+    SupervisionTree.watchSelf(context());
     this.quorum = QuorumNode.of(context().system());
     this.serialization = new EventSerialization(context().system());
     this.executor = context().dispatcher();

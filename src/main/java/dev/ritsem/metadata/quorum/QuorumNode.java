@@ -12,6 +12,7 @@ import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
 import dev.ritsem.metadata.quorum.VoterDirectory.OnDamage;
 import dev.ritsem.metadata.quorum.WriterEpoch.Confirmed;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.supervision.SupervisionTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -72,10 +73,11 @@ public final class QuorumNode implements Extension {
     this.setup = QuorumSetup.of(Adapter.toClassic(system));
     this.sender = new MessageSender(system);
     this.voter =
-        system.systemActorOf(
-            QuorumVoter.create(new OpenedVoterLog(setup, sender, opened), this::nowMs),
-            VOTER,
-            DispatcherSelector.fromConfig(VOTER_DISPATCHER));
+        SupervisionTree.of(system)
+            .spawn(
+                QuorumVoter.create(new OpenedVoterLog(setup, sender, opened), this::nowMs),
+                VOTER,
+                DispatcherSelector.fromConfig(VOTER_DISPATCHER));
     WriterCore core =
         new WriterCore(
             new WriterId(setup.self(), setup.ids().nextUuid()),
@@ -84,10 +86,11 @@ public final class QuorumNode implements Extension {
             setup.random(),
             QuorumLimits.DEFAULT);
     this.writer =
-        system.systemActorOf(
-            QuorumWriter.create(core, setup.clock()),
-            WRITER,
-            DispatcherSelector.defaultDispatcher());
+        SupervisionTree.of(system)
+            .spawn(
+                QuorumWriter.create(core, setup.clock()),
+                WRITER,
+                DispatcherSelector.defaultDispatcher());
     sender.open(voter, writer);
   }
 

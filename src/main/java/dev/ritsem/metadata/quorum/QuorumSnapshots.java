@@ -10,6 +10,7 @@ import dev.ritsem.metadata.quorum.JournalCommand.DeleteSnapshots;
 import dev.ritsem.metadata.quorum.JournalCommand.SaveSnapshot;
 import dev.ritsem.metadata.quorum.JournalCommand.SnapshotKey;
 import dev.ritsem.metadata.quorum.JournalContents.Place;
+import dev.ritsem.supervision.SupervisionTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class QuorumSnapshots extends SnapshotStore {
   private final Executor executor;
 
   public QuorumSnapshots() {
+    SupervisionTree.watchSelf(context());
     this.quorum = QuorumNode.of(context().system());
     this.serialization = new EventSerialization(context().system());
     this.executor = context().dispatcher();

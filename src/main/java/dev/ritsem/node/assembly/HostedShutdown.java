@@ -102,7 +102,14 @@ final class HostedShutdown implements NodeShutdown {
    */
   @Override
   public CompletionStage<Done> kill() {
-    return end(() -> all(unbind).thenCompose(done -> all(serviceStop)));
+    return end(() -> forAWhile(unbind).thenCompose(done -> forAWhile(serviceStop)));
+  }
+
+  /** A step may wait for the very actor whose failure ends the node. */
+  private CompletionStage<Void> forAWhile(List<Step> steps) {
+    return all(steps)
+        .toCompletableFuture()
+        .completeOnTimeout(null, ACTOR_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private CompletionStage<Done> end(Supplier<CompletionStage<Void>> steps) {
@@ -170,6 +177,11 @@ final class HostedShutdown implements NodeShutdown {
               return Done.getInstance();
             })
         .toCompletableFuture();
+  }
+
+  @Override
+  public boolean hasBegun() {
+    return begun.get();
   }
 
   @Override

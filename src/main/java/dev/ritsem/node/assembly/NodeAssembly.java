@@ -5,6 +5,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
+import dev.ritsem.akkainternal.SystemActors;
 import dev.ritsem.client.transport.LocalBroker;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue;
@@ -57,6 +58,8 @@ import dev.ritsem.server.RequestServices;
 import dev.ritsem.server.SocketServer;
 import dev.ritsem.server.SocketServerSettings;
 import dev.ritsem.server.plugin.ReconfigurablePlugins;
+import dev.ritsem.supervision.Restarts;
+import dev.ritsem.supervision.SupervisionTree;
 import dev.ritsem.transport.BrokerAddress;
 import dev.ritsem.transport.EventLoops;
 import java.io.IOException;
@@ -102,6 +105,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private final Config akka;
   private final Map<String, Integer> ports;
   private final Metrics metrics;
+  private final Restarts restarts;
   private final StartObserver observer;
   private final Sources sources;
   private final Disk disk;
@@ -113,6 +117,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
    * @param akka overrides the node's own configuration of Akka
    * @param ports of listeners that were bound before, by name; others as in the settings
    * @param metrics of the node, kept over restarts
+   * @param restarts kept as well
    */
   public NodeAssembly(
       Settings settings,
@@ -120,6 +125,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       SystemResources machine,
       Map<String, Integer> ports,
       Metrics metrics,
+      Restarts restarts,
       StartObserver observer) {
     this.settings = settings;
     this.effective =
@@ -133,6 +139,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     this.disk = machine.disk();
     this.ports = Map.copyOf(ports);
     this.metrics = metrics;
+    this.restarts = restarts;
     this.observer = observer;
   }
 
@@ -163,13 +170,16 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       throw explained(failure);
     }
     SocketServer bound = server;
-    return run(
-        sockets,
-        () -> bound,
-        directories,
-        loops,
-        system,
-        new OwnSystemShutdown(system, loops, directories, OwnSystemShutdown.SYSTEM_LIMIT));
+    NodeRun run =
+        run(
+            sockets,
+            () -> bound,
+            directories,
+            loops,
+            system,
+            new OwnSystemShutdown(system, loops, directories, OwnSystemShutdown.SYSTEM_LIMIT));
+    SystemActors.ESSENTIAL.forEach(SupervisionTree.of(system)::watchAll);
+    return run;
   }
 
   private ActorSystem<?> startSystem(SocketServer server, EventLoops loops, Path firstDirectory) {
@@ -211,6 +221,9 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       ActorSystem<?> system,
       NodeShutdown shutdown) {
     BrokerId nodeId = NodeIdentity.nodeId(settings);
+    CompletableFuture<String> failed =
+        Escalation.install(system, restarts, shutdown, ClusterSettings.clustered(settings, nodeId))
+            .toCompletableFuture();
     try {
       shutdown.finished().whenComplete((done, failure) -> abort());
       SocketServer server = bound.get();
@@ -223,6 +236,11 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       // A system that was ending, because the cluster downed the node, refuses new actors.
       boolean ending = CoordinatedShutdown.get(system).getShutdownReason().isPresent();
       shutdown.run().toCompletableFuture().join();
+      if (failed.isDone()) {
+        throw new NodeStartException(
+            "The node cannot start: its actor %s has failed; see the log".formatted(failed.join()),
+            failure);
+      }
       throw ending ? new NodeEndedException() : explained(failure);
     }
   }

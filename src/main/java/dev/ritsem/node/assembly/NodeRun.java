@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A serving node, from one start to the end of its actor system. A node of a cluster has several:
- * it restarts after the cluster has downed it.
+ * A serving node, from one start to the end of its actor system. A node that restarts has several.
  *
  * @param localBroker for clients in this JVM
  * @param end stops it, and completes when it has ended

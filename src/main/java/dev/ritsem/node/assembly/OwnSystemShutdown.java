@@ -141,6 +141,11 @@ final class OwnSystemShutdown implements NodeShutdown {
   }
 
   @Override
+  public boolean hasBegun() {
+    return phases.getShutdownReason().isPresent();
+  }
+
+  @Override
   public CompletionStage<Done> finished() {
     return finished.copy();
   }

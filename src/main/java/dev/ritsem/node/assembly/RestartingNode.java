@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that restarts in the same process when the cluster has downed it: its actor system ends
- * then, and a new incarnation joins. Pauses between failed restarts double up to a bound.
+ * A node that restarts in the same process when the cluster has downed it, or an actor's failure
+ * has escalated: its actor system ends then, and a new incarnation starts. Pauses between failed
+ * restarts double up to a bound.
  *
  * <p>The first start is not repeated when it fails, because its settings may be wrong.
  */
@@ -146,14 +147,14 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
   // Any failure of a restart leads to another attempt.
   @SuppressWarnings("IllegalCatch")
   private @Nullable NodeRun startOnce(Map<String, Integer> ports) {
-    NodeStart start = starts.apply(ports);
-    synchronized (this) {
-      if (stopRequested.isDone()) {
-        return null;
-      }
-      starting = start;
-    }
     try {
+      NodeStart start = starts.apply(ports);
+      synchronized (this) {
+        if (stopRequested.isDone()) {
+          return null;
+        }
+        starting = start;
+      }
       NodeRun run = start.run();
       synchronized (this) {
         current = run;
@@ -188,7 +189,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
     }
     current = null;
     if (!stopRequested.isDone()) {
-      logger.warn("The cluster has downed this node; restarting it");
+      logger.warn("This node has failed or was removed from the cluster; restarting it");
     }
   }
 

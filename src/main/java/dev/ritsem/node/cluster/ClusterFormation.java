@@ -5,7 +5,6 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -25,6 +24,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ControlMessage;
 import dev.ritsem.node.cluster.FormationCore.Decision;
+import dev.ritsem.supervision.SupervisionTree;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -171,7 +171,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
    */
   public static CompletionStage<Done> start(ActorSystem<?> system, Parts parts) {
     CompletableFuture<Done> joined = new CompletableFuture<>();
-    system.systemActorOf(create(parts, joined), NAME, Props.empty());
+    SupervisionTree.of(system).spawn(create(parts, joined), NAME);
     return joined;
   }
 
@@ -232,7 +232,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       ClusterRefusedException refused = answer.refused();
       logger.error(refused.getMessage());
       joined.completeExceptionally(refused);
-      return Behaviors.stopped();
+      return end();
     }
     core.onAnswer(nowMs(), answer.from(), answer.vote(), answer.sentMs());
     return act();
@@ -279,6 +279,11 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   private Behavior<Command> leave() {
     cluster.manager().tell(new Down(cluster.selfMember().address()));
+    return end();
+  }
+
+  private Behavior<Command> end() {
+    SupervisionTree.of(getContext().getSystem()).release(getContext().getSelf());
     return Behaviors.stopped();
   }
 
@@ -321,7 +326,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     MemberStatus status = cluster.selfMember().status();
     if (isLeaving(status) && (seenAsMember || !status.equals(MemberStatus.removed()))) {
       // The node has left the cluster and must restart to join again.
-      return Behaviors.stopped();
+      return end();
     }
     seenAsMember = seenAsMember || !isLeaving(status);
     Decision decision = core.decide(nowMs(), view(), clusterId());

@@ -3,10 +3,11 @@ package dev.ritsem.node.cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.replication.hosting.LogDirectoryFailed;
+import dev.ritsem.supervision.Supervised;
+import dev.ritsem.supervision.SupervisionTree;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,22 +31,24 @@ final class DiskWatch {
    */
   static void start(ActorSystem<?> system, Path metadataDirectory, Runnable leave) {
     ActorRef<LogDirectoryFailed> watch =
-        system.systemActorOf(create(metadataDirectory, leave), "disk-watch", Props.empty());
+        SupervisionTree.of(system).spawn(create(metadataDirectory, leave), "disk-watch");
     system.eventStream().tell(new EventStream.Subscribe<>(LogDirectoryFailed.class, watch));
   }
 
   private static Behavior<LogDirectoryFailed> create(Path metadataDirectory, Runnable leave) {
-    return Behaviors.receiveMessage(
-        failed -> {
-          if (!failed.last() && !failed.directory().equals(metadataDirectory)) {
-            return Behaviors.same();
-          }
-          logger.error(
-              "Log directory {} failed: handing over all leaderships and leaving the cluster; repair the"
-                  + " disk and restart the node",
-              failed.directory());
-          leave.run();
-          return Behaviors.ignore();
-        });
+    return Supervised.resuming(
+        "disk-watch",
+        Behaviors.receiveMessage(
+            failed -> {
+              if (!failed.last() && !failed.directory().equals(metadataDirectory)) {
+                return Behaviors.same();
+              }
+              logger.error(
+                  "Log directory {} failed: handing over all leaderships and leaving the cluster; repair the"
+                      + " disk and restart the node",
+                  failed.directory());
+              leave.run();
+              return Behaviors.ignore();
+            }));
   }
 }

@@ -3,7 +3,6 @@ package dev.ritsem.node.cluster;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.log.directory.LogDirectories;
@@ -38,6 +37,7 @@ import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.SocketServer;
+import dev.ritsem.supervision.SupervisionTree;
 import dev.ritsem.tier.config.TierSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,21 +103,21 @@ public final class StandaloneControl implements NodeControl {
             .withPolicies(policies);
     this.system = system;
     this.actor =
-        system.systemActorOf(
-            ControllerActor.create(
-                new ControllerDeployment(
-                    clusterId,
-                    isFormatted,
-                    nodeId,
-                    QuorumNode.JOURNAL_PLUGIN_ID,
-                    QuorumNode.SNAPSHOT_PLUGIN_ID,
-                    () -> Optional.of(firstMetadata.events())),
-                controllerSettings,
-                core,
-                List::of,
-                CommitListener.publishingTo(images)),
-            "controller",
-            Props.empty());
+        SupervisionTree.of(system)
+            .spawn(
+                ControllerActor.create(
+                    new ControllerDeployment(
+                        clusterId,
+                        isFormatted,
+                        nodeId,
+                        QuorumNode.JOURNAL_PLUGIN_ID,
+                        QuorumNode.SNAPSHOT_PLUGIN_ID,
+                        () -> Optional.of(firstMetadata.events())),
+                    controllerSettings,
+                    core,
+                    List::of,
+                    CommitListener.publishingTo(images)),
+                "controller");
     this.controller = new ControllerProxy(actor, system, images);
   }
 

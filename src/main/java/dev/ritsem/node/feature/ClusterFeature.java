@@ -23,6 +23,7 @@ import dev.ritsem.server.handler.topic.AlterReplicaLogDirsHandler;
 import dev.ritsem.server.handler.topic.DescribeLogDirsHandler;
 import dev.ritsem.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.server.handler.topic.ListPartitionReassignmentsHandler;
+import dev.ritsem.supervision.SupervisionTree;
 import dev.ritsem.tier.config.TierSettings;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ public final class ClusterFeature implements Feature {
             NodeIdentity.logDirectories(node.settings()),
             node.replicas(),
             node.images(),
+            SupervisionTree.of(node.system()).restarts(),
             TierSettings.isEnabled(node.settings()),
             node.clock());
     node.handlers()

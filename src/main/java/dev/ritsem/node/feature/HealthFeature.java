@@ -8,6 +8,8 @@ import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.service.NodeProbes;
+import dev.ritsem.supervision.Restarts;
+import dev.ritsem.supervision.SupervisionTree;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,11 @@ public final class HealthFeature implements Feature {
         .gauge(
             MetricName.of("kafka.server", "KafkaServer", "Value").tagged("name", "BrokerState"),
             () -> state);
+    node.metrics().add(new RestartMetrics(restartsOf(node), node.clock()));
+  }
+
+  private static Restarts restartsOf(NodeContext node) {
+    return SupervisionTree.of(node.system()).restarts();
   }
 
   @Override
@@ -68,7 +75,13 @@ public final class HealthFeature implements Feature {
   /** What only a restart repairs. */
   private static CompletionStage<List<String>> faults(NodeContext node) {
     List<String> failed =
-        failedDirectories(NodeIdentity.logDirectories(node.settings()), node.replicas()::isOffline);
+        new ArrayList<>(
+            failedDirectories(
+                NodeIdentity.logDirectories(node.settings()), node.replicas()::isOffline));
+    restartsOf(node)
+        .keepsFailing()
+        .ifPresent(
+            actor -> failed.add("the actor %s fails again after each restart".formatted(actor)));
     return stoppedLoops(node)
         .thenApply(stopped -> Stream.concat(stopped.stream(), failed.stream()).toList());
   }

@@ -1,7 +1,6 @@
 package dev.ritsem.node.feature;
 
 import akka.actor.typed.Behavior;
-import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -13,6 +12,7 @@ import dev.ritsem.metadata.history.HistoryRecorder;
 import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
 
@@ -62,7 +62,7 @@ final class HistoryActor extends AbstractBehavior<HistoryActor.Command> {
             context ->
                 Behaviors.withTimers(
                     timers -> new HistoryActor(context, timers, recorder, images, controller)));
-    return Behaviors.supervise(actor).onFailure(SupervisorStrategy.restart());
+    return Supervised.restarting("history", actor);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.ritsem.node.feature;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Props;
 import dev.ritsem.metadata.history.HistoryRecorder;
+import dev.ritsem.supervision.SupervisionTree;
 
 /** The history of the cluster's changes, which the node with the controller records. */
 public final class HistoryFeature implements Feature {
@@ -12,11 +12,8 @@ public final class HistoryFeature implements Feature {
         new HistoryRecorder(
             node.nodeId(), node.clock(), node.configuration().effective().dynamic());
     ActorRef<HistoryActor.Command> actor =
-        node.system()
-            .systemActorOf(
-                HistoryActor.create(recorder, node.images(), node.controller()),
-                "history",
-                Props.empty());
+        SupervisionTree.of(node.system())
+            .spawn(HistoryActor.create(recorder, node.images(), node.controller()), "history");
     var subscription =
         node.images().subscribe(image -> actor.tell(new HistoryActor.Published(image)));
     node.shutdown().onEnd(subscription::cancel);

@@ -88,7 +88,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
     timers.startTimerWithFixedDelay(new ScanDue(), SCAN_INTERVAL);
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because only this actor knows which comparisons are due. */
   static Behavior<Command> create(
       SelfHealing.Parts parts, ActorRef<ReplicaComparisons.Command> comparisons) {
     return Behaviors.setup(

@@ -9,6 +9,7 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicaComparer;
 import dev.ritsem.replication.peer.DigestRequest;
+import dev.ritsem.supervision.Supervised;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -26,11 +27,12 @@ final class BrokerComparer implements ReplicaComparer {
   BrokerComparer(
       ActorContext<?> supervisor, SelfHealing.Parts parts, Consumer<TopicIdPartition> onComputed) {
     this.parts = parts;
-    this.digests = supervisor.spawn(DigestWorkers.create(parts, onComputed), "digests");
-    this.comparisons = supervisor.spawn(ReplicaComparisons.create(parts, this), "comparisons");
+    this.digests = Supervised.child(supervisor, DigestWorkers.create(parts, onComputed), "digests");
+    this.comparisons =
+        Supervised.child(supervisor, ReplicaComparisons.create(parts, this), "comparisons");
     this.background =
-        supervisor.spawn(
-            BackgroundComparisons.create(parts, comparisons), "background-comparisons");
+        Supervised.child(
+            supervisor, BackgroundComparisons.create(parts, comparisons), "background-comparisons");
   }
 
   @Override
@@ -68,8 +70,8 @@ final class BrokerComparer implements ReplicaComparer {
   }
 
   void stop(ActorContext<?> supervisor) {
-    supervisor.stop(background);
-    supervisor.stop(comparisons);
-    supervisor.stop(digests);
+    Supervised.stop(supervisor, background);
+    Supervised.stop(supervisor, comparisons);
+    Supervised.stop(supervisor, digests);
   }
 }

@@ -92,7 +92,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     this.onComputed = onComputed;
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because its readings keep logs from being compacted. */
   static Behavior<Command> create(SelfHealing.Parts parts, Consumer<TopicIdPartition> onComputed) {
     return Behaviors.setup(context -> new DigestWorkers(context, parts, onComputed));
   }

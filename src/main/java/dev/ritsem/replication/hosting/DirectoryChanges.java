@@ -9,6 +9,7 @@ import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
 import dev.ritsem.replication.hosting.ReplicaSupervisor.CopyInPlace;
 import dev.ritsem.replication.hosting.ReplicaSupervisor.CopyReady;
+import dev.ritsem.supervision.Supervised;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +49,7 @@ final class DirectoryChanges {
     this.registry = registry;
     this.offline = offline;
     this.blockingIo = parts.blockingIo();
-    this.moves = supervisor.spawn(ReplicaMoves.create(parts), "moves");
+    this.moves = Supervised.child(supervisor, ReplicaMoves.create(parts), "moves");
   }
 
   /** Whether the replica must not be started, because it is opened again soon. */

@@ -3,7 +3,6 @@ package dev.ritsem.replication.hosting;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogSettings;
@@ -37,6 +36,7 @@ import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.IsrCandidates;
 import dev.ritsem.replication.role.IsrRules;
 import dev.ritsem.replication.role.LeaderReplica;
+import dev.ritsem.supervision.SupervisionTree;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -139,45 +139,45 @@ public final class LocalReplicas implements Replicas {
     LocalJournalSetup.repairsOf(system)
         .reportTo(() -> registry.repairMetrics().journalRepaired(parts.clock().nowMs()));
     ActorRef<IsrProposals.Command> proposals =
-        system.systemActorOf(
-            IsrProposals.create(parts.controller(), parts.self(), parts.brokerEpoch()),
-            "isr-proposals",
-            Props.empty());
+        SupervisionTree.of(system)
+            .spawn(
+                IsrProposals.create(parts.controller(), parts.self(), parts.brokerEpoch()),
+                "isr-proposals");
     IsrWatch isrWatch = new IsrWatch(proposals);
     parts.lease().onLapse(isrWatch::checkNow);
     LogDirectoryPlacement placement = placement(parts, blockingIo);
     ActorRef<ReplicaSupervisor.Command> supervisor =
-        system.systemActorOf(
-            ReplicaSupervisor.create(
-                new ReplicaSupervisor.Parts(
-                    parts.self(),
-                    parts.settings(),
-                    placement,
-                    registry,
-                    parts.host(),
-                    parts.brokerEpoch(),
-                    parts.lease(),
-                    parts.controller(),
-                    listener -> node(parts, isrWatch, blockingIo, listener),
-                    parts.salts(),
-                    blockingIo,
-                    parts.eventLoops(),
-                    ready)),
-            "replicas",
-            Props.empty());
+        SupervisionTree.of(system)
+            .spawn(
+                ReplicaSupervisor.create(
+                    new ReplicaSupervisor.Parts(
+                        parts.self(),
+                        parts.settings(),
+                        placement,
+                        registry,
+                        parts.host(),
+                        parts.brokerEpoch(),
+                        parts.lease(),
+                        parts.controller(),
+                        listener -> node(parts, isrWatch, blockingIo, listener),
+                        parts.salts(),
+                        blockingIo,
+                        parts.eventLoops(),
+                        ready)),
+                "replicas");
     return new LocalReplicas(
         registry,
         supervisor,
         proposals,
-        system.systemActorOf(
-            RequestedVerifications.create(
-                registry,
-                parts.images()::current,
-                parts.clock(),
-                blockingIo,
-                request -> supervisor.tell(new ReplicaSupervisor.CompareReplicas(request))),
-            "verifications",
-            Props.empty()),
+        SupervisionTree.of(system)
+            .spawn(
+                RequestedVerifications.create(
+                    registry,
+                    parts.images()::current,
+                    parts.clock(),
+                    blockingIo,
+                    request -> supervisor.tell(new ReplicaSupervisor.CompareReplicas(request))),
+                "verifications"),
         ready,
         placement.directories(),
         parts.offlineDirectories(),

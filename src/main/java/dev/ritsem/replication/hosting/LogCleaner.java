@@ -117,7 +117,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     scheduleScan();
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because its compactions may be half done. */
   static Behavior<Command> create(Parts parts) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new LogCleaner(context, timers, parts)));

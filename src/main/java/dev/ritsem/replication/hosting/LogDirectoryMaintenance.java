@@ -17,6 +17,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.hosting.ReplicaDirectory.Checkpoint;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -101,7 +102,8 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     this.parts = parts;
     this.timers = timers;
     this.cleaner =
-        context.spawn(
+        Supervised.child(
+            context,
             LogCleaner.create(
                 new LogCleaner.Parts(
                     parts.settings(),
@@ -119,7 +121,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
         Work.REMOVAL);
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because it may still be writing a checkpoint. */
   static Behavior<Command> create(Parts parts) {
     return Behaviors.setup(
         context ->
@@ -147,6 +149,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     timers.cancelAll();
     due.clear();
     CompletableFuture<Done> stopped = new CompletableFuture<>();
+    getContext().unwatch(cleaner);
     cleaner.tell(new LogCleaner.Stop(stopped));
     getContext().pipeToSelf(stopped, (done, fault) -> new CleanerStopped());
     return this;

@@ -78,7 +78,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
         new LogWorkers(context, parts.blockingIo(), parts.clock(), () -> Double.MAX_VALUE);
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because its repairs may be half done. */
   static Behavior<Command> create(SelfHealing.Parts parts) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new LogRepairs(context, timers, parts)));

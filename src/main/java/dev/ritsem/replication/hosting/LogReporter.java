@@ -79,7 +79,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
     this.parts = parts;
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because only this actor knows what it has reported. */
   static Behavior<Command> create(SelfHealing.Parts parts) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new LogReporter(context, timers, parts)));

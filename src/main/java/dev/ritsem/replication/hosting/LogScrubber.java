@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -60,11 +61,12 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     scheduleTick();
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
   static Behavior<Command> create(SelfHealing.Parts parts, BrokerComparer comparer) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new LogScrubber(context, timers, parts, comparer)));
+    return Supervised.restarting(
+        "scrubber",
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(timers -> new LogScrubber(context, timers, parts, comparer))));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.ritsem.replication.hosting;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -9,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.LogWork;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,20 +56,31 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   private @Nullable LogWork resting;
   private boolean cancelled;
 
-  private LogWorker(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+  /** The work, once nothing runs on it any more; empty if it needs no abandoning. */
+  private CompletionStage<? extends Optional<? extends LogWork>> unfinished;
+
+  private LogWorker(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Parts parts,
+      CompletionStage<? extends Optional<? extends LogWork>> begun) {
     super(context);
+    this.unfinished = begun;
     this.timers = timers;
     this.parts = parts;
   }
 
   static <W extends LogWork> Behavior<Command> create(
       Parts parts, CompletionStage<Optional<W>> begun) {
-    return Behaviors.setup(
-        context -> {
-          context.pipeToSelf(
-              begun, (work, fault) -> new Begun(work == null ? null : work.orElse(null), fault));
-          return Behaviors.withTimers(timers -> new LogWorker(context, timers, parts));
-        });
+    return Supervised.replaceable(
+        "log-worker",
+        Behaviors.setup(
+            context -> {
+              context.pipeToSelf(
+                  begun,
+                  (work, fault) -> new Begun(work == null ? null : work.orElse(null), fault));
+              return Behaviors.withTimers(timers -> new LogWorker(context, timers, parts, begun));
+            }));
   }
 
   @Override
@@ -78,6 +91,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
         .onMessage(Stepped.class, this::onStepped)
         .onMessage(Cancel.class, this::onCancel)
         .onMessage(Ended.class, this::onEnded)
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
@@ -95,10 +109,10 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     if (cancelled) {
       return abandon(work, null);
     }
-    getContext()
-        .pipeToSelf(
-            CompletableFuture.supplyAsync(work::step, parts.blockingIo()).thenCompose(this::commit),
-            (step, fault) -> new Stepped(work, step, fault));
+    CompletionStage<LogWork.Step> stepped =
+        CompletableFuture.supplyAsync(work::step, parts.blockingIo()).thenCompose(this::commit);
+    unfinished = stepped.handle((step, fault) -> Optional.of(work));
+    getContext().pipeToSelf(stepped, (step, fault) -> new Stepped(work, step, fault));
     return this;
   }
 
@@ -142,19 +156,36 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   }
 
   private Behavior<Command> abandon(LogWork work, @Nullable Throwable cause) {
+    CompletionStage<Void> abandoned = CompletableFuture.runAsync(work::abandon, parts.blockingIo());
+    unfinished = abandoned.thenApply(nothing -> Optional.empty());
     getContext()
         .pipeToSelf(
-            CompletableFuture.runAsync(work::abandon, parts.blockingIo()),
+            abandoned,
             (nothing, fault) -> new Ended(/* done= */ false, cause == null ? fault : cause));
     return this;
   }
 
   private Behavior<Command> onEnded(Ended ended) {
-    if (ended.fault() == null) {
-      parts.done().complete(ended.done());
-    } else {
-      parts.done().completeExceptionally(ended.fault());
-    }
+    end(ended.done(), ended.fault());
     return Behaviors.stopped();
+  }
+
+  /** After a failure of this actor, or a stop of its parent, the work counts as cancelled. */
+  private Behavior<Command> onPostStop() {
+    if (!parts.done().isDone()) {
+      CompletionStage<Void> unused =
+          unfinished
+              .thenAcceptAsync(work -> work.ifPresent(LogWork::abandon), parts.blockingIo())
+              .whenComplete((nothing, fault) -> end(/* done= */ false, fault));
+    }
+    return this;
+  }
+
+  private void end(boolean done, @Nullable Throwable fault) {
+    if (fault == null) {
+      parts.done().complete(done);
+    } else {
+      parts.done().completeExceptionally(fault);
+    }
   }
 }

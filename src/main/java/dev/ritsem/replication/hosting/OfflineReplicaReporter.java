@@ -85,7 +85,7 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
     this.brokerEpoch = brokerEpoch;
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because only this actor knows what it has reported. */
   static Behavior<Command> create(Controller controller, BrokerId self, LongSupplier brokerEpoch) {
     return Behaviors.setup(
         context ->

@@ -23,6 +23,7 @@ import dev.ritsem.replication.peer.DigestRequest;
 import dev.ritsem.replication.peer.DigestRequest.Occasion;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -135,11 +136,14 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       PartitionHandle replica,
       ComparisonCore core,
       CompletableFuture<Result> result) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new ReplicaComparison(context, timers, parts, local, replica, core, result)));
+    return Supervised.replaceable(
+        "comparison",
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers ->
+                        new ReplicaComparison(
+                            context, timers, parts, local, replica, core, result))));
   }
 
   @Override

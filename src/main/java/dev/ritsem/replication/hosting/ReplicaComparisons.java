@@ -93,7 +93,7 @@ final class ReplicaComparisons extends AbstractBehavior<ReplicaComparisons.Comma
     this.local = local;
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  /** A failure restarts the node, because others wait for its results. */
   static Behavior<Command> create(SelfHealing.Parts parts, ReplicaComparer local) {
     return Behaviors.setup(
         context ->

@@ -19,6 +19,7 @@ import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.RepairMetrics;
+import dev.ritsem.supervision.Supervised;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,10 +113,13 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
    */
   static Behavior<Command> create(
       SelfHealing.Parts parts, PartitionHandle replica, Log log, CompletableFuture<Void> ended) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new ReplicaRepair(context, timers, parts, replica, log, ended).begin()));
+    return Supervised.replaceable(
+        "repair",
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers ->
+                        new ReplicaRepair(context, timers, parts, replica, log, ended).begin())));
   }
 
   @Override

@@ -34,6 +34,7 @@ import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
 import dev.ritsem.replication.ReplicaListener;
 import dev.ritsem.replication.hosting.DirectoryProbes.Fault;
+import dev.ritsem.supervision.Supervised;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -193,7 +194,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.replicas = new HostedReplicas(context, parts, node);
     this.healing = new SelfHealing(context, parts, node, image::get);
     this.directoryMaintenance =
-        context.spawn(
+        Supervised.child(
+            context,
             LogDirectoryMaintenance.create(
                 new LogDirectoryMaintenance.Parts(
                     parts.settings(),
@@ -211,7 +213,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             context,
             parts.self(),
             parts.blockingIo(),
-            context.spawn(
+            Supervised.child(
+                context,
                 OfflineReplicaReporter.create(
                     parts.controller(), parts.self(), parts.brokerEpoch()),
                 "offline-replicas"));
@@ -236,7 +239,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
   }
 
-  /** Not restarted: without it no replica follows the metadata, so the node must not go on. */
+  /** A failure restarts the node: only a start finds out what state the logs are in. */
   static Behavior<Command> create(Parts parts) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new ReplicaSupervisor(context, timers, parts)));
@@ -568,6 +571,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     CompletableFuture<Done> done = shutdown;
     if (done != null && !closingDirectories && replicas.isEmpty() && directoryChanges.isEmpty()) {
       closingDirectories = true;
+      getContext().unwatch(directoryMaintenance);
       directoryMaintenance.tell(new LogDirectoryMaintenance.Close(closedCleanly, done));
     }
   }

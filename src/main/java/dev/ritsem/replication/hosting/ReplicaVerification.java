@@ -16,6 +16,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.IdleReplica;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -98,8 +99,11 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   }
 
   static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new ReplicaVerification(context, timers, parts)));
+    return Supervised.replaceable(
+        "verification",
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(timers -> new ReplicaVerification(context, timers, parts))));
   }
 
   @Override

@@ -28,6 +28,7 @@ import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.Role;
 import dev.ritsem.replication.hosting.ReplicaVerification.Result;
 import dev.ritsem.replication.peer.DigestRequest;
+import dev.ritsem.supervision.Supervised;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,27 +130,33 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
     this.sinceMs = clock.nowMs();
   }
 
-  /** An exception in this actor is a broken invariant, so it is not restarted. */
   static Behavior<Command> create(
       ReplicaRegistry registry,
       Supplier<ClusterImage> image,
       Clock clock,
       Executor blockingIo,
       Consumer<ReplicaComparisons.Request> comparer) {
-    return Behaviors.setup(
-        context ->
-            new RequestedVerifications(context, registry, image, clock, blockingIo, comparer));
+    return Supervised.restarting(
+        "verifications",
+        Behaviors.setup(
+            context ->
+                new RequestedVerifications(context, registry, image, clock, blockingIo, comparer)));
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Request.class, this::onRequest)
-        .onMessage(LocalVerified.class, this::onLocalVerified)
-        .onMessage(RemoteVerified.class, this::onRemoteVerified)
-        .onMessage(Compared.class, this::onCompared)
+        .onMessage(LocalVerified.class, step -> isRunning(step.check()), this::onLocalVerified)
+        .onMessage(RemoteVerified.class, step -> isRunning(step.check()), this::onRemoteVerified)
+        .onMessage(Compared.class, step -> isRunning(step.check()), this::onCompared)
         .onMessage(Close.class, message -> onClose())
         .build();
+  }
+
+  /** False for a check from before a restart of this actor. */
+  private boolean isRunning(Check check) {
+    return check.equals(waiting.peek());
   }
 
   private Behavior<Command> onRequest(Request request) {

@@ -15,6 +15,7 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
 import dev.ritsem.replication.peer.PeerLinks;
+import dev.ritsem.supervision.Supervised;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -103,11 +104,11 @@ final class SelfHealing {
             host.salts(),
             host.blockingIo());
     this.supervisor = supervisor;
-    this.reporter = supervisor.spawn(LogReporter.create(parts), "log-reports");
-    this.repairs = supervisor.spawn(LogRepairs.create(parts), "repairs");
+    this.reporter = Supervised.child(supervisor, LogReporter.create(parts), "log-reports");
+    this.repairs = Supervised.child(supervisor, LogRepairs.create(parts), "repairs");
     this.comparer =
         new BrokerComparer(supervisor, parts, id -> repairs.tell(new LogRepairs.Check(id)));
-    this.scrubber = supervisor.spawn(LogScrubber.create(parts, comparer), "scrubber");
+    this.scrubber = Supervised.child(supervisor, LogScrubber.create(parts, comparer), "scrubber");
   }
 
   BrokerComparer comparer() {
@@ -126,9 +127,9 @@ final class SelfHealing {
   /** The next start finds the damage again, and removes the files of unfinished repairs. */
   void stop() {
     stopped = true;
-    supervisor.stop(scrubber);
-    supervisor.stop(reporter);
-    supervisor.stop(repairs);
+    Supervised.stop(supervisor, scrubber);
+    Supervised.stop(supervisor, reporter);
+    Supervised.stop(supervisor, repairs);
     comparer.stop(supervisor);
   }
 }

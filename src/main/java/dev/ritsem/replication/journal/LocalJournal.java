@@ -14,6 +14,7 @@ import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.quorum.EventSerialization;
 import dev.ritsem.replication.journal.JournalEntry.Event;
 import dev.ritsem.replication.journal.JournalStore.StoredEvent;
+import dev.ritsem.supervision.SupervisionTree;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
@@ -88,6 +89,7 @@ public class LocalJournal extends AsyncWriteJournal {
    * @param config the plugin's section: {@code segment-bytes} and {@code mark-lost-events}
    */
   public LocalJournal(Config config) {
+    SupervisionTree.watchSelf(context());
     LocalJournalSetup setup = LocalJournalSetup.of(context().system());
     setup.started(self());
     this.serialization = new EventSerialization(context().system());

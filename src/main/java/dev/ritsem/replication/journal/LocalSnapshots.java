@@ -13,6 +13,7 @@ import akka.persistence.snapshot.japi.SnapshotStore;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.supervision.SupervisionTree;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class LocalSnapshots extends SnapshotStore {
   private record Drop(Predicate<String> isOver) implements NoSerializationVerificationNeeded {}
 
   public LocalSnapshots() {
+    SupervisionTree.watchSelf(context());
     LocalJournalSetup setup = LocalJournalSetup.of(context().system());
     setup.started(self());
     this.serialization = SerializationExtension.get(context().system());

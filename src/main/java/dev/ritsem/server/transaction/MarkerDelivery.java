@@ -3,7 +3,6 @@ package dev.ritsem.server.transaction;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -18,6 +17,7 @@ import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.transaction.BrokerBatches.Batch;
 import dev.ritsem.server.transaction.MarkerCore.Marker;
 import dev.ritsem.server.transaction.MarkerCore.Steps;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -88,11 +88,10 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
 
   /** Resumes after a fault: markers that wait must not be lost. */
   static Behavior<Command> create(Parts parts) {
-    return Behaviors.supervise(
-            Behaviors.<Command>setup(
-                context ->
-                    Behaviors.withTimers(timers -> new MarkerDelivery(context, timers, parts))))
-        .onFailure(SupervisorStrategy.resume());
+    return Supervised.resuming(
+        "transaction-markers",
+        Behaviors.setup(
+            context -> Behaviors.withTimers(timers -> new MarkerDelivery(context, timers, parts))));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.supervision.SupervisionTree;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,11 +39,13 @@ public final class WriteTxnMarkersSender implements MarkerSender {
       Clock clock,
       DispatcherSelector dispatcher) {
     this.actor =
-        system.systemActorOf(
-            MarkerDelivery.create(
-                new MarkerDelivery.Parts(images, brokers, this::written, committedVersion, clock)),
-            "transaction-markers",
-            dispatcher);
+        SupervisionTree.of(system)
+            .spawn(
+                MarkerDelivery.create(
+                    new MarkerDelivery.Parts(
+                        images, brokers, this::written, committedVersion, clock)),
+                "transaction-markers",
+                dispatcher);
   }
 
   /** Sets the coordinator that is notified; it needs this object itself, so it comes later. */

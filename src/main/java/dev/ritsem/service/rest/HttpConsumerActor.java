@@ -12,6 +12,7 @@ import dev.ritsem.browse.PolledGroupMember.Next;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.rest.ConsumerCall.Reply;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -58,10 +59,12 @@ final class HttpConsumerActor extends AbstractBehavior<HttpConsumerActor.Command
    * @param threads run the operations, which decode records and ask the authorizer
    */
   static Behavior<Command> create(ConsumerRequests requests, Executor threads) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new HttpConsumerActor(context, timers, requests, threads)));
+    return Supervised.replaceable(
+        "http-consumer",
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> new HttpConsumerActor(context, timers, requests, threads))));
   }
 
   private HttpConsumerActor(

@@ -16,6 +16,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.rest.ConsumerCall.Reply;
+import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -89,8 +90,10 @@ final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
   private @Nullable ActorRef<Done> stopping;
 
   static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new HttpConsumers(context, timers, parts)));
+    return Supervised.restarting(
+        "http-consumers",
+        Behaviors.setup(
+            context -> Behaviors.withTimers(timers -> new HttpConsumers(context, timers, parts))));
   }
 
   private HttpConsumers(
@@ -107,7 +110,7 @@ final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
         .onMessage(Request.class, this::onRequest)
         .onMessage(Unused.class, this::onUnused)
         .onMessage(Stop.class, this::onStop)
-        .onSignal(Terminated.class, ended -> stopIfEmpty())
+        .onSignal(Terminated.class, this::onTerminated)
         .build();
   }
 
@@ -181,6 +184,16 @@ final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
     stopping = stop.replyTo();
     List.copyOf(consumers.keySet())
         .forEach(key -> close(key, getContext().getSystem().ignoreRef()));
+    return stopIfEmpty();
+  }
+
+  /** The owner of a consumer that has failed is told that it is unknown, and creates another. */
+  private Behavior<Command> onTerminated(Terminated ended) {
+    for (Map.Entry<Key, Entry> consumer : Map.copyOf(consumers).entrySet()) {
+      if (consumer.getValue().actor().equals(ended.getRef())) {
+        close(consumer.getKey(), getContext().getSystem().ignoreRef());
+      }
+    }
     return stopIfEmpty();
   }
 

@@ -3,13 +3,13 @@ package dev.ritsem.service.rest;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.model.Lazy;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.rest.ConsumerCall.Reply;
+import dev.ritsem.supervision.SupervisionTree;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,8 +35,7 @@ final class LocalConsumers {
     this.parts = parts;
     this.parent =
         new Lazy<>(
-            () ->
-                system.systemActorOf(HttpConsumers.create(parts), "http-consumers", Props.empty()));
+            () -> SupervisionTree.of(system).spawn(HttpConsumers.create(parts), "http-consumers"));
   }
 
   /** Answers a request. Errors are responses, too. */

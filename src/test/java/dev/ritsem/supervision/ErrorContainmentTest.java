@@ -1,4 +1,4 @@
-package dev.ritsem.replication.dispatch;
+package dev.ritsem.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.replication.TestLoops;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.testing.TestActors;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -53,8 +54,7 @@ class ErrorContainmentTest {
           ActorRef<Error> child =
               context.spawn(
                   ErrorContainment.of(
-                      Error.class,
-                      Behaviors.receiveMessage(
+                      Behaviors.<Error>receiveMessage(
                           error -> {
                             throw error;
                           })),

@@ -1,0 +1,91 @@
+package dev.ritsem.node;
+
+import akka.actor.ActorRef;
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.ConfigFactory;
+import dev.ritsem.node.feature.Feature;
+import dev.ritsem.node.feature.NodeContext;
+import dev.ritsem.supervision.Restarts;
+import dev.ritsem.supervision.SupervisionTree;
+import dev.ritsem.testing.RunningActors;
+import dev.ritsem.testkit.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** An embedded node whose actors a test can see, over all its restarts. */
+final class ObservedNode implements StartObserver, Feature {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  private final int httpPort = FreePorts.next();
+  private final AtomicInteger runs = new AtomicInteger();
+  private final CompletableFuture<RitsemNode> node;
+  private volatile @Nullable ActorSystem<?> system;
+
+  ObservedNode(Path data, Map<String, String> more) {
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("log.dirs", data.toString());
+    settings.put("listeners", "PLAINTEXT://127.0.0.1:" + FreePorts.next());
+    settings.put("ritsem.http.address", "127.0.0.1:" + httpPort);
+    settings.put("ritsem.rest.port", "0");
+    settings.put("ritsem.registry.port", "0");
+    this.node =
+        RitsemNode.start(
+                NodeSettings.of(settings), ConfigFactory.empty(), SystemResources.REAL, this)
+            .toCompletableFuture();
+  }
+
+  @Override
+  public void start(NodeContext context) {}
+
+  @Override
+  public void startServed(NodeContext context) {
+    system = context.system();
+    runs.incrementAndGet();
+  }
+
+  /** Waits for the first start. */
+  RitsemNode node() {
+    return node.join();
+  }
+
+  /** How often the node has begun to serve. */
+  int runs() {
+    return runs.get();
+  }
+
+  Restarts restarts() {
+    return SupervisionTree.of(Objects.requireNonNull(system)).restarts();
+  }
+
+  List<ActorRef> actors() {
+    return RunningActors.of(Objects.requireNonNull(system));
+  }
+
+  Optional<ActorRef> actor(String kind) {
+    return actors().stream().filter(one -> RunningActors.kindOf(one).equals(kind)).findFirst();
+  }
+
+  HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    return send(request(path));
+  }
+
+  HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path));
+  }
+
+  HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+}

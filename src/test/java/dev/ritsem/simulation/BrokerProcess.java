@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import akka.Done;
+import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import dev.ritsem.log.directory.LogDirectoryException;
@@ -12,13 +13,21 @@ import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quorum.QuorumSetup;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.supervision.Restarts;
+import dev.ritsem.supervision.SupervisionTree;
+import dev.ritsem.testing.RunningActors;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +41,12 @@ final class BrokerProcess {
 
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(2);
   private static final int RESTART_MS = 500;
+
+  /**
+   * The simulation's own actors, and one whose end cannot be replayed; see {@link #afterAction}.
+   */
+  private static final Set<String> NOT_FAILED =
+      Set.of("singleton", "proxy", "eventstream", "node-guardian");
 
   private final Cluster cluster;
   private final Machine machine;
@@ -47,6 +62,11 @@ final class BrokerProcess {
 
   private boolean registered;
   private boolean stopping;
+
+  /** Whether an actor was made to fail. Otherwise each failure is a bug. */
+  private boolean isFailing;
+
+  private final Restarts restarts;
 
   /**
    * @param outdated the first image that the broker receives; null for the controller's
@@ -68,6 +88,8 @@ final class BrokerProcess {
                 machine.clock(),
                 cluster.ids(),
                 cluster.random()));
+    this.restarts = new Restarts(machine.clock());
+    SupervisionTree.of(system).reportTo(restarts, this::onActorStopped);
     this.control = new ControlPlane(this, outdated);
     QuorumNode.start(system)
         .opened()
@@ -96,7 +118,7 @@ final class BrokerProcess {
                             .actorSelection(path)
                             .tell(
                                 cluster.mutation().delivered(there, message),
-                                akka.actor.ActorRef.noSender())));
+                                ActorRef.noSender())));
   }
 
   private void startBroker() {
@@ -123,6 +145,50 @@ final class BrokerProcess {
                 exit(failure);
               }
             });
+  }
+
+  /** Chooses a kind first, so that the many replicas do not crowd out the others. */
+  void failAnyActor() {
+    Map<String, List<ActorRef>> kinds =
+        RunningActors.of(system).stream()
+            .filter(
+                actor ->
+                    RunningActors.isTyped(actor)
+                        && !NOT_FAILED.contains(RunningActors.kindOf(actor)))
+            .collect(
+                Collectors.groupingBy(RunningActors::kindOf, TreeMap::new, Collectors.toList()));
+    if (!kinds.isEmpty()) {
+      List<ActorRef> actors =
+          List.copyOf(kinds.values()).get(cluster.random().nextInt(kinds.size()));
+      ActorRef actor = actors.get(cluster.random().nextInt(actors.size()));
+      cluster
+          .trace()
+          .fault("broker %s fails in %s".formatted(machine.id(), RunningActors.kindOf(actor)));
+      isFailing = true;
+      RunningActors.fail(actor);
+    }
+  }
+
+  /** As in a real node, the other actors go on for a moment. */
+  private void onActorStopped(String actor) {
+    if (!isFailing) {
+      fail("has lost its actor " + actor);
+    }
+    int life = machine.life();
+    cluster
+        .scheduler()
+        .afterMs(
+            cluster.random().nextInt(RESTART_MS),
+            () -> {
+              if (machine.life() == life) {
+                restart();
+              }
+            });
+  }
+
+  private void restart() {
+    cluster.kill(machine.id());
+    cluster.scheduler().afterMs(RESTART_MS, () -> cluster.start(machine.id()));
   }
 
   /** A node whose start fails ends, and its supervisor starts it again. */
@@ -210,8 +276,15 @@ final class BrokerProcess {
     if (broker != null) {
       broker.afterAction();
     }
+    if (!isFailing && restarts.actorCount() > 0) {
+      fail("has a failed actor: " + restarts.recent());
+    }
     while (!checks.isEmpty()) {
       checks.removeFirst().run();
+    }
+    // A stopping actor unwatches others in the order of their ids, which Akka draws at random.
+    if (isFailing && RunningActors.isStoppingTree(system)) {
+      restart();
     }
   }
 }

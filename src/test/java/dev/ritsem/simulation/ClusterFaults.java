@@ -95,6 +95,7 @@ final class ClusterFaults {
       case OLD_IMAGE ->
           end(victim, faults.contains(Fault.POWER_LOSS) ? Fault.POWER_LOSS : Fault.KILL, () -> {});
       case OUTAGE -> outage();
+      case FAILED_ACTOR -> cluster.inProcess(victim, BrokerProcess::failAnyActor);
       case PAUSE -> standStill(victim);
       case NETWORK_CUT -> cut(victim);
       case NO_FILE_HANDLES -> exhaustHandles(victim);

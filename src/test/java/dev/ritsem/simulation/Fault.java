@@ -10,6 +10,8 @@ enum Fault {
   /** All processes end at about the same time, each in one of the ways above. */
   OUTAGE,
   PAUSE,
+  /** One of the actors throws an exception. */
+  FAILED_ACTOR,
   NETWORK_CUT,
   /**
    * A broker restarts with an earlier image, as from a deposed controller, and may stop again

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import dev.ritsem.simulation.invariant.Invariant;
+import dev.ritsem.testing.RunningActors.InjectedFailure;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ConcurrentModificationException;
@@ -72,8 +73,10 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
     }
   }
 
+  /** A persistent actor is made to fail with a message of the wrong type. */
   private static boolean isBug(Throwable failure) {
-    return BUGS.stream().anyMatch(type -> type.isInstance(failure));
+    return BUGS.stream().anyMatch(type -> type.isInstance(failure))
+        && !String.valueOf(failure.getMessage()).contains(InjectedFailure.class.getName());
   }
 
   /** A voter fails only if its disk does. */

@@ -24,7 +24,9 @@ public final class SharedBudget<K> {
   /** Guarded by this, like all below. */
   private long used;
 
-  private long claims;
+  /** Numbers claims and owners, the oldest lowest. A sorted set drops what compares as equal. */
+  private long numbers;
+
   private final Map<K, Owner> owners = new HashMap<>();
   private final TreeSet<Owner> largestOwners =
       new TreeSet<>(
@@ -33,7 +35,7 @@ public final class SharedBudget<K> {
 
   private final class Owner {
     private final K key;
-    private final long number = claims;
+    private final long number = ++numbers;
     private long amount;
 
     /**
@@ -55,7 +57,7 @@ public final class SharedBudget<K> {
     private final Runnable onLost;
 
     /** Guarded by the budget, like all below. */
-    private final long number = ++claims;
+    private final long number = ++numbers;
 
     private K owner;
     private long amount;

@@ -3,8 +3,16 @@ package dev.ritsem.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedBudgetTest {
   private final SharedBudget<String> budget = new SharedBudget<>(100);
@@ -33,6 +41,61 @@ class SharedBudgetTest {
     claim("late", 20, "later");
 
     assertThat(lost).containsExactly("first", "second");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void whateverHappensOnlyALargestOwnerLosesAndOnlyIfNecessary(int seed) {
+    Random random = new Random(seed);
+    List<Held> model = new ArrayList<>();
+    for (int step = 0; step < 5_000; step++) {
+      String owner = "owner " + random.nextInt(12);
+      // Few amounts, so that many owners are equal.
+      int amount = 5 * random.nextInt(3);
+      Held held = model.isEmpty() ? null : model.get(random.nextInt(model.size()));
+      int action = random.nextInt(5);
+      if (held == null || action < 2) {
+        Held added = new Held(owner, amount);
+        model.add(added);
+        added.claim = budget.claim(owner, amount, () -> lose(added, model));
+      } else if (action == 2) {
+        held.amount += amount;
+        held.claim().add(amount);
+      } else if (action == 3) {
+        held.owner = owner;
+        held.claim().moveTo(owner);
+      } else {
+        model.remove(held);
+        held.claim().release();
+      }
+      assertThat(budget.used())
+          .isEqualTo(model.stream().mapToLong(one -> one.amount).sum())
+          .isLessThanOrEqualTo(100);
+    }
+  }
+
+  private static void lose(Held lost, List<Held> model) {
+    Map<String, Long> sums =
+        model.stream().collect(Collectors.toMap(one -> one.owner, one -> one.amount, Long::sum));
+    assertThat(sums.values().stream().mapToLong(sum -> sum).sum()).isGreaterThan(100);
+    assertThat(sums.get(lost.owner)).isEqualTo(Collections.max(sums.values()));
+    assertThat(model.remove(lost)).isTrue();
+  }
+
+  /** A claim as the model knows it. */
+  private static final class Held {
+    String owner;
+    long amount;
+    SharedBudget<String>.@Nullable Claim claim;
+
+    Held(String owner, long amount) {
+      this.owner = owner;
+      this.amount = amount;
+    }
+
+    SharedBudget<String>.Claim claim() {
+      return Objects.requireNonNull(claim);
+    }
   }
 
   @Test

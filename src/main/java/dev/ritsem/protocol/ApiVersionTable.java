@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollect
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The API versions that a node serves: all stable versions of Kafka 4.4. Other requests are
+ * The API versions that a node serves: up to the {@link ImplementedVersions}. Other requests are
  * rejected.
  */
 public final class ApiVersionTable {
@@ -33,7 +33,8 @@ public final class ApiVersionTable {
   public static ApiVersionTable of(Collection<ApiKeys> served) {
     Map<ApiKeys, VersionRange> ranges = new EnumMap<>(ApiKeys.class);
     for (ApiKeys api : served) {
-      ranges.put(api, new VersionRange(api.oldestVersion(), api.latestVersion(false)));
+      ranges.put(
+          api, new VersionRange(api.oldestVersion(), (short) ImplementedVersions.highest(api)));
     }
     return new ApiVersionTable(ranges);
   }

@@ -29,25 +29,39 @@ public final class UserLimit {
   }
 
   /**
-   * Called before {@link #add}, when the user can still get a response.
+   * Refuses early what {@link #add} would refuse now, while the user can still get a status.
    *
    * @throws HttpException if the user or this node has as many as allowed
    */
   public void checkRoom(String user) {
-    long own = held.heldBy(user);
-    if (own >= ofUserMax || held.total() >= max) {
-      throw HttpException.tooManyRequests(
-          own >= ofUserMax
-              ? "the per-user limit of %,d %s on this node has been reached; close some or let them finish"
-                  .formatted(ofUserMax, what)
-              : "this node has reached its limit of %,d %s; try another node".formatted(max, what),
-          RETRY_S);
+    if (held.heldBy(user) >= ofUserMax || held.total() >= max) {
+      throw refusal(user);
     }
   }
 
-  /** One has begun. */
+  /**
+   * Counts one more.
+   *
+   * @throws HttpException if the user or this node has as many as allowed
+   */
   public void add(String user) {
-    held.acquire(user, 1);
+    add(user, 1);
+  }
+
+  private void add(String user, int amount) {
+    long beyond = amount - 1L;
+    if (!held.tryAcquire(user, amount, max + beyond, ofUserMax + beyond)) {
+      throw refusal(user);
+    }
+  }
+
+  private HttpException refusal(String user) {
+    return HttpException.tooManyRequests(
+        held.heldBy(user) >= ofUserMax
+            ? "the per-user limit of %,d %s on this node has been reached; close some or let them finish"
+                .formatted(ofUserMax, what)
+            : "this node has reached its limit of %,d %s; try another node".formatted(max, what),
+        RETRY_S);
   }
 
   /** One has ended. */
@@ -62,8 +76,7 @@ public final class UserLimit {
    *     too much already
    */
   public <T> CompletionStage<T> during(String user, int amount, Supplier<CompletionStage<T>> work) {
-    checkRoom(user);
-    held.acquire(user, amount);
+    add(user, amount);
     return CompletableFuture.completedFuture(user)
         .thenCompose(begun -> work.get())
         .whenComplete((done, failure) -> held.release(user, amount));

@@ -8,6 +8,17 @@ import org.junit.jupiter.api.Test;
 
 class UserLimitTest {
   @Test
+  void requestsThatHaveAllFoundRoomDoNotAllGetIt() {
+    UserLimit limit = new UserLimit("event streams", 3, 1);
+    limit.checkRoom("ada");
+    limit.checkRoom("ada");
+
+    limit.add("ada");
+
+    assertThatThrownBy(() -> limit.add("ada")).hasMessageContaining("per-user limit of 1");
+  }
+
+  @Test
   void aUserWithTooManyStreamsGetsNoMore() {
     UserLimit limit = new UserLimit("event streams", 3, 2);
     limit.add("ada");

@@ -114,7 +114,14 @@ final class FollowPaths {
         new TopicFollower.Client(
             () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
             bytes -> quotas.read(call.access(), bytes));
-    streams.add(call.owner());
+    try {
+      streams.add(call.owner());
+    } catch (HttpException overtaken) {
+      // Other requests have taken the room while this one looked up its offsets.
+      sendFault(stream, overtaken);
+      stream.end();
+      return;
+    }
     UniqueKillSwitch end =
         new TopicFollower(topic, client, reader, newRecords, position, system)
             .events()
@@ -144,16 +151,15 @@ final class FollowPaths {
             Sink.onComplete(
                 result -> {
                   if (result.isFailure() && !stream.isClosed()) {
-                    stream.send(
-                        "fault",
-                        HttpReply.jsonBytes(
-                            Map.of(
-                                "error",
-                                String.valueOf(
-                                    HttpException.logged(result.failed().get()).getMessage()))));
+                    sendFault(stream, result.failed().get());
                   }
                   stream.end();
                 }));
+  }
+
+  private static void sendFault(EventStream stream, Throwable fault) {
+    String message = String.valueOf(HttpException.logged(fault).getMessage());
+    stream.send("fault", HttpReply.jsonBytes(Map.of("error", message)));
   }
 
   /** Where to begin: behind the last event that the client has received, or as it wants. */

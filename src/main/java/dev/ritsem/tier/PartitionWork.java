@@ -255,7 +255,7 @@ final class PartitionWork {
     if (tiered.awaitsListing(sources.clock().nowMs())) {
       delay.because(
           "the remote segment metadata does not list the last upload",
-          "Check the plugin in remote.log.metadata.manager.class.name");
+          "Run 'ritsem health __remote_log_metadata'");
     } else if (undecided.isPresent()) {
       delay.because(
           "a transaction has been open since offset " + undecided.getAsLong(),

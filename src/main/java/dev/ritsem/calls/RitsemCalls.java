@@ -37,10 +37,6 @@ public final class RitsemCalls {
   public static final RitsemCall<Empty, TrafficReport> DESCRIBE_TRAFFIC =
       new RitsemCall<>("DescribeTraffic", 0, DESCRIBE_CONFIGS, Empty.class, TrafficReport.class);
 
-  /** How much of its machine's processors the broker uses. */
-  public static final RitsemCall<Empty, CpuReport> DESCRIBE_CPU =
-      new RitsemCall<>("DescribeCpu", 0, DESCRIBE_CONFIGS, Empty.class, CpuReport.class);
-
   /** The clients that are connected to the broker. */
   public static final RitsemCall<Empty, ClientsReport> DESCRIBE_CLIENTS =
       new RitsemCall<>("DescribeClients", 0, DESCRIBE_CONFIGS, Empty.class, ClientsReport.class);
@@ -96,13 +92,6 @@ public final class RitsemCalls {
     /** The bytes per second of one partition. */
     public record Entry(TopicPartition partition, Traffic traffic) {}
   }
-
-  /**
-   * The response of {@link #DESCRIBE_CPU}.
-   *
-   * @param percent of all processors, as the mean of the last one to two minutes
-   */
-  public record CpuReport(double percent) {}
 
   /** One entry for each client, with the sum of its connections. */
   public record ClientsReport(List<ClientUsage> clients) {}

@@ -56,22 +56,6 @@ public final class Balancing {
     return cluster.callAny(RitsemCalls.CONTROL_BALANCER, command).thenAccept(empty -> {});
   }
 
-  /**
-   * How much of its machine's processors each running broker uses, in percent. Those that do not
-   * respond soon are left out.
-   */
-  public CompletionStage<Map<BrokerId, Double>> processorUse(ClusterState state) {
-    return ClusterReader.merged(
-        state.brokers().values().stream()
-            .filter(ClusterState.Broker::up)
-            .map(
-                broker ->
-                    cluster
-                        .callOne(broker.id(), RitsemCalls.DESCRIBE_CPU, new RitsemCalls.Empty())
-                        .thenApply(cpu -> Map.of(new BrokerId(broker.id()), cpu.percent())))
-            .toList());
-  }
-
   /** Reads the loads of running brokers, as the user of this broker. */
   public CompletionStage<MeasuredLoads> measure(Collection<BrokerId> brokers) {
     Map<BrokerId, String> missing = new ConcurrentHashMap<>();

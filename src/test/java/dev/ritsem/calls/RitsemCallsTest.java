@@ -109,8 +109,8 @@ class RitsemCallsTest {
 
   @Test
   void aLargeRequestIsRefused() {
-    node.add(RitsemCalls.DESCRIBE_CPU, empty -> new RitsemCalls.CpuReport(1));
-    String request = "RITSEM DescribeCpu 0\n{}";
+    node.add(RitsemCalls.DESCRIBE_CLIENTS, empty -> new RitsemCalls.ClientsReport(List.of()));
+    String request = "RITSEM DescribeClients 0\n{}";
 
     assertThat(send(request).errorCode()).isZero();
     assertThat(send(request + " ".repeat(RitsemCall.REQUEST_BYTES_MAX)).errorCode())
@@ -119,13 +119,13 @@ class RitsemCallsTest {
 
   @Test
   void anUnknownVersionAndAnOlderNodeAreUnsupported() {
-    node.add(RitsemCalls.DESCRIBE_CPU, empty -> new RitsemCalls.CpuReport(1));
+    node.add(RitsemCalls.DESCRIBE_CLIENTS, empty -> new RitsemCalls.ClientsReport(List.of()));
 
     for (EnvelopeResponseData response :
         List.of(
-            send("RITSEM DescribeCpu 1\n{}"),
+            send("RITSEM DescribeClients 1\n{}"),
             new EnvelopeResponseData().setErrorCode(ErrorCode.INVALID_REQUEST.code()))) {
-      assertThatThrownBy(() -> RitsemCalls.DESCRIBE_CPU.result(response))
+      assertThatThrownBy(() -> RitsemCalls.DESCRIBE_CLIENTS.result(response))
           .isInstanceOf(UnsupportedVersionException.class);
     }
   }

@@ -29,7 +29,6 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.server.PartitionTraffic;
-import dev.ritsem.server.ProcessorUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,9 +74,6 @@ public final class BalanceFeature implements Feature {
         .calls()
         .add(RitsemCalls.BALANCE_STATUS, empty -> BalanceReport.of(created.status, created.hot))
         .add(RitsemCalls.DESCRIBE_TRAFFIC, empty -> created.traffic.report())
-        .add(
-            RitsemCalls.DESCRIBE_CPU,
-            empty -> new RitsemCalls.CpuReport(created.processors.percent()))
         .addAsync(
             RitsemCalls.PLAN_BALANCE,
             (request, caller) ->
@@ -111,7 +107,6 @@ public final class BalanceFeature implements Feature {
     private final Executor thread = IdleThreads.of("ritsem-balancer", 1);
     private final BalancerCore core;
     private final PartitionTraffic traffic;
-    private final ProcessorUse processors;
     private final BalanceReports reports = new BalanceReports();
     private final List<MetricTable<?>> tables =
         List.of(
@@ -138,7 +133,6 @@ public final class BalanceFeature implements Feature {
       this.cluster =
           new Balancing(new ClusterReader(node.cluster().brokers(), node.nodeId(), thread));
       this.traffic = new PartitionTraffic(node.replicas());
-      this.processors = ProcessorUse.ofThisProcess(node.clock());
       this.core = new BalancerCore(node.machine().sources().random());
     }
 
@@ -150,7 +144,6 @@ public final class BalanceFeature implements Feature {
     /** Called by the thread every minute. */
     void takeSamples() {
       traffic.sample(now());
-      processors.sample();
       findHotPartitions();
     }
 

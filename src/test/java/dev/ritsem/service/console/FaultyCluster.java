@@ -322,7 +322,6 @@ public final class FaultyCluster implements BrokerClient {
         .add(
             RitsemCalls.DESCRIBE_CLIENTS,
             empty -> new RitsemCalls.ClientsReport(ClientConnection.usageOf(List.of(client))))
-        .add(RitsemCalls.DESCRIBE_CPU, empty -> new RitsemCalls.CpuReport(0))
         .add(RitsemCalls.DESCRIBE_TRAFFIC, empty -> new RitsemCalls.TrafficReport(List.of()))
         .add(RitsemCalls.BALANCE_STATUS, empty -> NO_BALANCER)
         .add(RitsemCalls.PLAN_BALANCE, request -> NO_BALANCER);

@@ -47,6 +47,7 @@ class ArchitectureTest {
   @ArchTest static final ArchTests actor_protocols = ArchTests.in(ActorProtocolRules.class);
   @ArchTest static final ArchTests features = ArchTests.in(FeatureRules.class);
   @ArchTest static final ArchTests concurrency = ArchTests.in(ConcurrencyRules.class);
+  @ArchTest static final ArchTests failures = ArchTests.in(FailureRules.class);
   @ArchTest static final ArchTests removal = ArchTests.in(RemovalRules.class);
 
   @ArchTest

@@ -322,6 +322,7 @@ final class StateMachineCore<
     try {
       answer.run();
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       logger.error("Failed to send a response", e);
     }
   }

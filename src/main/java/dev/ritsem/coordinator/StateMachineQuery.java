@@ -1,6 +1,7 @@
 package dev.ritsem.coordinator;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ final class StateMachineQuery<M, T> {
         found.add(result);
       }
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       // The query is code of another component: its exception must not stop the state machine.
       logger.error("A state machine query failed", e);
     }

@@ -1,5 +1,6 @@
 package dev.ritsem.http;
 
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.model.SharedBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -50,7 +51,13 @@ final class ChannelEventStream implements EventStream {
   /** Starts to send. On the event loop. */
   void begin(HttpReply.Events events) {
     ScheduledFuture<?> checks =
-        channel.eventLoop().scheduleWithFixedDelay(this::check, CHECK_S, CHECK_S, TimeUnit.SECONDS);
+        channel
+            .eventLoop()
+            .scheduleWithFixedDelay(
+                PeriodicTask.of("check an event stream", this::check),
+                CHECK_S,
+                CHECK_S,
+                TimeUnit.SECONDS);
     channel
         .closeFuture()
         .addListener(

@@ -2,10 +2,12 @@ package dev.ritsem.http;
 
 import dev.ritsem.http.HttpReply.Document;
 import dev.ritsem.model.FairExecutor;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.SharedBudget;
 import dev.ritsem.security.access.RequestAccess;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -147,11 +149,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** The bytes make no sense, or the connection broke: there is no one to answer. */
+  /** There is no one to answer. Only a fault that the client cannot have caused is an error. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException)) {
-      log.debug("closing the HTTP connection of {}", context.channel().remoteAddress(), cause);
+    HeapExhaustion.report(cause);
+    if (cause instanceof CodecException) {
+      log.debug("Closing the HTTP connection of {}", context.channel().remoteAddress(), cause);
+    } else if (!(cause instanceof IOException)) {
+      log.error("Failed to serve {} over HTTP", context.channel().remoteAddress(), cause);
     }
     close(context);
   }
@@ -218,7 +223,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               : answer(context, request, visitor);
       var unused =
           reply.whenCompleteAsync(
-              (answered, failure) -> respond(context, responder, answered, failure, visitor),
+              (answered, failure) -> {
+                try {
+                  respond(context, responder, answered, failure, visitor);
+                } catch (RuntimeException | Error fault) {
+                  exceptionCaught(context, fault);
+                }
+              },
               context.executor());
     } catch (HttpException fault) {
       responder.send(fault.document());

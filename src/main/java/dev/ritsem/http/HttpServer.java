@@ -3,6 +3,7 @@ package dev.ritsem.http;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.model.SharedBudget;
 import dev.ritsem.transport.BindFaults;
 import dev.ritsem.transport.ClosingIoHandler;
@@ -160,7 +161,10 @@ public final class HttpServer {
     if (login.encrypts()) {
       var unused =
           loop.scheduleWithFixedDelay(
-              login::reloadKeys, KEY_CHECK_MS, KEY_CHECK_MS, TimeUnit.MILLISECONDS);
+              PeriodicTask.of("reload the HTTP keys", login::reloadKeys),
+              KEY_CHECK_MS,
+              KEY_CHECK_MS,
+              TimeUnit.MILLISECONDS);
     }
     return Optional.of(announce((InetSocketAddress) bound.channel().localAddress()));
   }

@@ -21,9 +21,9 @@ public final class HeapExhaustion {
    * Passes an error that a task has caught to the program's default handler if the heap is full.
    * The program decides whether it ends.
    */
-  public static void report(Throwable error) {
+  public static void report(@Nullable Throwable error) {
     UncaughtExceptionHandler program = Thread.getDefaultUncaughtExceptionHandler();
-    if (program != null && isCauseOf(error)) {
+    if (program != null && error != null && isCauseOf(error)) {
       program.uncaughtException(Thread.currentThread(), error);
     }
   }

@@ -1,6 +1,7 @@
 package dev.ritsem.registryclient;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.schema.ParsedSchema;
 import dev.ritsem.schema.SchemaCache;
 import java.io.FileNotFoundException;
@@ -128,6 +129,7 @@ final class KnownSchemas {
     } catch (FileNotFoundException e) {
       finish(List.of(id), failed(reason(e), false));
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       finish(List.of(id), failed("the schema cannot be used: " + reason(e), false));
     } catch (IOException | InterruptedException e) {
       // The others would wait for the same.

@@ -13,6 +13,7 @@ import dev.ritsem.log.Log;
 import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.LogTasks.Task;
 import dev.ritsem.replication.PartitionCommand.Maintenance;
@@ -549,6 +550,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
 
   /** Ends all service after a fault; the log is not touched again. */
   void fail(String what, @Nullable Throwable fault) {
+    HeapExhaustion.report(fault);
     goOffline(ErrorCode.KAFKA_STORAGE_ERROR, "The log is offline");
     parts.parent().tell(new PartitionReplica.LogFailed(what, fault));
   }

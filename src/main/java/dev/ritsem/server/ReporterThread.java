@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import dev.ritsem.metrics.MetricName;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.IdleThreads;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -107,6 +108,7 @@ final class ReporterThread {
     try {
       step.run();
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       ended = true;
       log.error("The metrics reporter {} failed and is disabled until the node restarts", name, e);
     }
@@ -117,6 +119,7 @@ final class ReporterThread {
     try {
       change.run();
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       if (!hasFailed) {
         hasFailed = true;
         log.warn(

@@ -9,6 +9,7 @@ import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.security.ListenerSecurity;
 import dev.ritsem.security.ScramCredentials;
 import java.util.HashMap;
@@ -66,14 +67,16 @@ final class SecuredListeners implements AutoCloseable {
     ScheduledExecutorService executor = IdleThreads.scheduled("ritsem-security", THREADS);
     ScheduledFuture<?> unused =
         executor.scheduleWithFixedDelay(
-            () ->
-                byName
-                    .values()
-                    .forEach(
-                        security -> {
-                          security.reloadKeys();
-                          security.warnOfExpiry(clock.nowMs());
-                        }),
+            PeriodicTask.of(
+                "reload the TLS keys",
+                () ->
+                    byName
+                        .values()
+                        .forEach(
+                            security -> {
+                              security.reloadKeys();
+                              security.warnOfExpiry(clock.nowMs());
+                            })),
             KEY_CHECK_MS,
             KEY_CHECK_MS,
             TimeUnit.MILLISECONDS);

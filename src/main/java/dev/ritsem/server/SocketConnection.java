@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import dev.ritsem.model.ClientNames;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.SharedBudget;
 import dev.ritsem.protocol.MalformedRequestException;
 import dev.ritsem.protocol.RequestDecoder;
@@ -496,6 +497,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         bytesOut += answered.write(response, connection.sender());
       }
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       if (response != null) {
         WireRecords.releaseAll(response);
       }

@@ -4,6 +4,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.model.SharedBudget;
 import dev.ritsem.security.ScramCredentials;
 import dev.ritsem.server.ConnectionCounters.Event;
@@ -275,7 +276,10 @@ public final class SocketServer {
     for (EventLoop loop : loops.executors()) {
       sweeps.add(
           loop.scheduleWithFixedDelay(
-              () -> sweep(loop), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS));
+              PeriodicTask.of("close idle connections", () -> sweep(loop)),
+              SWEEP_MS,
+              SWEEP_MS,
+              TimeUnit.MILLISECONDS));
     }
     for (int i = 0; i < acceptors.size(); i++) {
       log.info(

@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerState;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.tier.RemoteBatches.Aborted;
 import dev.ritsem.tier.TierMetrics.Event;
@@ -264,6 +265,7 @@ final class RemoteReader {
       underWay.remove(wanted, download);
       download.complete(null);
     } catch (Throwable failure) {
+      HeapExhaustion.report(failure);
       metrics.count(topic, Event.FETCH_ERRORS, 1);
       report(topic, failure);
       download.completeExceptionally(failure);

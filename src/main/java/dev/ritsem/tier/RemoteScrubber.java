@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.RemoteLog.Verification;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.util.HashMap;
@@ -169,6 +170,7 @@ final class RemoteScrubber {
     try {
       result.complete(verifyAll(log));
     } catch (Throwable failure) {
+      HeapExhaustion.report(failure);
       result.completeExceptionally(failure);
     }
   }

@@ -4,6 +4,7 @@ import dev.ritsem.log.LogRead;
 import dev.ritsem.log.TimestampAndOffset;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.FairExecutor;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -100,6 +101,7 @@ final class RemoteTimeSearches {
     try {
       search.complete(first(search, segments, timestampMs, fromOffset));
     } catch (Throwable e) {
+      HeapExhaustion.report(e);
       search.completeExceptionally(
           new WireException(
               ErrorCode.UNKNOWN_SERVER_ERROR, "The remote storage failed: " + e.getMessage()));

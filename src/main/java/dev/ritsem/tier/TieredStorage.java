@@ -8,6 +8,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicIdPartition;
@@ -194,7 +195,10 @@ public final class TieredStorage {
     ScheduledExecutorService timer = threads.timer();
     var unused =
         timer.scheduleWithFixedDelay(
-            this::checkSafely, 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            PeriodicTask.of("check for segments to upload", this::check),
+            0,
+            CHECK_INTERVAL_MS,
+            TimeUnit.MILLISECONDS);
   }
 
   /** Ends all work; uploads are interrupted, and repeated by the next leader. Blocks briefly. */
@@ -221,16 +225,6 @@ public final class TieredStorage {
       plugin.close();
     } catch (IOException e) {
       logger.warn("{} could not be closed", plugin.getClass().getName(), e);
-    }
-  }
-
-  // An exception would end the timer.
-  @SuppressWarnings("IllegalCatch")
-  private void checkSafely() {
-    try {
-      check();
-    } catch (RuntimeException e) {
-      logger.error("Cannot check for segments to upload; retrying in {} ms", CHECK_INTERVAL_MS, e);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.transport;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.HeapExhaustion;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -388,6 +389,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     } catch (FrameAssembler.FrameLengthException e) {
       close(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       close("the connection failed: " + e);
     }
   }

@@ -23,6 +23,7 @@ import dev.ritsem.metadata.quorum.ObserverStatus;
 import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quorum.QuorumStatus;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.WireException;
 import dev.ritsem.supervision.Supervised;
 import java.time.Duration;
@@ -374,6 +375,7 @@ public final class ControllerActor
           ? Effect().reply(ask.replyTo(), rejection(ask, e.error(), e.getMessage(), image))
           : askPolicies(ask, verdicts);
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       String request = ask.request().getClass().getSimpleName();
       context.getLog().error("{} failed; nothing was changed", request, e);
       String where = "See the controller's log for the cause.";

@@ -3,6 +3,7 @@ package dev.ritsem.node.cluster;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.config.Settings;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.security.BrokerLogin;
 import dev.ritsem.security.TlsKeys;
@@ -48,7 +49,7 @@ final class InterBrokerSecurity {
             .scheduleWithFixedDelay(
                 KEY_CHECK,
                 KEY_CHECK,
-                keys::reload,
+                PeriodicTask.of("reload the TLS keys", keys::reload),
                 system.dispatchers().lookup(ActorDispatchers.BLOCKING_IO));
     system.registerOnTermination(keys::close);
   }

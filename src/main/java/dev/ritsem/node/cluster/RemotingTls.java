@@ -14,6 +14,7 @@ import dev.ritsem.akkainternal.RemotingInternals;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.security.NodeCertificates;
 import dev.ritsem.security.TlsKeys;
 import dev.ritsem.server.FirstBytes;
@@ -178,9 +179,11 @@ public final class RemotingTls implements SSLEngineProvider {
                       .scheduleWithFixedDelay(
                           CONNECTIONS_LIMIT,
                           CONNECTIONS_LIMIT,
-                          () ->
-                              RemotingInternals.tlsConnections(classic)
-                                  .tell(PoisonPill.getInstance(), ActorRef.noSender()),
+                          PeriodicTask.of(
+                              "close the TLS connections",
+                              () ->
+                                  RemotingInternals.tlsConnections(classic)
+                                      .tell(PoisonPill.getInstance(), ActorRef.noSender())),
                           classic.dispatcher());
               return CompletableFuture.completedFuture(Done.getInstance());
             });

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.ControllerMetrics;
 import dev.ritsem.metrics.DiskTraffic;
 import dev.ritsem.metrics.JmxMetrics;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.DiskSpaceMetrics;
@@ -104,7 +105,8 @@ public final class MetricsFeature implements Feature {
             .scheduleWithFixedDelay(
                 FIRST,
                 INTERVAL,
-                () -> node.blockingIo().execute(() -> sample(node)),
+                PeriodicTask.of(
+                    "sample the metrics", () -> node.blockingIo().execute(() -> sample(node))),
                 node.system().executionContext());
     node.shutdown()
         .onUnbind(

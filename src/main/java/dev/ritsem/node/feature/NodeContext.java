@@ -17,6 +17,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.Timers;
 import dev.ritsem.replication.Replicas;
@@ -138,7 +139,11 @@ public record NodeContext(
     Cancellable timer =
         system
             .scheduler()
-            .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
+            .scheduleWithFixedDelay(
+                interval,
+                interval,
+                PeriodicTask.of("run a periodic task", task),
+                system.executionContext());
     shutdown.onEnd(timer::cancel);
   }
 

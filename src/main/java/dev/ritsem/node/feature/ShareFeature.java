@@ -19,6 +19,7 @@ import dev.ritsem.coordinator.share.ShareStateFormat;
 import dev.ritsem.coordinator.share.ShareStateMachine;
 import dev.ritsem.coordinator.share.ShareStatePruning;
 import dev.ritsem.coordinator.share.ShareStateRequest;
+import dev.ritsem.model.PeriodicTask;
 import dev.ritsem.record.Compression;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.server.delivery.DeadLetterTopics;
@@ -84,8 +85,14 @@ public final class ShareFeature implements Feature {
             .scheduleWithFixedDelay(
                 pruneInterval,
                 pruneInterval,
-                new ShareStatePruning(
-                    states, states::storedIn, node.replicas(), stateMetrics, node.blockingIo()),
+                PeriodicTask.of(
+                    "prune the share group state",
+                    new ShareStatePruning(
+                        states,
+                        states::storedIn,
+                        node.replicas(),
+                        stateMetrics,
+                        node.blockingIo())),
                 node.system().executionContext());
     node.shutdown()
         .onUnbind(

@@ -1,6 +1,7 @@
 package dev.ritsem.replication.hosting;
 
 import dev.ritsem.log.Log;
+import dev.ritsem.model.HeapExhaustion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -56,6 +57,7 @@ final class TruncationCheckpoints {
       write.accept(round.stream().map(Waiting::log).toList());
       round.forEach(one -> one.written().complete(null));
     } catch (RuntimeException | Error failure) {
+      HeapExhaustion.report(failure);
       round.forEach(one -> one.written().completeExceptionally(failure));
     }
   }

@@ -10,6 +10,7 @@ import dev.ritsem.log.directory.LogDirectories.Owner;
 import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
@@ -211,6 +212,7 @@ public final class FollowerReplica implements ReplicaRole {
       try {
         apply(response);
       } catch (RuntimeException | Error fault) {
+        HeapExhaustion.report(fault);
         if (fault instanceof WireException refusal
             && refusal.error() == ErrorCode.CORRUPT_MESSAGE) {
           // Damaged on the way, or on the leader's disk. This log is unchanged.

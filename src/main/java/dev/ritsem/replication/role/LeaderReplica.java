@@ -14,6 +14,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.FileFaults;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.WireException;
@@ -235,6 +236,7 @@ public final class LeaderReplica implements ReplicaRole {
       refuse(first, listener, error, refusal.getMessage());
       return;
     } catch (RuntimeException | Error fault) {
+      HeapExhaustion.report(fault);
       refuse(first, listener, ErrorCode.KAFKA_STORAGE_ERROR, "The append failed");
       if (fault instanceof LogIoException && FileFaults.isPassing(fault)) {
         // The log is unchanged, and the producer sends the batch again.
@@ -335,6 +337,7 @@ public final class LeaderReplica implements ReplicaRole {
     try {
       listener.accept(result);
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       logger.error("An append listener failed on {}", result, e);
     }
   }

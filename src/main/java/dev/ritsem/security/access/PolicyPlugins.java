@@ -8,6 +8,7 @@ import dev.ritsem.metadata.controller.PolicyCheck;
 import dev.ritsem.metadata.controller.PolicyCheck.ConfigCheck;
 import dev.ritsem.metadata.controller.PolicyCheck.NewTopicCheck;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.model.WireException;
 import java.time.Duration;
@@ -170,6 +171,7 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
     } catch (ConfigException e) {
       return refusal(ErrorCode.INVALID_CONFIG, e.getMessage());
     } catch (Throwable e) {
+      HeapExhaustion.report(e);
       ApiError error = ApiError.fromThrowable(e);
       if (error.error() == Errors.UNKNOWN_SERVER_ERROR) {
         logger.error("A policy failed for {}", check, e);

@@ -1,6 +1,7 @@
 package dev.ritsem.server.handler;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.server.Reply;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -70,6 +71,7 @@ public final class CoordinatorReply<R, T> implements dev.ritsem.coordinator.Resp
     try {
       made = form.apply(value);
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       log.error("Failed to convert a coordinator response; closing the connection", e);
       client.closeConnection("the request failed: " + e);
       return;

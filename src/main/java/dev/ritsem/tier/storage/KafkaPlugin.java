@@ -4,6 +4,7 @@ import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.HeapExhaustion;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
@@ -122,6 +123,7 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
     } catch (RemoteStorageException e) {
       throw e;
     } catch (Throwable e) {
+      HeapExhaustion.report(e);
       throw new RemoteStorageException(plugin.getClass().getName() + " failed: " + e, e);
     }
   }

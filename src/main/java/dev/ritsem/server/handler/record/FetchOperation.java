@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
@@ -278,6 +279,7 @@ final class FetchOperation implements Runnable {
       log.warn("Failed to read {}", wanted.key(), e);
       fail(part, ErrorCode.KAFKA_STORAGE_ERROR, wanted.key());
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       log.error("Failed to read {}", wanted.key(), e);
       fail(part, ErrorCode.UNKNOWN_SERVER_ERROR, wanted.key());
     }

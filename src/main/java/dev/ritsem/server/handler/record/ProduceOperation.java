@@ -4,6 +4,7 @@ import dev.ritsem.calls.KeySequences;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
@@ -225,6 +226,7 @@ final class ProduceOperation {
     } catch (WireException e) {
       part.reject(e.error(), null, List.of());
     } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       log.error(
           "Failed to produce to partition {} of {}", part.response.index(), part.topic.name(), e);
       part.reject(ErrorCode.UNKNOWN_SERVER_ERROR, null, List.of());

@@ -62,6 +62,7 @@ final class LogLoader {
 
   private long logEndOffset;
   private boolean hasDoubtfulEnd;
+  private boolean lacksJournal;
 
   private final IndexChecksums indexChecksums;
 
@@ -102,6 +103,7 @@ final class LogLoader {
     FailedFlush.repair(disk, directory, files, state);
     ManifestMark mark =
         ManifestMark.read(disk, directory, topicId, files.namesEndingIn(ManifestMark.SUFFIX));
+    lacksJournal = state.manifest().isLost() || mark.isNewerThan(state.manifest());
     state = mark.check(state);
     gaps.read(files.namesEndingIn(GapMark.SUFFIX));
     loadEpochs();
@@ -312,6 +314,7 @@ final class LogLoader {
     long flushed = state.cleanShutdown() ? Long.MAX_VALUE : state.flushedOffset();
     return new ManifestCheck.Expected(
         startByEpochs(),
+        lacksJournal,
         found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0,
         knownEpochs(),
         mayHaveGaps(),

@@ -43,11 +43,13 @@ final class ManifestCheck {
    *
    * @param startOffset where it begins if the manifest has no records; {@code Long.MAX_VALUE} if
    *     that is unknown
+   * @param lacksJournal whether the log has had a manifest that its journal has lost
    * @param contiguousUpTo below this offset each segment ends where the next one begins
    * @param gapless whether the log has a journal, and no trace of a compaction
    */
   record Expected(
       long startOffset,
+      boolean lacksJournal,
       long contiguousUpTo,
       KnownEpochs epochs,
       boolean compacted,
@@ -101,7 +103,7 @@ final class ManifestCheck {
     }
     if (manifest.flushedOffset() <= manifest.localStartOffset()
         && expected.startOffset() < found.get(0).baseOffset()
-        && found.stream().anyMatch(segment -> segment.sizeInBytes() > 0)) {
+        && (expected.lacksJournal() || found.size() > 1 || found.get(0).sizeInBytes() > 0)) {
       check.addIfMissing(expected.startOffset(), UNKNOWN_BYTES);
     }
     check.fillUnsealedGaps(expected.contiguousUpTo());
@@ -113,18 +115,17 @@ final class ManifestCheck {
 
   /**
    * Whether a follower may have replaced its log by an empty one at a later offset just before a
-   * crash. Or the earlier segments are lost, so the name of this one must not become the log start
-   * offset. Without that segment the log is short, and its leader tells it again where to begin.
+   * crash. Without that segment the log is short, and its leader tells it again where to begin.
    */
   private static boolean isUnjournaledRestart(
       LogManifest manifest, List<Segment> found, Expected expected) {
     Segment first = found.get(0);
-    boolean isJournaled = manifest.isLost() || manifest.generation() > 0;
+    boolean hasJournal = manifest.generation() > 0 && !expected.lacksJournal();
     return found.size() == 1
         && first.sizeInBytes() == 0
         && first.baseOffset() > manifest.flushedOffset()
         && (manifest.epochsEnd() > manifest.localStartOffset()
-            || (isJournaled && expected.startOffset() < first.baseOffset()));
+            || (hasJournal && expected.startOffset() < first.baseOffset()));
   }
 
   /** Takes old copies of segments out of the log that it has deleted since. */

@@ -91,6 +91,15 @@ public final class ManifestMark {
                     fields.matches() && Long.parseLong(fields.group(1)) == journaled.generation());
   }
 
+  /** Removes the marks of a log that Apache Kafka gets, which would not keep them up to date. */
+  public static void removeFrom(Disk disk, Path directory) throws IOException {
+    for (Disk.Entry entry : disk.list(directory)) {
+      if (NAME.matcher(entry.name()).matches()) {
+        Removal.delete(disk, entry.path());
+      }
+    }
+  }
+
   /** Whether the directory now belongs to another topic. Any thread; mostly one system call. */
   boolean isInOtherTopic() throws IOException {
     Path current = file;
@@ -103,10 +112,15 @@ public final class ManifestMark {
     return generation < journaled.generation();
   }
 
+  /** Whether the journal is an old copy, or has lost the log's entries. */
+  boolean isNewerThan(LogManifest journaled) {
+    return generation > journaled.generation();
+  }
+
   /** The state without what an outdated journal has contributed to it. */
   OpenState check(OpenState state) {
     LogManifest journaled = state.manifest();
-    if (journaled.generation() >= generation) {
+    if (!isNewerThan(journaled)) {
       return state;
     }
     // Without any manifest, Apache Kafka may have moved the start since the mark was written.

@@ -74,23 +74,50 @@ class MissingSegmentsTest extends TwinLogFixture {
 
   /** Other replicas delete what lies before a start offset that an election has seen. */
   @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  @CsvSource({
+    "0, true, true",
+    "0, false, true",
+    "1, true, true",
+    "1, false, true",
+    "1, false, false",
+    "2, false, false"
+  })
   void aLogDoesNotStartAtItsLastSegmentAfterItHasLostTheOthersAndItsJournal(
-      boolean isLastEmpty, boolean hasEpochs) {
+      int emptySegments, boolean hasEpochs, boolean knowsOfLoss) {
     log.integrity().journaled(log.integrity().manifest().withGeneration(1));
-    if (isLastEmpty) {
+    if (emptySegments > 0) {
       log.roll();
     }
     log.close();
-    segments().subList(0, segments().size() - 1).forEach(disk::lose);
+    List<Path> files = segments();
+    files
+        .subList(files.size() - emptySegments, files.size())
+        .forEach(file -> disk.put(file, new byte[0]));
+    files.subList(0, files.size() - Math.max(1, emptySegments)).forEach(disk::lose);
     if (!hasEpochs) {
       disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
     }
 
-    log = open(new OpenState(true, RECORDS, 0, RECORDS).with(LogManifest.lost(0), 2));
+    log =
+        open(
+            new OpenState(false, RECORDS, 0, RECORDS)
+                .with(knowsOfLoss ? LogManifest.lost(0) : LogManifest.EMPTY, 2));
 
     assertThat(log.view().logStartOffset()).isZero();
-    assertThat(log.integrity().isSuspect()).isTrue();
+    assertThat(log.integrity().damage()).map(OffsetRange::from).contains(0L);
+  }
+
+  /** The manifest is from before the first append. */
+  @Test
+  void anEmptySegmentDoesNotMoveTheStartOfALogWithAJournal() {
+    log.roll();
+    log.close();
+    segments().subList(0, segments().size() - 1).forEach(disk::lose);
+
+    log = open(new OpenState(false, 0, 0, RECORDS).with(LogManifest.EMPTY.withGeneration(1), 2));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().isShort()).isTrue();
   }
 
   @Test

@@ -153,7 +153,10 @@ class KafkaReleaseTest {
 
       assertThatThrownBy(() -> releaseOf(nodes.get(0)).run(null, false))
           .hasMessageContainingAll("may have lost records", "--force");
+      Path partition = nodes.get(2).logDirectories().get(0).resolve("orders-0");
+      assertThat(partition).isDirectoryContaining("glob:**.journaled");
       assertThat(releaseOf(nodes.get(2)).run(null, false).findings()).isEmpty();
+      assertThat(partition).isDirectoryNotContaining("glob:**.journaled");
       assertThat(releaseOf(nodes.get(0)).run(null, true).findings()).isEmpty();
     }
   }

@@ -1,6 +1,7 @@
 package dev.ritsem.node.takeover;
 
 import dev.ritsem.config.Settings;
+import dev.ritsem.log.ManifestMark;
 import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectoryException;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,8 @@ public final class KafkaRelease {
       Apache Kafka continues in these directories. Ritsem does not start here any more, until
       'ritsem takeover' takes them over again.
       """;
+
+  private static final Pattern PARTITION = Pattern.compile(".+-\\d+");
 
   /** Where Kafka's own settings file has it. */
   private static final Endpoint KAFKAS_CONTROLLER =
@@ -171,6 +175,7 @@ public final class KafkaRelease {
       if (!released) {
         AtomicFile.replaceDurably(disk, first.resolve(MARK), MARK_TEXT);
       }
+      removeManifestMarks(locked);
       removeOwnFiles(first);
       Path forOthers = first.resolve(ReleasedMetadata.FILE_NAME);
       return new Released(findings, disk.exists(forOthers) ? forOthers : null);
@@ -211,6 +216,18 @@ public final class KafkaRelease {
           "it contains no Ritsem data. Pass the node's settings file with --config, and list the"
               + " directory with its metadata first in log.dirs",
           null);
+    }
+  }
+
+  private void removeManifestMarks(LogDirectories locked) throws IOException {
+    List<Path> usable = new ArrayList<>(locked.paths());
+    usable.removeAll(locked.offline());
+    for (Path directory : usable) {
+      for (Disk.Entry entry : disk.list(directory)) {
+        if (entry.directory() && PARTITION.matcher(entry.name()).matches()) {
+          ManifestMark.removeFrom(disk, entry.path());
+        }
+      }
     }
   }
 

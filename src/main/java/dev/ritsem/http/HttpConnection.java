@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * event loop.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+  private static final char DELETE = 0x7f;
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
   /** How long a connection may take for its next request. */
@@ -237,7 +238,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void check(HttpRequest request) {
-    if (request.decoderResult().isFailure()) {
+    if (request.decoderResult().isFailure()
+        || request.uri().chars().anyMatch(one -> one < ' ' || one == DELETE)) {
       throw HttpException.badRequest("malformed HTTP/1.1 request");
     }
     parts.sites().checkSite(request.headers());

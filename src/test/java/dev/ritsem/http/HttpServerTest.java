@@ -158,7 +158,7 @@ class HttpServerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/api/number?n=%zz", "/?%", "?n=1", "*", "api/number"})
+  @ValueSource(strings = {"/a\177b", "/api/number?n=%zz", "/?%", "?n=1", "*", "api/number"})
   void badTargetsAreTheFaultOfTheClient(String target) throws Exception {
     assertThat(get(target)).startsWith("HTTP/1.1 400").contains("\"message\":");
   }

@@ -125,9 +125,7 @@ public final class ControllerActor
       ControllerCore core,
       Supplier<List<ObserverStatus>> observers,
       CommitListener commits) {
-    // All that matters is in the journal, so the actor recovers from any failure.
-    return Supervised.restarting(
-        "controller",
+    Behavior<Command> controller =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
@@ -136,7 +134,12 @@ public final class ControllerActor
                       watchWriter(context);
                       return new ControllerActor(
                           context, deployment, settings, core, observers, commits);
-                    })));
+                    }));
+    // All that matters is in the journal, so the actor recovers from any other failure.
+    return Supervised.restarting(
+        "controller",
+        Behaviors.supervise(controller)
+            .onFailure(ForeignJournalException.class, SupervisorStrategy.stop()));
   }
 
   private static void watchWriter(ActorContext<Command> context) {
@@ -246,13 +249,15 @@ public final class ControllerActor
     // which first completes what was not committed.
     elected = false;
     remaining = null;
-    commits.recovered(image);
+    // No broker must get the image of another cluster, on which the start fails.
+    if (!image.isFormatted() || image.clusterId().equals(clusterIdWith(image))) {
+      commits.recovered(image);
+    }
     context.getSelf().tell(new Start());
   }
 
   private ReplyEffect<MetadataEvent, ClusterImage> onStart(ClusterImage image, Start command) {
-    String clusterId =
-        deployment.formatted() || !image.isFormatted() ? deployment.clusterId() : image.clusterId();
+    String clusterId = clusterIdWith(image);
     Optional<List<MetadataEvent>> first =
         image.isFormatted() ? Optional.of(List.of()) : deployment.firstMetadata().get();
     if (first.isEmpty()) {
@@ -264,6 +269,12 @@ public final class ControllerActor
     List<List<MetadataEvent>> writes =
         image.isFormatted() ? claim.writes() : List.of(claim.events());
     return writeNext(new RemainingWrites(writes, after -> onElected(after, claim.reply())));
+  }
+
+  private String clusterIdWith(ClusterImage image) {
+    return deployment.formatted() || !image.isFormatted()
+        ? deployment.clusterId()
+        : image.clusterId();
   }
 
   private void onElected(ClusterImage image, int controllerEpoch) {

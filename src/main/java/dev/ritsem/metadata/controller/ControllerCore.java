@@ -51,9 +51,7 @@ public final class ControllerCore {
       events.add(new ClusterFormatted(clusterId));
       events.addAll(firstMetadata);
     } else if (!image.clusterId().equals(clusterId)) {
-      throw new IllegalStateException(
-          "the metadata journal belongs to cluster %s, but this node's data belongs to cluster %s"
-              .formatted(image.clusterId(), clusterId));
+      throw new ForeignJournalException(image.clusterId(), clusterId);
     }
     int epoch = Math.addExact(image.controllerEpoch(), 1);
     events.add(new ControllerElected(controller, epoch));

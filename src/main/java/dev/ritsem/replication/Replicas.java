@@ -81,4 +81,7 @@ public interface Replicas {
    * marked as cleanly shut down.
    */
   CompletionStage<Done> close();
+
+  /** Closes the files of the logs that are still open, as a crash would. After the last actor. */
+  void abandon();
 }

@@ -10,9 +10,16 @@ import dev.ritsem.client.AdminSettings;
 import dev.ritsem.insight.Health;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.RunningActors;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +37,13 @@ class FailedActorOfOneNodeTest {
     try (Admin admin =
         Admin.create(
             AdminSettings.create(Map.of("bootstrap.servers", node.node().bootstrapServers())))) {
+      try (KafkaProducer<String, String> producer =
+          new KafkaProducer<>(
+              Map.of("bootstrap.servers", node.node().bootstrapServers()),
+              new StringSerializer(),
+              new StringSerializer())) {
+        producer.send(new ProducerRecord<>("orders", "opens a log")).get();
+      }
       RunningActors.fail(node.actor("replicas/scrubber").orElseThrow());
       Patience.await(() -> node.restarts().actorCount() == 1);
       failReplicas(node);
@@ -55,6 +69,17 @@ class FailedActorOfOneNodeTest {
       node.node().stop().toCompletableFuture().get();
     }
     assertThat(node.restarts().nodeCount()).as("after an orderly stop").isEqualTo(3);
+    assertThat(openFiles()).noneMatch(file -> file.startsWith(data));
+  }
+
+  /** None where the system does not list them. */
+  private static List<Path> openFiles() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (File link :
+        Objects.requireNonNullElse(new File("/proc/self/fd").listFiles(), new File[0])) {
+      files.add(link.getCanonicalFile().toPath());
+    }
+    return files;
   }
 
   private static void failReplicas(ObservedNode node) {

@@ -98,4 +98,7 @@ public class ReplicasInMemory implements Replicas {
   public CompletionStage<Done> close() {
     return ready();
   }
+
+  @Override
+  public void abandon() {}
 }

@@ -113,6 +113,9 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private final EffectiveSettings effective;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
+  /** The actor whose failure has ended the node. */
+  private final CompletableFuture<String> failedActor = new CompletableFuture<>();
+
   /**
    * @param akka overrides the node's own configuration of Akka
    * @param ports of listeners that were bound before, by name; others as in the settings
@@ -221,9 +224,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       ActorSystem<?> system,
       NodeShutdown shutdown) {
     BrokerId nodeId = NodeIdentity.nodeId(settings);
-    CompletableFuture<String> failed =
-        Escalation.install(system, restarts, shutdown, ClusterSettings.clustered(settings, nodeId))
-            .toCompletableFuture();
+    boolean clustered = ClusterSettings.clustered(settings, nodeId);
+    Escalation.install(system, restarts, shutdown, clustered).thenAccept(failedActor::complete);
     try {
       shutdown.finished().whenComplete((done, failure) -> abort());
       SocketServer server = bound.get();
@@ -236,10 +238,15 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       // A system that was ending, because the cluster downed the node, refuses new actors.
       boolean ending = CoordinatedShutdown.get(system).getShutdownReason().isPresent();
       shutdown.run().toCompletableFuture().join();
-      if (failed.isDone()) {
+      if (failedActor.isDone()) {
         throw new NodeStartException(
-            "The node cannot start: its actor %s has failed; see the log".formatted(failed.join()),
+            "The node cannot start: its actor %s has failed; see the log"
+                .formatted(failedActor.join()),
             failure);
+      }
+      if (ending && !clustered) {
+        throw new NodeStartException(
+            "The node cannot start: its actor system has terminated", failure);
       }
       throw ending ? new NodeEndedException() : explained(failure);
     }
@@ -286,6 +293,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       new KafkaTakeover(disk, settings).finish();
     }
     List<LogDirectory> directories = openDirectories(locked, clusterId);
+    ClosableExecutor fileWork = fileWork(system, shutdown);
     Replicas replicas =
         LocalReplicas.start(
             system,
@@ -304,7 +312,13 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control::brokerEpoch,
                 sources.random()::nextLong,
                 control.replicaHost()),
-            fileWork(system, shutdown));
+            fileWork);
+    shutdown.onEnd(
+        () -> {
+          if (fileWork.close(Duration.ZERO)) {
+            replicas.abandon();
+          }
+        });
     shutdown.onServiceStop(
         "replicas", () -> replicas.close().whenComplete((closed, failure) -> control.close()));
     Controller controller = new ReplicaAwaitingController(control.controller(), images, replicas);
@@ -363,11 +377,17 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     server.serveControllerListener(
         new RequestDispatcher(handlers.ofControllerListener(nodeId, images), services));
     features.forEach(feature -> feature.startServed(context));
-    return new NodeRun(clusterId, endpoints, locked.paths(), localBroker, shutdown);
+    return new NodeRun(
+        clusterId,
+        endpoints,
+        locked.paths(),
+        localBroker,
+        shutdown,
+        () -> ClusterSettings.clustered(settings, nodeId) || failedActor.isDone());
   }
 
   /** Work on the logs ends before the directories are unlocked, also after a kill. */
-  private static Executor fileWork(ActorSystem<?> system, NodeShutdown shutdown) {
+  private static ClosableExecutor fileWork(ActorSystem<?> system, NodeShutdown shutdown) {
     ClosableExecutor work =
         new ClosableExecutor(system.dispatchers().lookup(ActorDispatchers.blockingIo()));
     shutdown.onEnd(

@@ -5,6 +5,7 @@ import dev.ritsem.node.BoundEndpoint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -12,13 +13,15 @@ import java.util.stream.Collectors;
  *
  * @param localBroker for clients in this JVM
  * @param end stops it, and completes when it has ended
+ * @param isRestartable whether another run follows an end that nobody has requested
  */
 public record NodeRun(
     String clusterId,
     List<BoundEndpoint> boundEndpoints,
     List<Path> logDirectories,
     LocalBroker localBroker,
-    NodeRunEnd end) {
+    NodeRunEnd end,
+    BooleanSupplier isRestartable) {
   public NodeRun {
     boundEndpoints = List.copyOf(boundEndpoints);
     logDirectories = List.copyOf(logDirectories);

@@ -87,7 +87,9 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
    */
   public CompletionStage<NodeRun> start(String threadName) {
     new Thread(this::runUntilStopped, threadName).start();
-    return first;
+    // What the caller does next may wait for this node, and so must not run on that thread.
+    return first.thenApplyAsync(
+        run -> run, next -> new Thread(next, threadName + "-started").start());
   }
 
   /** Stops the node; it does not restart. May be called several times. */
@@ -137,6 +139,9 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
         failures = 0;
         ports = run.ports();
         await(run);
+        if (!run.isRestartable().getAsBoolean()) {
+          break;
+        }
       }
       pause(pauses.after(failures));
     }
@@ -188,7 +193,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
       logger.error("Failed to stop the node", e);
     }
     current = null;
-    if (!stopRequested.isDone()) {
+    if (!stopRequested.isDone() && run.isRestartable().getAsBoolean()) {
       logger.warn("This node has failed or was removed from the cluster; restarting it");
     }
   }

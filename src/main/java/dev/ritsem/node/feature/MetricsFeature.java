@@ -21,6 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Samples the node's metrics and shows them through JMX, which would delay the start. */
@@ -40,6 +43,8 @@ public final class MetricsFeature implements Feature {
 
   /** Guarded by this. */
   private boolean closed;
+
+  private final AtomicBoolean hasClosedReporters = new AtomicBoolean();
 
   /**
    * @param http serves the metrics to Prometheus
@@ -87,6 +92,7 @@ public final class MetricsFeature implements Feature {
     node.metrics().add(new ControllerMetrics(node.nodeId(), node.images(), node.clock()));
     // The phases are skipped when a node is killed, and the beans would stay in the JVM.
     node.shutdown().onEnd(() -> close(node));
+    node.shutdown().onEnd(this::closeReporters);
   }
 
   @Override
@@ -114,10 +120,15 @@ public final class MetricsFeature implements Feature {
             () -> {
               timer.cancel();
               close(node);
-              return Objects.requireNonNull(reporters)
-                  .close()
-                  .thenApply(done -> Done.getInstance());
+              return closeReporters();
             });
+  }
+
+  /** Only once: a restart of the node configures new ones, which may need the same ports. */
+  private CompletionStage<Done> closeReporters() {
+    return hasClosedReporters.getAndSet(true)
+        ? CompletableFuture.completedStage(Done.getInstance())
+        : Objects.requireNonNull(reporters).close().thenApply(done -> Done.getInstance());
   }
 
   private static String roles(NodeContext node) {

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.config.Settings;
+import dev.ritsem.log.Log;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.disk.Disk;
@@ -40,6 +41,7 @@ import dev.ritsem.supervision.SupervisionTree;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -301,5 +303,14 @@ public final class LocalReplicas implements Replicas {
     verifications.tell(new RequestedVerifications.Close());
     supervisor.tell(new ReplicaSupervisor.Shutdown(closed));
     return closed.copy();
+  }
+
+  @Override
+  public void abandon() {
+    registry.all().stream()
+        .map(PartitionHandle::log)
+        .filter(Objects::nonNull)
+        .filter(Log::isOpen)
+        .forEach(Log::abandon);
   }
 }

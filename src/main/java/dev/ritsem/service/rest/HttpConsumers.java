@@ -190,7 +190,7 @@ final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
   /** The owner of a consumer that has failed is told that it is unknown, and creates another. */
   private Behavior<Command> onTerminated(Terminated ended) {
     for (Map.Entry<Key, Entry> consumer : Map.copyOf(consumers).entrySet()) {
-      if (consumer.getValue().actor().equals(ended.getRef())) {
+      if (consumer.getValue().actor().path().equals(ended.getRef().path())) {
         close(consumer.getKey(), getContext().getSystem().ignoreRef());
       }
     }

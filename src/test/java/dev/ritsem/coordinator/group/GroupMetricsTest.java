@@ -240,6 +240,9 @@ class GroupMetricsTest {
 
   private static class NoReplicas implements Replicas {
     @Override
+    public void abandon() {}
+
+    @Override
     public @Nullable Partition find(TopicPartition topicPartition) {
       return null;
     }

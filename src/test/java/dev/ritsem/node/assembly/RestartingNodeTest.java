@@ -53,6 +53,30 @@ class RestartingNodeTest {
   }
 
   @Test
+  void anEndThatNoRestartRepairsIsFinal() throws Exception {
+    node.start("restarting");
+    Life life = serving(next());
+
+    life.isRestartable = false;
+    life.ended.complete(Done.getInstance());
+
+    node.finished().toCompletableFuture().get();
+    assertThat(attempts).isEmpty();
+  }
+
+  @Test
+  void whoeverWaitsForTheStartMayGoOnToWaitForTheEnd() throws Exception {
+    CompletionStage<Done> stopped =
+        node.start("restarting").thenApply(run -> node.run().toCompletableFuture().join());
+    Life life = serving(next());
+
+    life.asked.get();
+    life.ended.complete(Done.getInstance());
+
+    stopped.toCompletableFuture().get();
+  }
+
+  @Test
   void aFirstStartThatFailsIsTheEnd() throws Exception {
     CompletionStage<NodeRun> first = node.start("restarting");
     next().outcome.completeExceptionally(new NodeStartException("no disk", new Exception()));
@@ -177,10 +201,11 @@ class RestartingNodeTest {
         List.of(new BoundEndpoint("PLAINTEXT", "localhost", 4_711));
 
     private final CompletableFuture<Done> asked = new CompletableFuture<>();
+    volatile boolean isRestartable = true;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
     NodeRun asNodeLife() {
-      return new NodeRun("cluster", ENDPOINTS, List.of(), this, this);
+      return new NodeRun("cluster", ENDPOINTS, List.of(), this, this, () -> isRestartable);
     }
 
     @Override

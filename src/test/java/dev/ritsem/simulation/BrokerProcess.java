@@ -276,7 +276,7 @@ final class BrokerProcess {
     if (broker != null) {
       broker.afterAction();
     }
-    if (!isFailing && restarts.actorCount() > 0) {
+    if (!isFailing && !machine.isDying() && restarts.actorCount() > 0) {
       fail("has a failed actor: " + restarts.recent());
     }
     while (!checks.isEmpty()) {

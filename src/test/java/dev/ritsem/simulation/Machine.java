@@ -74,6 +74,11 @@ final class Machine {
     return alive;
   }
 
+  /** Whether the current action is the last one, and its changes of the disk throw. */
+  boolean isDying() {
+    return dying;
+  }
+
   boolean isPaused() {
     return paused;
   }

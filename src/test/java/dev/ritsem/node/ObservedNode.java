@@ -7,6 +7,7 @@ import dev.ritsem.node.feature.Feature;
 import dev.ritsem.node.feature.NodeContext;
 import dev.ritsem.supervision.Restarts;
 import dev.ritsem.supervision.SupervisionTree;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.RunningActors;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
@@ -47,17 +48,21 @@ final class ObservedNode implements StartObserver, Feature {
   }
 
   @Override
-  public void start(NodeContext context) {}
-
-  @Override
-  public void startServed(NodeContext context) {
+  public void start(NodeContext context) {
     system = context.system();
+  }
+
+  /** HTTP is the last thing that a node serves. */
+  @Override
+  public void console(String place) {
     runs.incrementAndGet();
   }
 
   /** Waits for the first start. */
   RitsemNode node() {
-    return node.join();
+    RitsemNode started = node.join();
+    Patience.await(() -> runs() > 0);
+    return started;
   }
 
   /** How often the node has begun to serve. */

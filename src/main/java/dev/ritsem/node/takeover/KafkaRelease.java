@@ -188,9 +188,10 @@ public final class KafkaRelease {
     if (!doubtful.isEmpty() && (!keepsMetadata() || voter.sharesPartitions())) {
       throw new ReleaseRefusedException(
           ("%s may have lost records: it was not closed cleanly, and Kafka could truncate the other"
-                  + " replicas to match. Start Ritsem on all nodes, wait until 'ritsem health' reports no"
-                  + " problems, and stop them. If another node is released already, only --force is left. It is safe"
-                  + " if just the process was killed, and the machine has not restarted")
+                  + " replicas to match. Start Ritsem on all nodes, wait until 'ritsem health' reports"
+                  + " no problems, and stop them. If another node is released already, only --force"
+                  + " is left. It is safe only if this node was healthy, its process was killed, and"
+                  + " the machine has not restarted")
               .formatted(doubtful.get(0)));
     }
   }

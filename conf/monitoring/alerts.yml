@@ -65,6 +65,13 @@ groups:
           summary: "{{ $value }} log directories on {{ $labels.instance }} have failed"
           action: Replace the disk and restart the node
 
+      - alert: RitsemActorFailed
+        expr: increase(ritsem_server_supervision_actorrestarts_total[10m]) + increase(ritsem_server_supervision_noderestarts_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "An actor of {{ $labels.instance }} has failed, and it or the node was restarted"
+          action: Report this as a bug, with the errors in the node's log
+
       - alert: RitsemDamageFound
         expr: increase(ritsem_log_integrity_damagedranges_total[1h]) > 0
         labels: { severity: warning }

@@ -78,7 +78,7 @@ final class HealthCommand extends RitsemCommand {
   @Option(
       names = "--exit-when-healthy",
       description =
-          "With --watch: exit once all nodes are up and all replicas are in sync. Does not wait for consumer lag, connectors, tiered storage, or additional voters and replicas, so the status can still be DEGRADED.")
+          "With --watch: exit once all nodes are up and all replicas are in sync. Does not wait for consumer lag, connectors, tiered storage, failing actors, or additional voters and replicas, so the status can still be DEGRADED.")
   private boolean exitWhenHealthy;
 
   @Override

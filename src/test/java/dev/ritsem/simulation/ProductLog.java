@@ -63,6 +63,9 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
         new StringBuilder("broker " + machine.id() + " logs: " + event.getFormattedMessage());
     Throwable cause =
         event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
+    if (isInjected(cause)) {
+      return;
+    }
     for (; cause != null; cause = cause.getCause()) {
       line.append(" <- ").append(cause);
       bug = bug == null && (isBug(cause) || isOfVoter(event, cause)) ? cause : bug;
@@ -73,10 +76,18 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
     }
   }
 
-  /** A persistent actor is made to fail with a message of the wrong type. */
+  /**
+   * A replica is made to fail with a message of the wrong type. Once that has happened often, the
+   * JVM throws without a text, so the line would differ between two runs of a seed.
+   */
+  private static boolean isInjected(@Nullable Throwable failure) {
+    return failure instanceof ClassCastException
+        && (failure.getMessage() == null
+            || failure.getMessage().contains(InjectedFailure.class.getName()));
+  }
+
   private static boolean isBug(Throwable failure) {
-    return BUGS.stream().anyMatch(type -> type.isInstance(failure))
-        && !String.valueOf(failure.getMessage()).contains(InjectedFailure.class.getName());
+    return BUGS.stream().anyMatch(type -> type.isInstance(failure));
   }
 
   /** A voter fails only if its disk does. */

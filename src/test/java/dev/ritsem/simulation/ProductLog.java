@@ -63,10 +63,10 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
         new StringBuilder("broker " + machine.id() + " logs: " + event.getFormattedMessage());
     Throwable cause =
         event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
-    if (isInjected(cause)) {
-      return;
-    }
     for (; cause != null; cause = cause.getCause()) {
+      if (isInjected(cause)) {
+        return;
+      }
       line.append(" <- ").append(cause);
       bug = bug == null && (isBug(cause) || isOfVoter(event, cause)) ? cause : bug;
     }
@@ -80,7 +80,7 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
    * A replica is made to fail with a message of the wrong type. Once that has happened often, the
    * JVM throws without a text, so the line would differ between two runs of a seed.
    */
-  private static boolean isInjected(@Nullable Throwable failure) {
+  private static boolean isInjected(Throwable failure) {
     return failure instanceof ClassCastException
         && (failure.getMessage() == null
             || failure.getMessage().contains(InjectedFailure.class.getName()));

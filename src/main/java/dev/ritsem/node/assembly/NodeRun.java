@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param localBroker for clients in this JVM
  * @param end stops it, and completes when it has ended
- * @param isRestartable whether another run follows an end that nobody has requested
+ * @param isRestartable whether the node restarts after an unexpected stop
  */
 public record NodeRun(
     String clusterId,

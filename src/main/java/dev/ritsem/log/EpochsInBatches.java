@@ -83,15 +83,24 @@ final class EpochsInBatches {
    * is ignored if it cannot exist, or if it has a single batch and an older epoch continues.
    *
    * @param epochMax the newest epoch that this replica has known
+   * @param compacted whether gaps between the offsets of batches are usual
    */
-  LeaderEpochs read(LeaderEpochs known, int epochMax) throws IOException {
+  LeaderEpochs read(LeaderEpochs known, int epochMax, boolean compacted) throws IOException {
     LeaderEpochs found = known;
     LeaderEpochs beforeLastBatch = known;
     ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
-    for (Segment segment : segments.subList(floor(fromOffset), segments.size())) {
+    KnownEpochs possible = new KnownEpochs(known, fromOffset, LeaderEpochs.NONE, epochMax);
+    for (int i = floor(fromOffset); i < segments.size(); i++) {
+      Segment segment = segments.get(i);
+      long endOffset = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : logEndOffset;
+      SegmentBounds bounds =
+          SegmentBounds.complete(
+              segment.sizeInBytes(), endOffset, possible, compacted && segment.mayHaveGaps());
       DiskFile file = segment.file().acquire();
       try {
-        BatchScanner batches = segment.scanner(file, 0, segment.sizeInBytes(), buffer);
+        BatchScanner batches =
+            new BatchScanner(file, 0, segment.sizeInBytes(), buffer)
+                .skipping(damageOf(segment, file, bounds));
         while (batches.next()) {
           RecordBatch batch = batches.batch();
           int epoch = batch.partitionLeaderEpoch();
@@ -111,5 +120,25 @@ final class EpochsInBatches {
       }
     }
     return found;
+  }
+
+  /**
+   * After a clean shutdown nothing has looked for damage yet, and a wrong length would hide the
+   * epochs of all later batches. Checksums are read only if the headers do not follow each other.
+   */
+  private static List<Damage> damageOf(Segment segment, DiskFile file, SegmentBounds bounds)
+      throws IOException {
+    List<Damage> known = segment.health().damage();
+    if (!known.isEmpty()) {
+      return known;
+    }
+    BatchScanner batches = SegmentLookup.scanner(file, 0, segment.sizeInBytes());
+    long nextOffset = segment.baseOffset();
+    while (batches.next() && batches.batch().baseOffset() == nextOffset) {
+      nextOffset = batches.batch().nextOffset();
+    }
+    return nextOffset == bounds.endOffset()
+        ? known
+        : DamageMap.of(file, segment.baseOffset(), bounds).damage();
   }
 }

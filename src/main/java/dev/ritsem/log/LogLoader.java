@@ -216,7 +216,7 @@ final class LogLoader {
         && !(epochs.cover(Math.max(logStartOffset, segments.get(0).baseOffset()))
             && inBatches.confirm(epochs))) {
       // The checkpoint is missing, damaged, or beyond the log end.
-      epochs = inBatches.read(epochs.truncatedTo(journaled), knownEpochs().max());
+      epochs = inBatches.read(epochs.truncatedTo(journaled), knownEpochs().max(), mayHaveGaps());
     }
   }
 

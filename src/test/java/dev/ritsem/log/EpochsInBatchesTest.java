@@ -1,0 +1,40 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A cleanly closed log has lost its journal and its checkpoint of the leader epochs. */
+class EpochsInBatchesTest extends LogFixture {
+  private static final Path SEGMENT = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+  private static final int[] EPOCHS = {0, 0, 0, 2, 2, 2};
+
+  /** The wrong length leads into the next batch, or past three of them to a header. */
+  @ParameterizedTest
+  @ValueSource(doubles = {0.5, 3})
+  void aDamagedLengthHidesNoLaterEpoch(double batchesTooLong) throws IOException {
+    for (int epoch : EPOCHS) {
+      log.appendAsLeader(TestBatches.of(NOW_MS, "a"), epoch);
+    }
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "a"), 2);
+    log.close();
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(SEGMENT));
+    int batchBytes = bytes.limit() / EPOCHS.length;
+    int lengthAt = batchBytes + RecordBatch.LENGTH_AT;
+    bytes.putInt(lengthAt, bytes.getInt(lengthAt) + (int) (batchesTooLong * batchBytes));
+    disk.put(SEGMENT, bytes.array());
+    disk.put(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS), new byte[] {'?'});
+
+    log = open(new OpenState(true, 7, 0, 7).with(LogManifest.lost(0), 2));
+
+    assertThat(log.view().epochAt(2)).isZero();
+    assertThat(log.view().epochAt(3)).isEqualTo(2);
+  }
+}

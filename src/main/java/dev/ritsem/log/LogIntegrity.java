@@ -388,6 +388,10 @@ public final class LogIntegrity {
 
   // Records that are set aside.
 
+  SetAsideRecords setAside() {
+    return setAside;
+  }
+
   /** Creates the directory of a stray partition, for records that may be the last copy. */
   Path newAsideDirectory() throws IOException {
     return setAside.newDirectory();
@@ -465,7 +469,8 @@ public final class LogIntegrity {
   }
 
   /**
-   * Reads batches that a recovery has cut from this log, for the repair of any replica. Blocks.
+   * Reads batches that were cut from this log after a crash or corruption, for the repair of any
+   * replica. Blocks.
    *
    * @param maxBytes the first batch may exceed it
    * @return whole batches from the one with the offset on; no bytes if there are none

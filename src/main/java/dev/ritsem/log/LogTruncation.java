@@ -163,10 +163,21 @@ final class LogTruncation {
       gaps.extendTo(chain.active());
     }
     requireDamagedRecordsBefore(offset);
+    if (log.integrity().damage().stream().anyMatch(range -> range.contains(offset))) {
+      SetAsideRecords setAside = log.integrity().setAside();
+      Path source = setAside.newSourceDirectory();
+      long endOffset = cut(offset, source);
+      setAside.filled(source);
+      return endOffset;
+    }
     // Like a short log, a damaged one may not know which of its records were committed.
     boolean isDamaged =
         chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
-    long endOffset = chain.cut(offset, aside(setsAside || isDamaged), log.config(), log.nowMs());
+    return cut(offset, aside(setsAside || isDamaged));
+  }
+
+  private long cut(long offset, @Nullable Path aside) throws IOException {
+    long endOffset = chain.cut(offset, aside, log.config(), log.nowMs());
     snapshots.removeAfter(endOffset);
     return endOffset;
   }

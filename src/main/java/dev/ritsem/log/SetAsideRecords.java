@@ -25,13 +25,14 @@ import org.slf4j.LoggerFactory;
  * The records that were taken out of a log and may be the last copy. They are kept beside the log,
  * in directories of stray partitions, for {@code ritsem.stray.retention.ms}.
  *
- * <p>What a recovery has cut remains a source for repairs. What a truncation has removed does not,
- * because the other replicas have contradicted it. Thread-safe; blocks.
+ * <p>What a recovery has cut remains a source for repairs. So does what a truncation within damage
+ * has removed, because the damage may be the only reason why the log seemed to diverge. The records
+ * of other truncations do not: the leader has contradicted them. Thread-safe; blocks.
  */
 final class SetAsideRecords {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideRecords.class);
 
-  /** Marks the directory of a recovery, and tells an operator what it is. */
+  /** Marks a directory that repairs read, and tells an operator what it is. */
   private static final String RECOVERY_NOTE = "cut-by-recovery.txt";
 
   private final Disk disk;
@@ -70,6 +71,23 @@ final class SetAsideRecords {
     PartitionMetadataFile.ensure(disk, aside, id);
     created.add(aside);
     return aside;
+  }
+
+  /** Creates a directory that repairs read. Call {@link #filled} once it has its records. */
+  synchronized Path newSourceDirectory() throws IOException {
+    Path directory = newDirectory();
+    AtomicFile.replaceDurably(
+        disk,
+        directory.resolve(RECOVERY_NOTE),
+        "Ritsem cut these bytes from %s after a crash or corruption. Repairs can still use them.\n"
+            .formatted(id.topicPartition()));
+    return directory;
+  }
+
+  /** Forgets what a repair has seen of a directory while it was being written. */
+  synchronized void filled(Path directory) {
+    cutFiles.keySet().removeIf(file -> file.startsWith(directory));
+    hasFoundAll = false;
   }
 
   /** The directories that were created since the last call. */
@@ -125,12 +143,7 @@ final class SetAsideRecords {
   private synchronized Path newCutFile(long firstOffset) throws IOException {
     Path directory = ofRecovery;
     if (directory == null) {
-      directory = newDirectory();
-      AtomicFile.replaceDurably(
-          disk,
-          directory.resolve(RECOVERY_NOTE),
-          "Ritsem cut these bytes from %s when it opened the log. Repairs can still use them.\n"
-              .formatted(id.topicPartition()));
+      directory = newSourceDirectory();
       ofRecovery = directory;
     }
     Path file = LogFileNames.file(directory, firstOffset, LogFileNames.LOG);
@@ -143,8 +156,8 @@ final class SetAsideRecords {
   // Repairs.
 
   /**
-   * Reads intact batches that a recovery has cut, from the one with an offset on. They may belong
-   * to an abandoned history, so the caller checks their leader epochs.
+   * Reads intact batches that were cut, from the one with an offset on. They may belong to an
+   * abandoned history, so the caller checks their leader epochs.
    *
    * @param maxBytes the first batch may exceed it
    * @return no bytes if no file has the offset

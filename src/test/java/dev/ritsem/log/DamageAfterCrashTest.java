@@ -307,6 +307,21 @@ class DamageAfterCrashTest extends TwinLogFixture {
     assertThat(log.integrity().readSetAside(10, 1_000).remaining()).isZero();
   }
 
+  /** The damage may have hidden the epoch that the leader missed. */
+  @Test
+  void whatATruncationInDamageRemovesRemainsASource() throws IOException {
+    disk.killProcess();
+    disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
+    log = open(OpenState.UNKNOWN);
+    assertThat(log.integrity().readSetAside(1, 1).remaining()).isZero();
+
+    log.truncateTo(0);
+
+    for (long offset = 1; offset < RECORDS; offset++) {
+      assertThat(log.integrity().readSetAside(offset, 1)).isEqualTo(fromTwin(offset));
+    }
+  }
+
   /** Checksums leave out the epoch, and the checkpoint of the epochs has no checksum. */
   @Test
   void theManifestHasTheEpochsOfUnflushedRecords() throws IOException {

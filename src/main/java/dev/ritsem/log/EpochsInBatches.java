@@ -6,6 +6,7 @@ import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The leader epochs in the batch headers. The file leader-epoch-checkpoint has no checksum, but
@@ -86,59 +87,80 @@ final class EpochsInBatches {
    * @param compacted whether gaps between the offsets of batches are usual
    */
   LeaderEpochs read(LeaderEpochs known, int epochMax, boolean compacted) throws IOException {
-    LeaderEpochs found = known;
-    LeaderEpochs beforeLastBatch = known;
-    ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
     KnownEpochs possible = new KnownEpochs(known, fromOffset, LeaderEpochs.NONE, epochMax);
+    Reading reading = new Reading(known);
+    ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
     for (int i = floor(fromOffset); i < segments.size(); i++) {
       Segment segment = segments.get(i);
+      int size = segment.sizeInBytes();
       long endOffset = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : logEndOffset;
       SegmentBounds bounds =
-          SegmentBounds.complete(
-              segment.sizeInBytes(), endOffset, possible, compacted && segment.mayHaveGaps());
+          SegmentBounds.complete(size, endOffset, possible, compacted && segment.mayHaveGaps());
       DiskFile file = segment.file().acquire();
       try {
-        BatchScanner batches =
-            new BatchScanner(file, 0, segment.sizeInBytes(), buffer)
-                .skipping(damageOf(segment, file, bounds));
-        while (batches.next()) {
-          RecordBatch batch = batches.batch();
-          int epoch = batch.partitionLeaderEpoch();
-          if (batch.baseOffset() < fromOffset || epoch > epochMax) {
-            continue;
+        int start = 0;
+        for (int end : partEnds(segment, file, bounds)) {
+          BatchScanner batches = segment.scanner(file, start, size, buffer);
+          while (batches.next() && batches.position() < end) {
+            RecordBatch batch = batches.batch();
+            if (batch.baseOffset() >= fromOffset && batch.partitionLeaderEpoch() <= epochMax) {
+              reading.add(batch);
+            }
           }
-          if (epoch < found.latest() && epoch >= beforeLastBatch.latest()) {
-            found = beforeLastBatch;
-          }
-          beforeLastBatch = found;
-          if (epoch > found.latest()) {
-            found = found.with(epoch, batch.baseOffset());
-          }
+          start = end;
         }
       } finally {
         segment.file().release();
       }
     }
-    return found;
+    return reading.found;
   }
 
   /**
-   * After a clean shutdown nothing has looked for damage yet, and a wrong length would hide the
-   * epochs of all later batches. Checksums are read only if the headers do not follow each other.
+   * Divides a segment behind each damage that is not known yet, as after a clean shutdown. A wrong
+   * length would hide the epochs of all later batches. Checksums are read only if the headers do
+   * not follow each other.
    */
-  private static List<Damage> damageOf(Segment segment, DiskFile file, SegmentBounds bounds)
+  private static int[] partEnds(Segment segment, DiskFile file, SegmentBounds bounds)
       throws IOException {
-    List<Damage> known = segment.health().damage();
-    if (!known.isEmpty()) {
-      return known;
-    }
+    List<Damage> unknown =
+        segment.health().damage().isEmpty() && !isContinuous(segment, file, bounds.endOffset())
+            ? DamageMap.of(file, segment.baseOffset(), bounds).damage()
+            : List.of();
+    return IntStream.concat(
+            unknown.stream().mapToInt(Damage::endPosition), IntStream.of(bounds.sizeInBytes()))
+        .toArray();
+  }
+
+  private static boolean isContinuous(Segment segment, DiskFile file, long endOffset)
+      throws IOException {
     BatchScanner batches = SegmentLookup.scanner(file, 0, segment.sizeInBytes());
     long nextOffset = segment.baseOffset();
     while (batches.next() && batches.batch().baseOffset() == nextOffset) {
       nextOffset = batches.batch().nextOffset();
     }
-    return nextOffset == bounds.endOffset()
-        ? known
-        : DamageMap.of(file, segment.baseOffset(), bounds).damage();
+    return nextOffset == endOffset;
+  }
+
+  /** The epochs of the batches so far. */
+  private static final class Reading {
+    private LeaderEpochs found;
+    private LeaderEpochs beforeLastBatch;
+
+    Reading(LeaderEpochs known) {
+      this.found = known;
+      this.beforeLastBatch = known;
+    }
+
+    void add(RecordBatch batch) {
+      int epoch = batch.partitionLeaderEpoch();
+      if (epoch < found.latest() && epoch >= beforeLastBatch.latest()) {
+        found = beforeLastBatch;
+      }
+      beforeLastBatch = found;
+      if (epoch > found.latest()) {
+        found = found.with(epoch, batch.baseOffset());
+      }
+    }
   }
 }

@@ -8,17 +8,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cleanly closed log has lost its journal and its checkpoint of the leader epochs. */
 class EpochsInBatchesTest extends LogFixture {
   private static final Path SEGMENT = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
-  private static final int[] EPOCHS = {0, 0, 0, 2, 2, 2};
+  private static final int[] EPOCHS = {0, 0, 0, 2, 2, 2, 2, 2, 2, 2};
 
   /** The wrong length leads into the next batch, or past three of them to a header. */
   @ParameterizedTest
-  @ValueSource(doubles = {0.5, 3})
-  void aDamagedLengthHidesNoLaterEpoch(double batchesTooLong) throws IOException {
+  @CsvSource({"1, 0.5", "1, 3", "3, 0.5"})
+  void aDamagedLengthHidesNoEpoch(int batch, double batchesTooLong) throws IOException {
     for (int epoch : EPOCHS) {
       log.appendAsLeader(TestBatches.of(NOW_MS, "a"), epoch);
     }
@@ -27,12 +27,12 @@ class EpochsInBatchesTest extends LogFixture {
     log.close();
     ByteBuffer bytes = ByteBuffer.wrap(disk.content(SEGMENT));
     int batchBytes = bytes.limit() / EPOCHS.length;
-    int lengthAt = batchBytes + RecordBatch.LENGTH_AT;
+    int lengthAt = batch * batchBytes + RecordBatch.LENGTH_AT;
     bytes.putInt(lengthAt, bytes.getInt(lengthAt) + (int) (batchesTooLong * batchBytes));
     disk.put(SEGMENT, bytes.array());
     disk.put(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS), new byte[] {'?'});
 
-    log = open(new OpenState(true, 7, 0, 7).with(LogManifest.lost(0), 2));
+    log = open(new OpenState(true, EPOCHS.length + 1, 0, 0).with(LogManifest.lost(0), 2));
 
     assertThat(log.view().epochAt(2)).isZero();
     assertThat(log.view().epochAt(3)).isEqualTo(2);

@@ -477,7 +477,7 @@ public final class LogIntegrity {
    */
   public ByteBuffer readSetAside(long offset, int maxBytes) {
     try {
-      return setAside.read(offset, maxBytes);
+      return setAside.read(offset, log.published().epochAt(offset), maxBytes);
     } catch (IOException e) {
       throw new LogIoException("read the records set aside from", log.directory(), e);
     }

@@ -163,17 +163,15 @@ final class LogTruncation {
       gaps.extendTo(chain.active());
     }
     requireDamagedRecordsBefore(offset);
-    if (log.integrity().damage().stream().anyMatch(range -> range.contains(offset))) {
-      SetAsideRecords setAside = log.integrity().setAside();
-      Path source = setAside.newSourceDirectory();
-      long endOffset = cut(offset, source);
-      setAside.filled(source);
-      return endOffset;
+    if (chain.list().stream().allMatch(segment -> segment.health().damageFrom(offset) == null)) {
+      return cut(offset, aside(setsAside));
     }
-    // Like a short log, a damaged one may not know which of its records were committed.
-    boolean isDamaged =
-        chain.list().stream().anyMatch(segment -> segment.health().damageFrom(offset) != null);
-    return cut(offset, aside(setsAside || isDamaged));
+    // A damaged log may not know the epochs of its records, or which of them were committed.
+    SetAsideRecords setAside = log.integrity().setAside();
+    Path source = setAside.newSourceDirectory();
+    long endOffset = cut(offset, source);
+    setAside.filled(source);
+    return endOffset;
   }
 
   private long cut(long offset, @Nullable Path aside) throws IOException {

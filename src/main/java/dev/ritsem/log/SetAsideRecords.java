@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +26,9 @@ import org.slf4j.LoggerFactory;
  * The records that were taken out of a log and may be the last copy. They are kept beside the log,
  * in directories of stray partitions, for {@code ritsem.stray.retention.ms}.
  *
- * <p>What a recovery has cut remains a source for repairs. So does what a truncation within damage
- * has removed, because the damage may be the only reason why the log seemed to diverge. The records
- * of other truncations do not: the leader has contradicted them. Thread-safe; blocks.
+ * <p>What a recovery has cut remains a source for repairs. So does what a truncation removes
+ * together with damage, because the damage may be the only reason why the log seemed to diverge.
+ * The records of other truncations do not: the leader has contradicted them. Thread-safe; blocks.
  */
 final class SetAsideRecords {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideRecords.class);
@@ -159,16 +160,30 @@ final class SetAsideRecords {
    * Reads intact batches that were cut, from the one with an offset on. They may belong to an
    * abandoned history, so the caller checks their leader epochs.
    *
+   * @param leaderEpoch the one that the log has at the offset. A file that agrees is preferred
    * @param maxBytes the first batch may exceed it
    * @return no bytes if no file has the offset
    */
-  synchronized ByteBuffer read(long offset, int maxBytes) throws IOException {
+  synchronized ByteBuffer read(long offset, int leaderEpoch, int maxBytes) throws IOException {
     if (!hasFoundAll) {
       hasFoundAll = findCutFiles();
     }
+    ByteBuffer agreeing =
+        readFirst(
+            run -> run.firstEpoch() <= leaderEpoch && leaderEpoch <= run.lastEpoch(),
+            offset,
+            maxBytes);
+    return agreeing.hasRemaining() ? agreeing : readFirst(run -> true, offset, maxBytes);
+  }
+
+  private ByteBuffer readFirst(Predicate<BatchRun> wanted, long offset, int maxBytes)
+      throws IOException {
     for (Map.Entry<Path, List<BatchRun>> file : cutFiles.entrySet()) {
       for (BatchRun run : file.getValue()) {
-        if (run.baseOffset() <= offset && offset < run.nextOffset() && disk.exists(file.getKey())) {
+        if (run.baseOffset() <= offset
+            && offset < run.nextOffset()
+            && wanted.test(run)
+            && disk.exists(file.getKey())) {
           try {
             return read(file.getKey(), run, offset, maxBytes);
           } catch (IOException e) {

@@ -309,7 +309,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
 
   /** The damage may have hidden the epoch that the leader missed. */
   @Test
-  void whatATruncationInDamageRemovesRemainsASource() throws IOException {
+  void whatATruncationRemovesWithDamageRemainsASource() throws IOException {
     disk.killProcess();
     disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
     log = open(OpenState.UNKNOWN);
@@ -320,6 +320,27 @@ class DamageAfterCrashTest extends TwinLogFixture {
     for (long offset = 1; offset < RECORDS; offset++) {
       assertThat(log.integrity().readSetAside(offset, 1)).isEqualTo(fromTwin(offset));
     }
+  }
+
+  @Test
+  void aNewerCutOfAnotherHistoryDoesNotHideAnOlderOne() throws IOException {
+    damageFirstBatchAndTruncate();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "damaged"), 1);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "abandoned"), 1);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "abandoned"), 1);
+    damageFirstBatchAndTruncate();
+
+    log.appendAsFollower(fromTwin(0));
+    log.appendAsFollower(fromTwin(1));
+
+    assertThat(log.integrity().readSetAside(1, 1)).isEqualTo(fromTwin(1));
+  }
+
+  private void damageFirstBatchAndTruncate() throws IOException {
+    disk.killProcess();
+    disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
+    log = open(OpenState.UNKNOWN);
+    log.truncateTo(0);
   }
 
   /** Checksums leave out the epoch, and the checkpoint of the epochs has no checksum. */

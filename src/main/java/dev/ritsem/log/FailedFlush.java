@@ -28,16 +28,39 @@ final class FailedFlush {
 
   private FailedFlush() {}
 
-  /** Creates the file, unless the failure is of a kind that no flush reports. */
-  static void noteIfPossible(Disk disk, Path directory, Throwable failure) {
+  /**
+   * Creates the file, unless the failure is of a kind that no flush reports.
+   *
+   * @return false if the file is needed and could not be created
+   */
+  static boolean noteIfPossible(Disk disk, Path directory, Throwable failure) {
     if (failure instanceof IOException
         && !(failure instanceof FileSystemException || failure instanceof CorruptFileException)
         && !FileFaults.isPassing(failure)) {
       try {
-        disk.open(directory.resolve(FILE_NAME)).close();
+        note(disk, directory);
       } catch (IOException e) {
         failure.addSuppressed(e);
+        return false;
       }
+    }
+    return true;
+  }
+
+  /** Creates the file, if the log's directory still exists. */
+  static void note(Disk disk, Path directory) throws IOException {
+    Path file = directory.resolve(FILE_NAME);
+    if (!disk.exists(directory) || disk.exists(file)) {
+      return;
+    }
+    try {
+      disk.open(file).close();
+    } catch (IOException e) {
+      if (!FileFaults.isPassing(e)) {
+        throw e;
+      }
+      // A directory needs no file handle, but it needs space.
+      disk.createDirectories(file);
     }
   }
 

@@ -93,6 +93,7 @@ public final class Log implements Checkpointed {
   private long tailOffset = NO_TAIL;
   private int tailPosition;
   private boolean changedSinceOpen;
+  private volatile boolean hasUnnotedFailedFlush;
   private volatile long endAtIdleCheck;
 
   private Log(
@@ -669,6 +670,22 @@ public final class Log implements Checkpointed {
     }
   }
 
+  /**
+   * Saves what only this failed log has or knows, before its files are opened again. Blocks.
+   *
+   * @throws LogIoException if they must not be opened yet
+   */
+  public void prepareReopening() {
+    ActiveFile.rescue(this);
+    if (hasUnnotedFailedFlush) {
+      try {
+        FailedFlush.note(disk, directory);
+      } catch (IOException e) {
+        throw new LogIoException("note a failed flush in", directory, e);
+      }
+    }
+  }
+
   /** Lets go of all files without writing anything, as a crash would. */
   public void abandon() {
     releaseSegments();
@@ -732,7 +749,9 @@ public final class Log implements Checkpointed {
 
   /** See {@link FailedFlush#noteIfPossible}. */
   void noteIfFailedFlush(Throwable failure) {
-    FailedFlush.noteIfPossible(disk, directory, failure);
+    if (!FailedFlush.noteIfPossible(disk, directory, failure)) {
+      hasUnnotedFailedFlush = true;
+    }
   }
 
   boolean isBroken() {

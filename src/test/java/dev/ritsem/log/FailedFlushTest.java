@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
@@ -31,6 +32,39 @@ class FailedFlushTest extends LogFixture {
       Path file = segment.file().path();
       assertThat(durable.content(file)).isEqualTo(disk.content(file));
     }
+  }
+
+  @Test
+  void aFailedFlushIsNotedWithoutAFileHandle() throws IOException {
+    fill(10);
+    Path file = log.published().segments().get(0).file().path();
+    disk.failNextFlush(file::equals);
+    disk.refuseOpen(true);
+    assertThatThrownBy(log::flush).hasRootCauseMessage("Input/output error");
+    disk.refuseOpen(false);
+
+    killAndReopen();
+    log.flush();
+
+    assertThat(disk.durableCopy().content(file)).isEqualTo(disk.content(file));
+    assertThat(disk.list(DIRECTORY)).noneMatch(Disk.Entry::directory);
+  }
+
+  @Test
+  void aLogIsNotOpenedAgainUntilItsFailedFlushIsNoted() throws IOException {
+    fill(10);
+    Path file = log.published().segments().get(0).file().path();
+    disk.failNextFlush(file::equals);
+    disk.denyAccess(path -> path.endsWith("flush-failed"));
+    assertThatThrownBy(log::flush).hasRootCauseMessage("Input/output error");
+
+    assertThatThrownBy(log::prepareReopening).isInstanceOf(LogIoException.class);
+    disk.denyAccess(path -> false);
+    log.prepareReopening();
+    killAndReopen();
+    log.flush();
+
+    assertThat(disk.durableCopy().content(file)).isEqualTo(disk.content(file));
   }
 
   /** The other thread does not know yet that the log is broken. */

@@ -1,6 +1,5 @@
 package dev.ritsem.replication.hosting;
 
-import dev.ritsem.log.ActiveFile;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
@@ -337,7 +336,7 @@ final class ReplicaDirectory implements LogHome {
     requireNoMissingDisk(id, hadRole);
     Log failedLog = failedLogs.get(id);
     if (failedLog != null) {
-      ActiveFile.rescue(failedLog);
+      failedLog.prepareReopening();
       adoptSetAside(failedLog);
       failedLog.abandon();
     }

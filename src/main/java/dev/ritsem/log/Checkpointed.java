@@ -17,6 +17,11 @@ public interface Checkpointed {
 
   long logStartOffset();
 
+  /** Whether the log is short, and its old checkpoints may be the only evidence of that. */
+  default boolean hasUnjournaledLoss() {
+    return false;
+  }
+
   /** The state in which the log was closed; null if the next start must open it. */
   @Nullable ClosedLog closed();
 }

@@ -603,6 +603,11 @@ public final class Log implements Checkpointed {
   }
 
   @Override
+  public boolean hasUnjournaledLoss() {
+    return integrity.requiredEnd() > integrity.journaled().requiredEnd();
+  }
+
+  @Override
   public long logStartOffset() {
     return view.logStartOffset();
   }

@@ -125,6 +125,13 @@ public final class LogIntegrity {
     }
   }
 
+  /** Takes over what the same log knew of its lost end before it failed. */
+  public void inheritLoss(LogIntegrity failed) {
+    if (failed.requiredEnd > Math.max(requiredEnd, log.view().logEndOffset())) {
+      requireEnd(failed.requiredEnd, failed.requiredEpoch);
+    }
+  }
+
   /**
    * The offset up to which this replica may have told its leader that it has the records. Those
    * that it has begun to truncate do not count.

@@ -480,7 +480,7 @@ public final class SegmentPatch {
         segment.setChecksum(Segment.UNKNOWN_CHECKSUM);
       }
     } catch (IOException e) {
-      FailedFlush.noteIfPossible(disk, log.directory(), e);
+      log.noteIfFailedFlush(e);
       throw new LogIoException("repair", records, e);
     }
   }

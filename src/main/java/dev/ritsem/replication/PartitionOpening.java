@@ -119,7 +119,7 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
       return after;
     }
     Log log = next.log();
-    if (log != null && log.integrity().endsBeforeJournal()) {
+    if (log != null && (log.integrity().isShort() || log.integrity().endsBeforeJournal())) {
       return new PartitionTruncating(getContext(), parts, next.tasks(), next, log).afterLoss(role);
     }
     return role == null ? next.resumeRole() : next.receive(getContext(), role);

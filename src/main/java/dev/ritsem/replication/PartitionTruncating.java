@@ -24,6 +24,7 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
   private final Log log;
   private @Nullable RoleCommand nextRole;
   private boolean integrityChanged;
+  private boolean lowersCheckpoints;
 
   PartitionTruncating(
       ActorContext<PartitionCommand> context,
@@ -44,12 +45,15 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
   }
 
   /**
-   * Treats the end that a log has lost in a crash like one that was just truncated.
+   * Treats the end that a log has lost in a crash like one that was just truncated. The checkpoints
+   * of a short log must not vouch for the records that get the lost offsets. They are lowered once
+   * the journal knows of the loss, because they may be its only evidence.
    *
    * @param role null if none has come while the log was being opened
    */
   Behavior<PartitionCommand> afterLoss(@Nullable RoleCommand role) {
     nextRole = role;
+    lowersCheckpoints = log.integrity().isShort();
     actor.manifests().send(log, PartitionReplica.AfterJournal.CONFIRM_TRUNCATION);
     return this;
   }
@@ -103,6 +107,10 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
   }
 
   private Behavior<PartitionCommand> onJournaled() throws Exception {
+    if (lowersCheckpoints) {
+      lowersCheckpoints = false;
+      return begin(/* truncation= */ () -> {});
+    }
     if (integrityChanged) {
       actor.manifests().sendSoon(log);
     }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,6 +59,7 @@ abstract class PartitionActorFixture {
   final AppendOutcomes answers = new AppendOutcomes();
   final CompletableFuture<Log> opening = new CompletableFuture<>();
   final Map<PartitionHandle, ActorRef<PartitionCommand>> owners = new HashMap<>();
+  final AtomicInteger checkpointsLowered = new AtomicInteger();
   TestProbe<PartitionReplica.Command> parent;
 
   /** Gets the manifests for which the actor does not wait, in place of the parent. */
@@ -81,7 +83,7 @@ abstract class PartitionActorFixture {
     return new PartitionHandle(
         ID,
         config,
-        new TestHome(opening),
+        new TestHome(opening, checkpointsLowered::incrementAndGet),
         LeadershipLease.ALWAYS,
         BrokerTopicMetrics.ofAllTopics());
   }

@@ -48,6 +48,26 @@ class PartitionOpeningTest extends PartitionActorFixture {
   }
 
   @Test
+  void aShortLogJournalsItsLossThenLowersItsCheckpointsThenTakesItsRole() {
+    ActorRef<PartitionCommand> owner = spawn(partition(LogConfig.defaults()), AT_ONCE);
+    Log log = openLog(LogConfig.defaults());
+    log.integrity().doubtEnd();
+    owner.tell(new PartitionCommand.Open(opening));
+    owner.tell(lead(EPOCH, SELF));
+    opening.complete(log);
+
+    for (int lowered = 0; lowered <= 1; lowered++) {
+      assertThat(
+              parent.expectMessageClass(PartitionReplica.LogChanged.class).manifest().requiredEnd())
+          .isPositive();
+      assertThat(checkpointsLowered).hasValue(lowered);
+      owner.tell(PartitionCommand.TruncationJournaled.MESSAGE);
+    }
+
+    parent.expectMessageClass(PartitionReplica.RoleSettled.class);
+  }
+
+  @Test
   void requestsBeforeTheFirstRoleWaitForIt() {
     PartitionHandle partition = partition(LogConfig.defaults());
     ActorRef<PartitionCommand> owner = spawn(partition, AT_ONCE);

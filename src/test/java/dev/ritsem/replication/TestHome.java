@@ -9,7 +9,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A home that has one log, opened by the test. */
-public record TestHome(@Nullable CompletionStage<Log> log) implements LogHome {
+public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpoints)
+    implements LogHome {
+  public TestHome(@Nullable CompletionStage<Log> log) {
+    this(log, () -> {});
+  }
+
   @Override
   public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
     if (log == null) {
@@ -20,7 +25,7 @@ public record TestHome(@Nullable CompletionStage<Log> log) implements LogHome {
 
   @Override
   public CompletionStage<Void> checkpointTruncation(Log truncated) {
-    // Nothing is written down in these tests.
+    lowerCheckpoints.run();
     return CompletableFuture.completedStage(null);
   }
 

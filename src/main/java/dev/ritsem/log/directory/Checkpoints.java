@@ -129,7 +129,8 @@ public final class Checkpoints {
 
   /** Closed logs have not forced the names of their directories; this forces all at once. */
   private Map<TopicPartition, Long> recoveryPointsOfNamed(Collection<? extends Checkpointed> logs) {
-    Map<TopicPartition, Long> offsets = offsets(logs, Checkpointed::recoveryPoint);
+    Map<TopicPartition, Long> offsets =
+        replacing(recoveryPoints, logs, Checkpointed::recoveryPoint);
     try {
       disk.forceDirectory(directory);
     } catch (IOException e) {
@@ -140,7 +141,7 @@ public final class Checkpoints {
 
   /** Writes the high watermarks. */
   public void writeHighWatermarks(AllLogs logs) {
-    highWatermarks.write(() -> offsets(logs.list(), Checkpointed::highWatermark));
+    highWatermarks.write(() -> replacing(highWatermarks, logs.list(), Checkpointed::highWatermark));
   }
 
   /** Writes the log start offsets. */
@@ -182,6 +183,19 @@ public final class Checkpoints {
 
   private List<OffsetCheckpoint> all() {
     return List.of(recoveryPoints, highWatermarks, logStartOffsets, cleanerOffsets);
+  }
+
+  /** The next offsets of a file. It keeps those that prove a loss until the journal does. */
+  private static Map<TopicPartition, Long> replacing(
+      OffsetCheckpoint file,
+      Collection<? extends Checkpointed> logs,
+      ToLongFunction<Checkpointed> offset) {
+    return offsets(
+        logs,
+        log ->
+            log.hasUnjournaledLoss()
+                ? file.offset(log.id().topicPartition())
+                : offset.applyAsLong(log));
   }
 
   private static Map<TopicPartition, Long> offsets(

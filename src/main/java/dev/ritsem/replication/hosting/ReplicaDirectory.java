@@ -250,17 +250,7 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
     return CompletableFuture.supplyAsync(
-            () -> openNow(partition.id(), partition.status().config(), decided), openers)
-        .thenCompose(this::lowerCheckpointsIfShort);
-  }
-
-  /** They must not vouch for the records that get the lost offsets. */
-  private CompletionStage<Log> lowerCheckpointsIfShort(Log log) {
-    return log.integrity().isShort()
-        ? CompletableFuture.supplyAsync(() -> truncations.write(log), openers)
-            .thenCompose(written -> written)
-            .thenApply(lowered -> log)
-        : CompletableFuture.completedStage(log);
+        () -> openNow(partition.id(), partition.status().config(), decided), openers);
   }
 
   /**
@@ -399,6 +389,9 @@ final class ReplicaDirectory implements LogHome {
   /** Compares a log that was just opened with what the replica had before. */
   private static void reportLosses(Log log, LogManifest manifest, @Nullable Log failedLog) {
     TopicPartition partition = log.id().topicPartition();
+    if (failedLog != null && failedLog.hasUnjournaledLoss()) {
+      log.integrity().inheritLoss(failedLog.integrity());
+    }
     if (failedLog != null && log.view().logEndOffset() < failedLog.integrity().confirmedEnd()) {
       // The leader may have committed records that this replica had confirmed and has now lost.
       log.integrity().doubtEnd();
@@ -609,6 +602,11 @@ final class ReplicaDirectory implements LogHome {
     reopening.put(
         log.id(),
         new OpenState(true, log.recoveryPoint(), log.logStartOffset(), log.highWatermark()));
+    // A log that the repair has made short lowers its checkpoints when it is open again.
+    if (log.hasUnjournaledLoss()) {
+      adoptSetAside(log);
+      return CompletableFuture.completedStage(null);
+    }
     return checkpointTruncation(log);
   }
 

@@ -582,6 +582,35 @@ class ReplicaDirectoryTest {
     assertThat(openUnnamed(NEW, ReplicaState.INITIAL).view().logEndOffset()).isZero();
   }
 
+  @Test
+  void aSecondCrashDoesNotHideALossThatOnlyTheCheckpointsShow() {
+    before(OLD);
+    disk.put(Path.of("/data/topic-0/00000000000000000000.log"), new byte[0]);
+    ReplicaDirectory home = home();
+    Log log = open(home, OLD, FOLLOWER);
+    assertThat(log.integrity().lostEnd()).isNotNull();
+
+    for (ReplicaDirectory.Checkpoint checkpoint : ReplicaDirectory.Checkpoint.values()) {
+      home.write(checkpoint, () -> List.of(log));
+    }
+    disk.killProcess();
+
+    assertThat(open(home(), OLD, FOLLOWER).integrity().lostEnd()).isNotNull();
+  }
+
+  @Test
+  void aFailureDoesNotHideALossThatIsNotJournaledYet() {
+    before(OLD);
+    disk.put(Path.of("/data/topic-0/00000000000000000000.log"), new byte[0]);
+    ReplicaDirectory home = home();
+    PartitionHandle replica = handle(home, OLD);
+    PartitionHandles.opened(replica, home.open(replica, FOLLOWER).toCompletableFuture().join());
+
+    home.recoverNext(replica);
+
+    assertThat(open(home, OLD, FOLLOWER).integrity().requiredEnd()).isOne();
+  }
+
   /** Otherwise the broker would remain an eligible leader if it lost its journal too. */
   @Test
   void aShutdownWithAShortLogIsNotClean() {

@@ -23,8 +23,11 @@ import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.metadata.feature.FeaturesImage;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.record.Compression;
+import dev.ritsem.server.handler.LeaderConfirmation;
+import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.group.ConsumerGroupDescribeHandler;
 import dev.ritsem.server.handler.group.ConsumerGroupHeartbeatHandler;
+import dev.ritsem.server.handler.group.CoordinatorConfirmation;
 import dev.ritsem.server.handler.group.DeleteGroupsHandler;
 import dev.ritsem.server.handler.group.DescribeGroupsHandler;
 import dev.ritsem.server.handler.group.HeartbeatHandler;
@@ -117,6 +120,14 @@ public final class GroupFeature implements Feature {
                 matcher)));
   }
 
+  private static CoordinatorConfirmation confirmation(NodeContext node) {
+    LeaderConfirmation witnesses =
+        new LeaderConfirmation(
+            new PartitionLookup(node.replicas(), node.images()),
+            node.cluster().brokers().withOwnConnections());
+    return new CoordinatorConfirmation(node.nodeId(), node.images(), witnesses::confirm);
+  }
+
   private static void addHandlers(
       NodeContext node, GroupCoordinator groups, GroupSettings settings) {
     boolean consumerProtocol = settings.servesConsumerProtocol();
@@ -132,7 +143,8 @@ public final class GroupFeature implements Feature {
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             new ConsumerGroupHeartbeatHandler(groups, connections, isEnabled))
         .add(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(groups, node.images()))
-        .add(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups, node.images()))
+        .add(
+            ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups, node.images(), confirmation(node)))
         .add(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(groups, node.images()))
         .add(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups))
         .add(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))

@@ -19,9 +19,12 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.NamedGroups;
 import dev.ritsem.server.handler.Refusal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Handles OffsetFetch. Versions 1 to 10: from 2 on for all topics and with an error per group, from
  * 7 on with UNSTABLE_OFFSET_COMMIT for open transactions (KIP-447), from 8 on for several groups
  * (KIP-709), from 9 on with the member's epoch (KIP-848), in 10 with topic ids.
+ *
+ * <p>Consumers ask for stable offsets, and get them only after a {@link CoordinatorConfirmation}.
  */
 public final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData> {
   private static final short FIRST_VERSION_WITH_GROUP_ERROR = 2;
@@ -47,8 +52,11 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
 
   private final GroupCoordinator groups;
   private final ImagePublisher images;
+  private final CoordinatorConfirmation confirmation;
 
-  public OffsetFetchHandler(GroupCoordinator groups, ImagePublisher images) {
+  public OffsetFetchHandler(
+      GroupCoordinator groups, ImagePublisher images, CoordinatorConfirmation confirmation) {
+    this.confirmation = confirmation;
     this.groups = groups;
     this.images = images;
   }
@@ -58,6 +66,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
     short version = context.version();
     boolean many = version >= FIRST_VERSION_WITH_GROUPS;
     List<OffsetFetchRequestGroup> requested = many ? request.groups() : List.of(onlyGroup(request));
+    Map<Integer, CompletionStage<ErrorCode>> confirmed = new HashMap<>();
     NamedGroups.of(
             requested.stream().map(OffsetFetchRequestGroup::groupId).toList(),
             context.access(),
@@ -80,7 +89,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
                         version >= FIRST_VERSION_WITH_TOPIC_IDS,
                         request.requireStable(),
                         context.access())
-                    .into(part);
+                    .into(part, confirmed);
               }
             });
   }
@@ -137,16 +146,35 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
       this.access = access;
     }
 
-    void into(NamedGroups.Part<OffsetFetchResponseGroup> part) {
+    /**
+     * @param confirmed by partition of the offsets topic; shared by the groups of a request
+     */
+    void into(
+        NamedGroups.Part<OffsetFetchResponseGroup> part,
+        Map<Integer, CompletionStage<ErrorCode>> confirmed) {
       List<FetchOffsets.Topic> topics = topics(images.current());
-      groups.tell(
+      FetchOffsets fetch =
           new FetchOffsets(
               group.groupId(),
               group.memberId(),
               group.memberEpoch(),
               requireStable,
               topics,
-              part.with(this::answer)));
+              part.with(this::answer));
+      if (!requireStable) {
+        groups.tell(fetch);
+        return;
+      }
+      confirmed
+          .computeIfAbsent(groups.partitionFor(group.groupId()), confirmation::confirm)
+          .thenAccept(
+              error -> {
+                if (error == ErrorCode.NONE) {
+                  groups.tell(fetch);
+                } else {
+                  fetch.refuse(error, null);
+                }
+              });
     }
 
     private @Nullable List<FetchOffsets.Topic> topics(ClusterImage image) {

@@ -7,6 +7,7 @@ import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.handler.LeaderConfirmation;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TransactionVerification;
 import java.util.function.Supplier;

@@ -32,6 +32,7 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.delivery.DeliveryRules;
+import dev.ritsem.server.handler.LeaderConfirmation;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.handler.TransactionVerification;

@@ -10,6 +10,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.handler.LeaderConfirmation;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.RequestDeadline;
 import java.util.Optional;

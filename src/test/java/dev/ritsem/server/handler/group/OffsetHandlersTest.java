@@ -11,12 +11,17 @@ import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
+import dev.ritsem.replication.role.LeaderClaim;
 import dev.ritsem.server.handler.HandlerCalls;
 import dev.ritsem.server.handler.RecordedGroups;
 import java.util.ArrayList;
@@ -24,6 +29,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -45,6 +53,7 @@ import org.assertj.core.groups.Tuple;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class OffsetHandlersTest {
@@ -56,7 +65,7 @@ class OffsetHandlersTest {
   private final OffsetCommitHandler commit =
       new OffsetCommitHandler(groups.coordinator(), controller.publisher());
   private final OffsetFetchHandler fetch =
-      new OffsetFetchHandler(groups.coordinator(), controller.publisher());
+      fetchHandler(controller, claim -> CompletableFuture.completedStage(null));
   private final OffsetDeleteHandler delete =
       new OffsetDeleteHandler(groups.coordinator(), controller.publisher());
 
@@ -280,6 +289,52 @@ class OffsetHandlersTest {
     assertThat(response.groups().get(0).topics().get(0).partitions().get(0).errorCode())
         .isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID.code());
     assertThat(response.groups().get(1).errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, true, NONE",
+    "true, false, COORDINATOR_LOAD_IN_PROGRESS",
+    "false, false, NONE"
+  })
+  void stableOffsetsNeedOneConfirmationOfTheFollowersPerPartition(
+      boolean requireStable, boolean isConfirmed, ErrorCode expected) {
+    CoreController cluster = CoreController.ofBrokers(3);
+    cluster.create(new NewTopic(SystemTopics.CONSUMER_OFFSETS, 1, 3, Map.of()));
+    groups.on(FetchOffsets.class, asked -> asked.reply().send(List.of()));
+    List<LeaderClaim> claims = new ArrayList<>();
+    OffsetFetchHandler handler =
+        fetchHandler(
+            cluster,
+            claim -> {
+              claims.add(claim);
+              return isConfirmed
+                  ? CompletableFuture.completedStage(null)
+                  : CompletableFuture.failedStage(
+                      new WireException(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+            });
+    OffsetFetchRequestData request =
+        new OffsetFetchRequestData()
+            .setRequireStable(requireStable)
+            .setGroups(List.of(asking("g"), asking("h")));
+
+    assertThat(HandlerCalls.call(handler, 9, request, OffsetFetchResponseData.class).groups())
+        .extracting(OffsetFetchResponseGroup::errorCode)
+        .containsExactly(expected.code(), expected.code());
+    assertThat(claims)
+        .hasSize(requireStable ? 1 : 0)
+        .allMatch(claim -> claim.witnesses().size() == 2);
+  }
+
+  /** The handler of the broker that leads the offsets topic. */
+  private OffsetFetchHandler fetchHandler(
+      CoreController cluster, Function<LeaderClaim, CompletionStage<Void>> witnesses) {
+    TopicImage offsets = TopicsImage.of(cluster.image()).find(SystemTopics.CONSUMER_OFFSETS);
+    BrokerId self = offsets == null ? new BrokerId(1) : Objects.requireNonNull(offsets.leader(0));
+    return new OffsetFetchHandler(
+        groups.coordinator(),
+        cluster.publisher(),
+        new CoordinatorConfirmation(self, cluster.publisher(), witnesses));
   }
 
   @Test

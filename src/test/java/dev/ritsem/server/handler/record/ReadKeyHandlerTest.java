@@ -14,6 +14,7 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.server.Connection;
 import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.handler.LeaderConfirmation;
 import dev.ritsem.server.handler.LedPartitions;
 import dev.ritsem.server.handler.PartitionLookup;
 import io.netty.channel.embedded.EmbeddedChannel;

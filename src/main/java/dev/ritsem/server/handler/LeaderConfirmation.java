@@ -1,4 +1,4 @@
-package dev.ritsem.server.handler.record;
+package dev.ritsem.server.handler;
 
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.model.BrokerId;
@@ -7,7 +7,6 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.role.LeaderClaim;
 import dev.ritsem.routing.BrokerClient;
-import dev.ritsem.server.handler.PartitionLookup;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,7 +25,7 @@ public final class LeaderConfirmation {
   }
 
   /** Asks all witnesses. Fails with NOT_LEADER_OR_FOLLOWER unless each of them confirms. */
-  CompletableFuture<Void> confirm(LeaderClaim claim) {
+  public CompletableFuture<Void> confirm(LeaderClaim claim) {
     RitsemCalls.LeaderQuestion question =
         new RitsemCalls.LeaderQuestion(
             claim.partition().topicId(), claim.partition().partition(), claim.leaderEpoch());

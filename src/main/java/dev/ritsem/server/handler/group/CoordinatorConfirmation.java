@@ -1,0 +1,64 @@
+package dev.ritsem.server.handler.group;
+
+import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.role.LeaderClaim;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Confirms with the in-sync followers that a group coordinator has no successor. A deposed one can
+ * still hold its lease, and would return offsets that the successor has replaced. Thread-safe.
+ *
+ * <p>The witnesses are the ISR in this broker's image. So a successor from outside of it goes
+ * unnoticed, and offsets remain readable below {@code min.insync.replicas}, as in Apache Kafka.
+ */
+public final class CoordinatorConfirmation {
+  private final BrokerId self;
+  private final ImagePublisher images;
+  private final Function<LeaderClaim, CompletionStage<Void>> witnesses;
+
+  /**
+   * @param witnesses see {@link dev.ritsem.server.handler.LeaderConfirmation#confirm}
+   */
+  public CoordinatorConfirmation(
+      BrokerId self,
+      ImagePublisher images,
+      Function<LeaderClaim, CompletionStage<Void>> witnesses) {
+    this.self = self;
+    this.images = images;
+    this.witnesses = witnesses;
+  }
+
+  /** Completes with a retriable error, or with NONE if the coordinator may be asked. */
+  CompletionStage<ErrorCode> confirm(int partition) {
+    TopicImage topic = TopicsImage.of(images.current()).find(SystemTopics.CONSUMER_OFFSETS);
+    PartitionRegistration registration = topic == null ? null : topic.partition(partition);
+    if (topic == null || registration == null) {
+      return CompletableFuture.completedStage(ErrorCode.NONE);
+    }
+    if (!registration.isLedBy(self)) {
+      return CompletableFuture.completedStage(ErrorCode.NOT_COORDINATOR);
+    }
+    List<BrokerId> followers = registration.isr().stream().filter(id -> !id.equals(self)).toList();
+    LeaderClaim claim =
+        new LeaderClaim(
+            new TopicIdPartition(topic.id(), topic.name(), partition),
+            registration.leaderEpoch(),
+            followers);
+    // A follower that has not learned of a new leader epoch yet does not confirm either.
+    return witnesses
+        .apply(claim)
+        .handle(
+            (confirmed, failure) ->
+                failure == null ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  }
+}

@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
 import dev.ritsem.calls.KeyRead;
+import dev.ritsem.log.ActiveFile;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
@@ -386,6 +387,17 @@ public final class PartitionHandle implements Partition {
     CompletableFuture<Optional<T>> reply = new CompletableFuture<>();
     askOwner(new PartitionCommand.RunOnLog<>(what, action, reply));
     return reply;
+  }
+
+  /** Has the log's owner {@linkplain ActiveFile#check check its file}; false if it could not. */
+  public CompletionStage<Boolean> checkFiles() {
+    return runOnLog(
+            "checking the files",
+            owned -> {
+              ActiveFile.check(owned);
+              return true;
+            })
+        .thenApply(Optional::isPresent);
   }
 
   /**

@@ -65,6 +65,9 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   private record Begun(Compute job, PartitionHandle replica, @Nullable DigestReading reading)
       implements Command, DeadLetterSuppression {}
 
+  private record FilesChecked(Compute job, PartitionHandle replica, boolean areInPlace)
+      implements Command, DeadLetterSuppression {}
+
   private record Ended(Compute job, @Nullable LogDigest digest, @Nullable Throwable fault)
       implements Command, DeadLetterSuppression {}
 
@@ -101,6 +104,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Compute.class, this::onCompute)
+        .onMessage(FilesChecked.class, this::onFilesChecked)
         .onMessage(Begun.class, this::onBegun)
         .onMessage(Ended.class, this::onEnded)
         .build();
@@ -123,6 +127,9 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
       getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> job);
     } else if (replica.status().leaderEpoch().value() != job.leaderEpoch()) {
       job.reply().complete(Optional.empty());
+    } else if (scope.equals(DigestScope.NOTHING)
+        && job.request().occasion() == Occasion.VERIFICATION) {
+      checkFiles(job, replica);
     } else if (scope.equals(DigestScope.NOTHING)) {
       job.reply().complete(offer(replica, job.request().occasion()));
     } else if (job.request().occasion() == Occasion.SCRUB) {
@@ -133,6 +140,23 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
               begin(job, replica),
               (begun, fault) -> new Begun(job, replica, begun == null ? null : begun.orElse(null)));
     }
+    return this;
+  }
+
+  /** Without records in common no file is read, and a reassignment would keep a removed log. */
+  private void checkFiles(Compute job, PartitionHandle replica) {
+    getContext()
+        .pipeToSelf(
+            replica.checkFiles(),
+            (inPlace, fault) -> new FilesChecked(job, replica, Boolean.TRUE.equals(inPlace)));
+  }
+
+  private Behavior<Command> onFilesChecked(FilesChecked checked) {
+    Compute job = checked.job();
+    PartitionHandle replica = checked.replica();
+    boolean mayOffer =
+        checked.areInPlace() && replica.status().leaderEpoch().value() == job.leaderEpoch();
+    job.reply().complete(mayOffer ? offer(replica, job.request().occasion()) : Optional.empty());
     return this;
   }
 

@@ -64,13 +64,7 @@ final class OpenFileChecks {
 
   private static void check(PartitionHandle replica, Log log) {
     if (!ActiveFile.looksUnchanged(log)) {
-      var unused =
-          replica.runOnLog(
-              "checking the files",
-              owned -> {
-                ActiveFile.check(owned);
-                return owned;
-              });
+      var unused = replica.checkFiles();
     }
   }
 }

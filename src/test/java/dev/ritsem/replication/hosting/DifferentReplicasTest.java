@@ -247,6 +247,21 @@ class DifferentReplicasTest {
     keepOnlyTheFirstReplica();
   }
 
+  /** Its files would still have to tell the next start where the log ends. */
+  @Test
+  void theOnlyCopyThatRemainsIsCheckedAlsoWithoutRecords() throws IOException {
+    cluster.leader(ONE).deleteRecords(RECORDS).toCompletableFuture().join();
+    Path segment = cluster.segments(ONE).get(0);
+    Files.delete(segment);
+
+    cluster.decide(
+        new TopicRequest.AlterReassignments(
+            List.of(new NewReassignment(ReplicationTestCluster.PARTITION, List.of(1))), true));
+
+    Patience.await("the others are removed", () -> cluster.registration().replicas().size() == 1);
+    assertThat(cluster.segments(ONE)).isNotEmpty();
+  }
+
   private void keepOnlyTheFirstReplica() throws IOException {
     cluster.decide(
         new TopicRequest.AlterReassignments(

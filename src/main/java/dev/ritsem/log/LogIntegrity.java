@@ -254,6 +254,15 @@ public final class LogIntegrity {
     return ranges;
   }
 
+  /** Whether none of these offsets can be read. */
+  public boolean isAllDamaged(OffsetRange offsets) {
+    long end = offsets.from();
+    for (OffsetRange range : damage()) {
+      end = range.contains(end) ? range.to() : end;
+    }
+    return end >= offsets.to();
+  }
+
   /**
    * Whether the log has lost the state of the producers before its local records. Its remote
    * records count as damaged until a {@link LogRepair.FirstSnapshot} restores it.

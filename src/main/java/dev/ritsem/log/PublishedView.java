@@ -177,10 +177,11 @@ record PublishedView(
         return next.getAsLong() >= offsets.to() && mayBeginAt(index, next.getAsLong(), offsets);
       }
       if (segments.get(index).health().isSuspect()) {
-        break;
+        return false;
       }
     }
-    return false;
+    // A log without a journal has not noticed that its last segments are empty.
+    return offsets.to() <= logEndOffset;
   }
 
   /** A damaged base offset looks like a gap. Then the segment becomes suspect. */

@@ -358,10 +358,7 @@ public final class SegmentPatch {
   /** Whether no intact batch lies between this damage and an offset. */
   private boolean isHiddenUpTo(long offset) {
     long end = damage.offsets().to();
-    for (OffsetRange later : log.integrity().damage()) {
-      end = later.contains(end) ? later.to() : end;
-    }
-    return offset <= end;
+    return offset <= end || log.integrity().isAllDamaged(new OffsetRange(end, offset));
   }
 
   /** Corrects the epochs that the damage has hidden. For the writer of the open log. */

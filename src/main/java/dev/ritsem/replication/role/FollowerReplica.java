@@ -479,6 +479,15 @@ public final class FollowerReplica implements ReplicaRole {
       truncate(() -> log.setAsideFrom(from));
       return;
     }
+    if (log.integrity().isShort() && log.integrity().isAllDamaged(committed)) {
+      // Like the lost end, they prove nothing: the damage may hide that another epoch has begun.
+      logger.warn(
+          "{}: the log diverges from the leader at the damaged offsets {}; setting them aside and replicating them again",
+          log.id().topicPartition(),
+          committed);
+      truncate(() -> log.setAsideFrom(offset));
+      return;
+    }
     if (before.isGap(committed) && !log.integrity().needsVerification()) {
       // The batches behind the gap may be misplaced, and hide that earlier ones are lost.
       logger.warn(

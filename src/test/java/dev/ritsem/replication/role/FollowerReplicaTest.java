@@ -3,6 +3,7 @@ package dev.ritsem.replication.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogWork;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.SimulatedDisk;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FollowerReplicaTest {
@@ -318,6 +320,38 @@ class FollowerReplicaTest {
     truncate();
     assertThat(follower.view().logEndOffset()).isZero();
     assertThat(follower.integrity().takeAsideDirectories()).isNotEmpty();
+  }
+
+  /** Without its journal, a log does not know the epochs that have begun within damage. */
+  @ParameterizedTest
+  @CsvSource({"true, 1, true", "true, 0, false", "false, 1, false"})
+  void aShortLogDoesNotInsistOnDamagedRecords(boolean isShort, long divergesAt, boolean truncates)
+      throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    Path directory = Path.of("/data/topic-0");
+    Log log = Log.open(disk, directory, ID, CONFIG, new ManualClock(0), OpenState.UNKNOWN);
+    log.appendAsLeader(Batches.of("x"), 1);
+    log.appendAsLeader(Batches.of("y"), 1);
+    log.advanceHighWatermark(2);
+    log.flush();
+    Path segment = directory.resolve("00000000000000000000.log");
+    disk.corrupt(segment, disk.content(segment).length - 2);
+    LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogWork.Step step = verification.step();
+    while (step instanceof LogWork.More) {
+      step = verification.step();
+    }
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
+    if (isShort) {
+      log.integrity().doubtEnd();
+    }
+    RecordingOwner its = new RecordingOwner();
+
+    follow(log, EPOCH, CONFIG, MUCH, its, new FollowerLink())
+        .responded(new FollowerFetchResponse.Diverging(ID.topicId(), 0, 3, 1, divergesAt));
+
+    assertThat(its.takeTruncation() != null).isEqualTo(truncates);
+    assertThat(log.integrity().diverged() == null).isEqualTo(truncates);
   }
 
   @Test

@@ -2,11 +2,13 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +37,22 @@ class EpochsInBatchesTest extends LogFixture {
     log = open(new OpenState(true, EPOCHS.length + 1, 0, 0).with(LogManifest.lost(0), 2));
 
     assertThat(log.view().epochAt(2)).isZero();
+    assertThat(log.view().epochAt(3)).isEqualTo(2);
+  }
+
+  @Test
+  void theBatchesCorrectACheckpointThatLetsAnEpochBeginTooLate() throws IOException {
+    for (int epoch : EPOCHS) {
+      log.appendAsLeader(TestBatches.of(NOW_MS, "a"), epoch);
+    }
+    log.close();
+    AtomicFile.replace(
+        disk,
+        DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS),
+        LeaderEpochFile.text(LeaderEpochs.NONE.with(0, 0).with(2, 5)));
+
+    log = open(new OpenState(true, EPOCHS.length, 0, 0).with(LogManifest.lost(0), 2));
+
     assertThat(log.view().epochAt(3)).isEqualTo(2);
   }
 }

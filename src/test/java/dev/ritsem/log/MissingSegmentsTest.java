@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
@@ -70,6 +71,18 @@ class MissingSegmentsTest extends TwinLogFixture {
     log = open(new OpenState(false, 0, 0, RECORDS));
 
     assertThat(log.view().logStartOffset()).isZero();
+  }
+
+  @Test
+  void aTieredLogWithoutAJournalDoesNotMissItsOffloadedSegments() {
+    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+    long localStart = log.published().endOffsetOf(0);
+    log.close();
+    disk.lose(segments().get(0));
+
+    log = open(new OpenState(false, 0, 0, RECORDS));
+
+    assertThat(log.published().localLogStartOffset()).isEqualTo(localStart);
   }
 
   /** Other replicas delete what lies before a start offset that an election has seen. */

@@ -216,4 +216,24 @@ class MovedBatchesTest extends LogFixture {
   private static Path segment(long baseOffset) {
     return LogFileNames.file(DIRECTORY, baseOffset, LogFileNames.LOG);
   }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "5, false"})
+  void aGapBeforeTheLastBatchIsSuspiciousOnlyIfItIsTheFirst(long secondOffset, boolean isSuspicious)
+      throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(1_000);
+    for (long offset : new long[] {0, secondOffset, 9}) {
+      bytes.put(TestBatches.placed(offset, 0, NOW_MS, "a"));
+    }
+    Path directory = DIRECTORY.resolveSibling("other-0");
+    disk.createDirectories(directory);
+    disk.put(
+        LogFileNames.file(directory, 0, LogFileNames.LOG),
+        Arrays.copyOf(bytes.array(), bytes.position()));
+
+    SegmentOutline outline =
+        SegmentOutline.read(Segment.existing(disk, directory, 0, bytes.position(), false));
+
+    assertThat(outline).isEqualTo(new SegmentOutline(10, isSuspicious));
+  }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.coordinator;
 
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
@@ -84,7 +85,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       }
       LogRead read = log.read(offset, bufferBytes, true, end);
       if (read.isEmpty()) {
-        // Compaction may have removed the last records.
+        log.requireGap(new OffsetRange(offset, end));
         break;
       }
       offset = replay(bytesOf(read), offset);

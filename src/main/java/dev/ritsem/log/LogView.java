@@ -1,8 +1,10 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.WireException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +159,18 @@ public interface LogView {
    */
   default boolean isGap(OffsetRange offsets) {
     return false;
+  }
+
+  /**
+   * For a reader that needs all records, and whose read of these offsets was empty.
+   *
+   * @throws WireException KAFKA_STORAGE_ERROR unless compaction has removed them
+   */
+  default void requireGap(OffsetRange offsets) {
+    if (!isGap(offsets)) {
+      throw new WireException(
+          ErrorCode.KAFKA_STORAGE_ERROR, "Offsets %s cannot be read".formatted(offsets));
+    }
   }
 
   /** The epoch in force at an offset; -1 if that is not known. */

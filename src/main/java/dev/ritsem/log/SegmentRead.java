@@ -84,6 +84,12 @@ final class SegmentRead {
         throw damaged();
       }
       limit = endPosition == SegmentLookup.NOT_FOUND ? limit : endPosition;
+      // The first batch may only seem to reach beyond the end, and nothing would ever be read.
+      if (limit <= start
+          && baseOffset < end
+          && !new VerifiedPrefetch(view, index).isIntactAround(first)) {
+        throw damaged();
+      }
     }
     return slice(file, start, limit, end);
   }

@@ -405,6 +405,20 @@ class LogDamageTest extends TwinLogFixture {
     assertThat(readUntilError()).isEqualTo(RECORDS);
   }
 
+  /** A coordinator would take an empty read for the end of its log. */
+  @Test
+  void aBatchThatSeemsToReachBeyondTheEndOfAReadIsDamage() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "damaged"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "uncommitted"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "uncommitted"), 2);
+    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.LAST_OFFSET_DELTA_AT + 2);
+
+    assertThatThrownBy(() -> log.view().read(RECORDS, 1_000, true, RECORDS + 1))
+        .isInstanceOf(WireException.class);
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
   /** A follower sets its records in a gap aside, and they may be the last copy. */
   @Test
   void aDamagedBaseOffsetOfTheLastBatchIsNoGap() throws IOException {

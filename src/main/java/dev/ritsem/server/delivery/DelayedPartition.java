@@ -6,6 +6,7 @@ import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchRejected;
@@ -206,6 +207,7 @@ final class DelayedPartition {
     while (offset < end) {
       LogRead read = targetLog.read(offset, READ_BYTES, true, end);
       if (read.isEmpty()) {
+        targetLog.requireGap(new OffsetRange(offset, end));
         break;
       }
       long readFrom = offset;

@@ -22,7 +22,8 @@ enum Focus {
   TIERED_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
 
   /** Damage to the metadata of remote segments, which each broker reads when it starts. */
-  TIER_METADATA_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
+  TIER_METADATA_DAMAGE(
+      EnumSet.of(Fault.FLIPPED_BIT, Fault.CLEAN_STOP), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Damage to the log of a group coordinator, which then has to load it. */
   GROUP_DAMAGE(
       EnumSet.of(Fault.FLIPPED_BIT, Fault.CLEAN_STOP), EnumSet.of(Operation.ELECT_PREFERRED)),
@@ -113,8 +114,8 @@ enum Focus {
       case TIERED_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 100, 80, Moment.WHILE_RUNNING);
       case IDLE_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 100, 80, Moment.WHILE_IDLE);
       case OUTAGE_DAMAGE -> new DamageAim(Target.CLIENT_SEGMENTS, 90);
-      case TIER_METADATA_DAMAGE -> new DamageAim(Target.INTERNAL_SEGMENTS, 100);
-      case GROUP_DAMAGE -> new DamageAim(Target.INTERNAL_SEGMENTS, 100, 0, Moment.WHILE_RUNNING);
+      case TIER_METADATA_DAMAGE, GROUP_DAMAGE ->
+          new DamageAim(Target.INTERNAL_SEGMENTS, 100, 0, Moment.WHILE_RUNNING);
       case FEWER_REPLICAS -> new DamageAim(Target.SEGMENTS, 100, 0, Moment.WHILE_RUNNING);
       case CRASH_HEADER_DAMAGE ->
           new DamageAim(Target.SEGMENTS, 100, 100, Moment.AFTER_CRASH_OF_ALL);

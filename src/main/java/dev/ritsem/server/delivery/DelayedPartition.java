@@ -1,19 +1,16 @@
 package dev.ritsem.server.delivery;
 
-import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchRejected;
 import dev.ritsem.record.BatchRules;
 import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Compression;
-import dev.ritsem.record.IntactBatches;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
@@ -23,9 +20,6 @@ import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
 import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,10 +163,8 @@ final class DelayedPartition {
   private CompletionStage<Long> load(LogView targetLog) {
     return source
         .savedState()
-        .thenCombineAsync(
-            source.records().firstOffset(),
-            (text, start) -> begin(targetLog, text, start),
-            blocking)
+        .thenCombine(source.records().firstOffset(), (text, start) -> begin(targetLog, text, start))
+        .thenCompose(beginning -> beginning)
         .thenCompose(
             begun ->
                 save(begun.state(), targetLog.highWatermark())
@@ -183,7 +176,7 @@ final class DelayedPartition {
                         }));
   }
 
-  private DeliverySchedule begin(LogView targetLog, String saved, long start) {
+  private CompletionStage<DeliverySchedule> begin(LogView targetLog, String saved, long start) {
     // An earlier version has appended a key.
     String text = saved.split(";", 2)[0];
     int split = text.indexOf(',');
@@ -192,44 +185,23 @@ final class DelayedPartition {
     if (state == null) {
       throw new IllegalStateException("invalid saved state for " + source.source() + ": " + text);
     }
-    if (split >= 0) {
-      state = newest(targetLog, Long.parseLong(text.substring(0, split)), state);
-    }
-    return new DeliverySchedule(state, start, WAITING_MAX, LATE_MAX);
+    CompletionStage<DeliveredRecords> newest =
+        split < 0
+            ? CompletableFuture.completedStage(state)
+            : newest(targetLog, Long.parseLong(text.substring(0, split)), state);
+    return newest.thenApply(found -> new DeliverySchedule(found, start, WAITING_MAX, LATE_MAX));
   }
 
   /** The newest state in the target's log from an offset on. */
-  private DeliveredRecords newest(LogView targetLog, long from, DeliveredRecords saved) {
-    DeliveredRecords newest = saved;
-    String name = source.source();
-    long end = targetLog.highWatermark();
-    long offset = Math.max(from, targetLog.logStartOffset());
-    while (offset < end) {
-      LogRead read = targetLog.read(offset, READ_BYTES, true, end);
-      if (read.isEmpty()) {
-        targetLog.requireGap(new OffsetRange(offset, end));
-        break;
-      }
-      long readFrom = offset;
-      for (RecordBatch batch : IntactBatches.in(bytesOf(read))) {
-        newest = DeliveryHeaders.stateAfter(batch, name, newest);
-        offset = Math.max(offset, batch.nextOffset());
-      }
-      if (offset == readFrom) {
-        throw new IllegalStateException("no complete batch at offset " + offset);
-      }
-    }
-    return newest;
-  }
-
-  private static ByteBuffer bytesOf(LogRead read) {
-    try {
-      return read.records().toByteBuffer();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      read.records().release();
-    }
+  private CompletionStage<DeliveredRecords> newest(
+      LogView targetLog, long from, DeliveredRecords saved) {
+    AtomicReference<DeliveredRecords> newest = new AtomicReference<>(saved);
+    return new BatchReplay(
+            targetLog,
+            blocking,
+            batch -> newest.set(DeliveryHeaders.stateAfter(batch, source.source(), newest.get())))
+        .from(from)
+        .thenApply(done -> newest.get());
   }
 
   /** Delivers the records that are due. */

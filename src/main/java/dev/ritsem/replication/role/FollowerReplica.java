@@ -1,6 +1,7 @@
 package dev.ritsem.replication.role;
 
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
@@ -479,8 +480,9 @@ public final class FollowerReplica implements ReplicaRole {
       truncate(() -> log.setAsideFrom(from));
       return;
     }
-    if (log.integrity().isShort() && log.integrity().isAllDamaged(committed)) {
-      // Like the lost end, they prove nothing: the damage may hide that another epoch has begun.
+    if (log.integrity().requiredEnd() == LogManifest.UNKNOWN_END
+        && log.integrity().isAllDamaged(committed)) {
+      // The log has lost its journal, so the damage may hide that another epoch has begun.
       logger.warn(
           "{}: the log diverges from the leader at the damaged offsets {}; setting them aside and replicating them again",
           log.id().topicPartition(),

@@ -325,8 +325,8 @@ class FollowerReplicaTest {
   /** Without its journal, a log does not know the epochs that have begun within damage. */
   @ParameterizedTest
   @CsvSource({"true, 1, true", "true, 0, false", "false, 1, false"})
-  void aShortLogDoesNotInsistOnDamagedRecords(boolean isShort, long divergesAt, boolean truncates)
-      throws IOException {
+  void aLogInDoubtDoesNotInsistOnDamagedRecords(
+      boolean isInDoubt, long divergesAt, boolean truncates) throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     Path directory = Path.of("/data/topic-0");
     Log log = Log.open(disk, directory, ID, CONFIG, new ManualClock(0), OpenState.UNKNOWN);
@@ -342,7 +342,7 @@ class FollowerReplicaTest {
       step = verification.step();
     }
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 2));
-    if (isShort) {
+    if (isInDoubt) {
       log.integrity().doubtEnd();
     }
     RecordingOwner its = new RecordingOwner();

@@ -125,7 +125,7 @@ public final class GroupFeature implements Feature {
         new LeaderConfirmation(
             new PartitionLookup(node.replicas(), node.images()),
             node.cluster().brokers().withOwnConnections());
-    return new CoordinatorConfirmation(node.nodeId(), node.images(), witnesses::confirm);
+    return new CoordinatorConfirmation(node.nodeId(), node.images(), witnesses::ruleOutSuccessor);
   }
 
   private static void addHandlers(

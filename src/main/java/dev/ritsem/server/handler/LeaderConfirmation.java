@@ -8,6 +8,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.replication.role.LeaderClaim;
 import dev.ritsem.routing.BrokerClient;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -26,19 +27,41 @@ public final class LeaderConfirmation {
 
   /** Asks all witnesses. Fails with NOT_LEADER_OR_FOLLOWER unless each of them confirms. */
   public CompletableFuture<Void> confirm(LeaderClaim claim) {
+    return askAll(claim, RitsemCalls.CONFIRM_LEADER::result);
+  }
+
+  /**
+   * Like {@link #confirm}, but a witness need not follow yet. It only has to answer, and know of no
+   * newer leader epoch.
+   */
+  public CompletableFuture<Void> ruleOutSuccessor(LeaderClaim claim) {
+    return askAll(
+        claim,
+        answer -> {
+          if (answer.errorCode() == ErrorCode.FENCED_LEADER_EPOCH.code()) {
+            throw new WireException(ErrorCode.FENCED_LEADER_EPOCH);
+          }
+        });
+  }
+
+  /**
+   * @param check throws if an answer is not enough
+   */
+  private CompletableFuture<Void> askAll(LeaderClaim claim, Consumer<EnvelopeResponseData> check) {
     RitsemCalls.LeaderQuestion question =
         new RitsemCalls.LeaderQuestion(
             claim.partition().topicId(), claim.partition().partition(), claim.leaderEpoch());
     return CompletableFuture.allOf(
         claim.witnesses().stream()
-            .map(witness -> ask(witness, question))
+            .map(witness -> ask(witness, question, check))
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<?> ask(BrokerId witness, RitsemCalls.LeaderQuestion question) {
+  private CompletableFuture<?> ask(
+      BrokerId witness, RitsemCalls.LeaderQuestion question, Consumer<EnvelopeResponseData> check) {
     return brokers
         .send(witness, ApiKeys.ENVELOPE, RitsemCalls.CONFIRM_LEADER.request(question))
-        .thenApply(response -> RitsemCalls.CONFIRM_LEADER.result((EnvelopeResponseData) response))
+        .thenAccept(response -> check.accept((EnvelopeResponseData) response))
         .exceptionally(
             failure -> {
               throw new WireException(

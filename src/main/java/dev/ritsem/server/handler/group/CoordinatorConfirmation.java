@@ -27,7 +27,7 @@ public final class CoordinatorConfirmation {
   private final Function<LeaderClaim, CompletionStage<Void>> witnesses;
 
   /**
-   * @param witnesses see {@link dev.ritsem.server.handler.LeaderConfirmation#confirm}
+   * @param witnesses see {@link dev.ritsem.server.handler.LeaderConfirmation#ruleOutSuccessor}
    */
   public CoordinatorConfirmation(
       BrokerId self,
@@ -54,7 +54,6 @@ public final class CoordinatorConfirmation {
             new TopicIdPartition(topic.id(), topic.name(), partition),
             registration.leaderEpoch(),
             followers);
-    // A follower that has not learned of a new leader epoch yet does not confirm either.
     return witnesses
         .apply(claim)
         .handle(

@@ -23,6 +23,7 @@ import dev.ritsem.replication.role.AppendResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -199,9 +200,11 @@ final class DelayedPartition {
     return new BatchReplay(
             targetLog,
             blocking,
-            batch -> newest.set(DeliveryHeaders.stateAfter(batch, source.source(), newest.get())))
+            batch ->
+                newest.updateAndGet(
+                    before -> DeliveryHeaders.stateAfter(batch, source.source(), before)))
         .from(from)
-        .thenApply(done -> newest.get());
+        .thenApply(done -> Objects.requireNonNull(newest.get()));
   }
 
   /** Delivers the records that are due. */

@@ -7,6 +7,8 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.role.LeaderClaim;
 import dev.ritsem.routing.BrokerClient;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -17,6 +19,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * that: a broker can still hold it when another one has been elected. Thread-safe.
  */
 public final class LeaderConfirmation {
+  /** The answers of a witness that has not taken its role in the claimed epoch yet. */
+  private static final Set<ErrorCode> LAGGING =
+      EnumSet.of(
+          ErrorCode.UNKNOWN_LEADER_EPOCH,
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.UNKNOWN_TOPIC_ID,
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
   private final PartitionLookup partitions;
   private final BrokerClient brokers;
 
@@ -38,8 +48,8 @@ public final class LeaderConfirmation {
     return askAll(
         claim,
         answer -> {
-          if (answer.errorCode() == ErrorCode.FENCED_LEADER_EPOCH.code()) {
-            throw new WireException(ErrorCode.FENCED_LEADER_EPOCH);
+          if (LAGGING.stream().noneMatch(error -> error.code() == answer.errorCode())) {
+            var unused = RitsemCalls.CONFIRM_LEADER.result(answer);
           }
         });
   }

@@ -23,7 +23,10 @@ class LeaderConfirmationTest {
   @CsvSource({
     "FENCED_LEADER_EPOCH, true",
     "UNKNOWN_LEADER_EPOCH, false",
-    "NOT_LEADER_OR_FOLLOWER, false"
+    "NOT_LEADER_OR_FOLLOWER, false",
+    "UNKNOWN_TOPIC_ID, false",
+    "KAFKA_STORAGE_ERROR, true",
+    "CLUSTER_AUTHORIZATION_FAILED, true"
   })
   void aWitnessThatLagsConfirmsNothingButIsNoSuccessor(ErrorCode answer, boolean mayHaveSuccessor) {
     LeaderConfirmation confirmation =

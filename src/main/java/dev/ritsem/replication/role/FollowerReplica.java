@@ -482,7 +482,7 @@ public final class FollowerReplica implements ReplicaRole {
     }
     if (log.integrity().requiredEnd() == LogManifest.UNKNOWN_END
         && log.integrity().isAllDamaged(committed)) {
-      // The log has lost its journal, so the damage may hide that another epoch has begun.
+      // The log cannot trust its own history, so the damage may hide that another epoch has begun.
       logger.warn(
           "{}: the log diverges from the leader at the damaged offsets {}; setting them aside and replicating them again",
           log.id().topicPartition(),

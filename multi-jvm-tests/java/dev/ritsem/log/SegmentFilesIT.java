@@ -90,8 +90,8 @@ class SegmentFilesIT {
   private static long clean(Log log, long cleanedUpTo) {
     CleanerLimits limits = new CleanerLimits(1 << 20, 0.9, 10_000, 1 << 20);
     LogCompaction cleaning =
-        log.cleaning()
-            .begin(log.cleaning().candidate(cleanedUpTo), limits, /* deletionsExpire= */ true);
+        LogCompaction.begin(
+            log, log.cleaning().candidate(cleanedUpTo), limits, /* deletionsExpire= */ true);
     while (true) {
       LogWork.Step step = cleaning.step();
       if (step instanceof LogWork.Commit commit) {

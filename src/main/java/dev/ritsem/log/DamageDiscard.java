@@ -21,20 +21,26 @@ import org.slf4j.LoggerFactory;
  * <p>If a range has too few offsets, it remains for now, and the markers of the other transactions
  * replace their own last batches first. Blocks.
  */
-final class DamageDiscard {
+public final class DamageDiscard {
 
   private static final Logger LOG = LoggerFactory.getLogger(DamageDiscard.class);
 
   private final Disk disk;
   private final Log log;
 
-  DamageDiscard(Disk disk, Log log) {
-    this.disk = disk;
+  public DamageDiscard(Log log) {
+    this.disk = log.disk();
     this.log = log;
   }
 
-  /** See {@link LogIntegrity#discard}. */
-  List<SegmentPatch> of(List<SegmentPatch> lost) {
+  /**
+   * Gives up the records that patches still lack, and aborts the transactions that were open there.
+   * Blocks.
+   *
+   * @param lost the first ones of {@link SegmentPatch#forDamageOf}
+   * @return the patches to apply; the ranges that they leave out need another round
+   */
+  public List<SegmentPatch> of(List<SegmentPatch> lost) {
     UndecidedTransactions transactions = new UndecidedTransactions(disk, log);
     List<SegmentPatch> ready = new ArrayList<>();
     for (SegmentPatch patch : lost) {

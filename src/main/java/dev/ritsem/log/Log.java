@@ -135,7 +135,7 @@ public final class Log implements Checkpointed {
     chain.reportHealthTo(integrity::changed);
     this.purges = purges;
     this.cleaning =
-        new LogCleaning(this, disk, chain, producers, snapshots, flusher, purges, loaded.gapMark());
+        new LogCleaning(this, chain, producers, snapshots, flusher, purges, loaded.gapMark());
     this.tiering = new LogTiering(this, disk, flusher);
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
@@ -195,6 +195,10 @@ public final class Log implements Checkpointed {
 
   PublishedView published() {
     return view;
+  }
+
+  Disk disk() {
+    return disk;
   }
 
   long nowMs() {

@@ -1,6 +1,5 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.producer.ActiveProducers;
 import dev.ritsem.log.producer.ProducerStates;
@@ -10,16 +9,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's part of compaction: starts a {@link LogCompaction} and installs the finished
- * segments. Meanwhile the log can be written, read, flushed and shortened by retention. A
- * truncation or the end of the log {@link #interrupt}s the compaction.
+ * The writer's part of compaction: offers the dirty part and installs the finished segments.
+ * Meanwhile the log can be written, read, flushed and shortened by retention. A truncation or the
+ * end of the log {@link #interrupt}s the compaction.
  */
 public final class LogCleaning {
   /** A number of interruptions that no log has. */
   private static final int NEVER = -1;
 
   private final Log log;
-  private final Disk disk;
   private final SegmentChain chain;
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
@@ -37,7 +35,6 @@ public final class LogCleaning {
 
   LogCleaning(
       Log log,
-      Disk disk,
       SegmentChain chain,
       ProducerStates producers,
       ProducerSnapshots snapshots,
@@ -45,7 +42,6 @@ public final class LogCleaning {
       LogPurges purges,
       GapMark gaps) {
     this.log = log;
-    this.disk = disk;
     this.chain = chain;
     this.producers = producers;
     this.snapshots = snapshots;
@@ -57,7 +53,7 @@ public final class LogCleaning {
   /**
    * The part that can be compacted. Any thread; may read batch headers.
    *
-   * @param cleanedUpToOffset from the last {@link LogCompaction.Result}, or 0
+   * @param cleanedUpToOffset from the last compaction, or 0
    */
   public CleanableLog candidate(long cleanedUpToOffset) {
     int known = interruptions.get();
@@ -73,24 +69,19 @@ public final class LogCleaning {
   }
 
   /**
-   * Begins a compaction. For the writer's thread; does not block.
+   * What only the writer knows at the start of a compaction.
    *
-   * @param target the last result of {@link #candidate}. If the log was truncated or replaced
-   *     since, the compaction is overtaken from the start
-   * @param deletionsExpire false while a replica may lack tombstones and markers: they stay
+   * @param interruptions before its target was computed
    */
-  public LogCompaction begin(CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
+  record Start(ActiveProducers producers, int interruptions) {}
+
+  /** Notes that a compaction of the last {@link #candidate} begins. For the writer's thread. */
+  Start begin(CleanableLog target) {
     log.checkUsable();
     log.digests().compactionBegins();
     Offer offer = lastOffer;
     int begun = offer != null && offer.target().equals(target) ? offer.interruptions() : NEVER;
-    return new LogCompaction(
-        new LogCompaction.Source(
-            log, disk, log.published(), log.config(), ActiveProducers.of(producers), begun),
-        target,
-        limits,
-        deletionsExpire,
-        log.nowMs());
+    return new Start(ActiveProducers.of(producers), begun);
   }
 
   /**

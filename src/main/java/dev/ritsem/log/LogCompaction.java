@@ -58,31 +58,34 @@ public final class LogCompaction implements LogWork {
   private long bytesBefore;
   private long bytesAfter;
 
-  /** The log's state at the start of its compaction. */
-  record Source(
-      Log log,
-      Disk disk,
-      PublishedView view,
-      LogConfig config,
-      ActiveProducers producers,
-      int interruptions) {}
+  /**
+   * Begins a compaction. For the writer's thread; does not block.
+   *
+   * @param target the last result of {@link LogCleaning#candidate}. If the log was truncated or
+   *     replaced since, the compaction is overtaken from the start
+   * @param deletionsExpire false while a replica may lack tombstones and markers: they stay
+   */
+  public static LogCompaction begin(
+      Log log, CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
+    return new LogCompaction(log, log.cleaning().begin(target), target, limits, deletionsExpire);
+  }
 
-  LogCompaction(
-      Source source,
+  private LogCompaction(
+      Log log,
+      LogCleaning.Start start,
       CleanableLog target,
       CleanerLimits limits,
-      boolean deletionsExpire,
-      long nowMs) {
-    this.log = source.log();
-    this.disk = source.disk();
-    this.view = source.view();
-    this.config = source.config();
-    this.producers = source.producers();
-    this.interruptions = source.interruptions();
+      boolean deletionsExpire) {
+    this.log = log;
+    this.disk = log.disk();
+    this.view = log.published();
+    this.config = log.config();
+    this.producers = start.producers();
+    this.interruptions = start.interruptions();
     this.target = target;
     this.limits = limits;
     this.deletionsExpire = deletionsExpire;
-    this.nowMs = nowMs;
+    this.nowMs = log.nowMs();
   }
 
   /** The log that is cleaned. */

@@ -17,14 +17,12 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a log has what it must have. A log is <em>suspect</em> if it is short, which means that
  * it has lost its newest records, or if it has damaged ranges. It keeps its files and can be
- * appended to, and reads of the damaged offsets fail until a {@link SegmentPatch} has repaired
- * them.
+ * appended to, and reads of the damaged offsets fail until a patch has repaired them.
  *
  * <p>Changed by the log's writer, except for the damage, which any reader may find. Any thread
  * reads.
@@ -271,7 +269,7 @@ public final class LogIntegrity {
     return log.published().lacksRemoteProducers();
   }
 
-  private static List<Damage> needed(Segment segment, PublishedView view) {
+  static List<Damage> needed(Segment segment, PublishedView view) {
     List<Damage> all = segment.health().damage();
     return all.isEmpty()
         ? all
@@ -335,48 +333,8 @@ public final class LogIntegrity {
     }
   }
 
-  /**
-   * Begins to verify the segments that the log has now.
-   *
-   * @param suspectOnly whether to read only those that {@link #needsVerification} is about
-   */
-  public LogVerification verification(boolean suspectOnly) {
-    return new LogVerification(log, suspectOnly, 0, bytes -> {});
-  }
-
-  /**
-   * Begins to verify all segments from the one that contains an offset.
-   *
-   * @param onRead receives the bytes of each step, on any thread
-   */
-  public LogVerification verification(long fromOffset, LongConsumer onRead) {
-    return new LogVerification(log, /* suspectOnly= */ false, fromOffset, onRead);
-  }
-
-  /** An empty patch for each damaged range. */
-  public List<SegmentPatch> patches() {
-    PublishedView view = log.published();
-    List<SegmentPatch> patches = new ArrayList<>();
-    for (Segment segment : view.segments()) {
-      needed(segment, view)
-          .forEach(damage -> patches.add(new SegmentPatch(disk, log, view, segment, damage)));
-    }
-    return patches;
-  }
-
   int nextPatchNumber() {
     return patchCount.getAndIncrement();
-  }
-
-  /**
-   * Gives up the records that patches still lack, and aborts the transactions that were open there.
-   * Blocks.
-   *
-   * @param lost the first ones of {@link #patches}
-   * @return the patches to apply; the ranges that they leave out need another round
-   */
-  public List<SegmentPatch> discard(List<SegmentPatch> lost) {
-    return new DamageDiscard(disk, log).of(lost);
   }
 
   /** See {@link LogManifest#replayFrom}. */

@@ -21,7 +21,25 @@ public final class LogVerification implements LogWork {
   private volatile long nextOffset;
   private final AtomicInteger damagedDerivedFiles = new AtomicInteger();
 
-  LogVerification(Log log, boolean suspectOnly, long fromOffset, LongConsumer onRead) {
+  /**
+   * Begins to verify the segments that a log has now.
+   *
+   * @param suspectOnly whether to read only the segments of {@link LogIntegrity#needsVerification}
+   */
+  public static LogVerification of(Log log, boolean suspectOnly) {
+    return new LogVerification(log, suspectOnly, 0, bytes -> {});
+  }
+
+  /**
+   * Begins to verify all segments from the one that contains an offset.
+   *
+   * @param onRead receives the bytes of each step, on any thread
+   */
+  public static LogVerification from(Log log, long fromOffset, LongConsumer onRead) {
+    return new LogVerification(log, /* suspectOnly= */ false, fromOffset, onRead);
+  }
+
+  private LogVerification(Log log, boolean suspectOnly, long fromOffset, LongConsumer onRead) {
     this.nextOffset = fromOffset;
     this.onRead = onRead;
     this.log = log;

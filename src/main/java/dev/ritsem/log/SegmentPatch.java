@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -83,6 +84,17 @@ public final class SegmentPatch {
   private long skippedFrom = Long.MAX_VALUE;
 
   private boolean abortsTransactions;
+
+  /** An empty patch for each damaged range of a log. */
+  public static List<SegmentPatch> forDamageOf(Log log) {
+    PublishedView view = log.published();
+    List<SegmentPatch> patches = new ArrayList<>();
+    for (Segment segment : view.segments()) {
+      LogIntegrity.needed(segment, view)
+          .forEach(damage -> patches.add(new SegmentPatch(log.disk(), log, view, segment, damage)));
+    }
+    return patches;
+  }
 
   SegmentPatch(Disk disk, Log log, PublishedView view, Segment segment, Damage damage) {
     this.disk = disk;

@@ -32,7 +32,7 @@ final class DiscardCheck {
   private DiscardCheck(Log log, OffsetRange offsets, Executor reads) {
     this.log = log;
     this.offsets = offsets;
-    this.verification = log.integrity().verification(offsets.from(), bytes -> {});
+    this.verification = LogVerification.from(log, offsets.from(), bytes -> {});
     this.reads = reads;
   }
 

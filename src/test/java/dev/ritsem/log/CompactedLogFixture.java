@@ -50,8 +50,8 @@ abstract class CompactedLogFixture extends LogFixture {
   }
 
   LogCompaction begin(long cleanedUpTo, CleanerLimits limits) {
-    return log.cleaning()
-        .begin(log.cleaning().candidate(cleanedUpTo), limits, /* deletionsExpire= */ true);
+    return LogCompaction.begin(
+        log, log.cleaning().candidate(cleanedUpTo), limits, /* deletionsExpire= */ true);
   }
 
   LogCompaction.Result compact(long cleanedUpTo) {

@@ -261,7 +261,8 @@ class CompactionPropertyTest {
       CleanerLimits limits =
           new CleanerLimits(
               (long) mapEntries * OffsetMap.ENTRY_BYTES, 0.9, 200, 1 + random.nextInt(3_000));
-      LogCompaction cleaning = log.cleaning().begin(target, limits, /* deletionsExpire= */ true);
+      LogCompaction cleaning =
+          LogCompaction.begin(log, target, limits, /* deletionsExpire= */ true);
       for (int steps = 0; steps < stepsMax; steps++) {
         LogWork.Step step = cleaning.step();
         if (step instanceof LogWork.Commit commit) {

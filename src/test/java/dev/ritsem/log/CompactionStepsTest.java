@@ -30,7 +30,7 @@ class CompactionStepsTest extends CompactedLogFixture {
   void damageBelowTheLogStartOffsetDoesNotStopCompaction() throws IOException {
     segment("a", "b", "b");
     disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
-    log.integrity().verification(/* suspectOnly= */ false).step();
+    LogVerification.of(log, /* suspectOnly= */ false).step();
     log.deleteRecordsBefore(1);
 
     compact(0);
@@ -73,7 +73,7 @@ class CompactionStepsTest extends CompactedLogFixture {
     }
     log = open(new OpenState(true, 4, 0, 4).with(log.integrity().manifest(), 0));
 
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
     patch.add(copy);
 
     assertThat(patch.isComplete()).isTrue();
@@ -120,11 +120,11 @@ class CompactionStepsTest extends CompactedLogFixture {
     OpenState closed = new OpenState(true, 3, 0, 3);
     open(closed.with(log.integrity().manifest(), 0)).close();
     log = open(closed.with(LogManifest.lost(0), 0));
-    log.integrity().patches().get(0).skipRest(List.of());
+    SegmentPatch.forDamageOf(log).get(0).skipRest(List.of());
     byte[] emptyBatch =
         disk.content(LogFileNames.file(DIRECTORY, 1, ".0.patch" + LogFileNames.TEMPORARY));
 
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
     patch.add(ByteBuffer.wrap(emptyBatch));
 
     assertThat(patch.isComplete()).isTrue();
@@ -263,7 +263,7 @@ class CompactionStepsTest extends CompactedLogFixture {
     log.close();
 
     assertThatThrownBy(() -> ready.change().test(log)).isInstanceOf(RuntimeException.class);
-    assertThatThrownBy(() -> log.cleaning().begin(target, LIMITS, true))
+    assertThatThrownBy(() -> LogCompaction.begin(log, target, LIMITS, true))
         .isInstanceOf(RuntimeException.class);
     assertThatThrownBy(() -> log.cleaning().continueFrom(PurgeMark.NONE))
         .isInstanceOf(RuntimeException.class);

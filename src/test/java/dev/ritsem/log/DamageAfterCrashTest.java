@@ -213,7 +213,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
       disk.killProcess();
       log = open(new OpenState(false, 0, 0, RECORDS + 4));
     }
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 3));
   }
@@ -233,7 +233,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
       disk.killProcess();
       log = open(new OpenState(false, 0, 0, RECORDS));
     }
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 3));
     repair();

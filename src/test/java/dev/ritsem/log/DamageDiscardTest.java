@@ -46,10 +46,10 @@ class DamageDiscardTest extends LogFixture {
     write(1, 1);
     end(1, ControlRecordType.COMMIT);
     damage(3);
-    List<SegmentPatch> lost = log.integrity().patches();
+    List<SegmentPatch> lost = SegmentPatch.forDamageOf(log);
     disk.corrupt(places.get(1).file(), places.get(1).position() + RecordBatch.MAGIC_AT);
 
-    assertThatThrownBy(() -> log.integrity().discard(lost)).isInstanceOf(LogIoException.class);
+    assertThatThrownBy(() -> new DamageDiscard(log).of(lost)).isInstanceOf(LogIoException.class);
     assertThat(log.integrity().damage()).hasSize(2);
   }
 
@@ -57,7 +57,7 @@ class DamageDiscardTest extends LogFixture {
   void aBatchThatIsDamagedAfterItsVerificationIsNotBelieved() throws IOException {
     LongStream.of(1, 2, 3, 4).forEach(producer -> write(producer, 0));
     damage(0, 2);
-    List<SegmentPatch> lost = log.integrity().patches();
+    List<SegmentPatch> lost = SegmentPatch.forDamageOf(log);
     UndecidedTransactions transactions = new UndecidedTransactions(disk, log);
     transactions.after(lost.get(0));
 
@@ -123,7 +123,7 @@ class DamageDiscardTest extends LogFixture {
     }
     damage(1, 3);
 
-    assertThat(log.integrity().discard(log.integrity().patches())).hasSize(2);
+    assertThat(new DamageDiscard(log).of(SegmentPatch.forDamageOf(log))).hasSize(2);
     acceptLoss();
 
     assertThat(committedOffsets()).containsExactly(4L);
@@ -136,7 +136,8 @@ class DamageDiscardTest extends LogFixture {
     end(1, ControlRecordType.COMMIT);
     damage(1);
     OpenState state = state();
-    LogRepair repair = new LogRepair.Patch(log.integrity().discard(log.integrity().patches()));
+    LogRepair repair =
+        new LogRepair.Patch(new DamageDiscard(log).of(SegmentPatch.forDamageOf(log)));
     List<SimulatedDisk> moments = new ArrayList<>();
     disk.beforeChange(() -> moments.add(disk.copy()));
     repair.run(log);
@@ -160,7 +161,7 @@ class DamageDiscardTest extends LogFixture {
     acceptLoss();
     ByteBuffer batches = CommittedLogReader.bytes(log.view().read(1, 1_000, true, 2));
 
-    SegmentPatch patch = follower.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(follower).get(0);
 
     assertThat(patch.add(batches)).isTrue();
     assertThat(patch.isComplete()).isTrue();
@@ -193,7 +194,7 @@ class DamageDiscardTest extends LogFixture {
       Place place = places.get(offset);
       disk.corrupt(place.file(), place.position() + RecordBatch.HEADER_BYTES + 3);
     }
-    LogVerification verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogVerification verification = LogVerification.of(log, /* suspectOnly= */ false);
     LogWork.Step step;
     do {
       step = verification.step();
@@ -203,7 +204,7 @@ class DamageDiscardTest extends LogFixture {
 
   private void acceptLoss() {
     for (int round = 0; round < 2 && log.integrity().isSuspect(); round++) {
-      new LogRepair.Patch(log.integrity().discard(log.integrity().patches())).run(log);
+      new LogRepair.Patch(new DamageDiscard(log).of(SegmentPatch.forDamageOf(log))).run(log);
       assertThat(disk.openFiles()).isZero();
       log = open(state());
     }

@@ -172,12 +172,12 @@ final class DamagedFollower {
   }
 
   private void scrub() {
-    attempt(() -> TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false)));
+    attempt(() -> TwinLogFixture.run(LogVerification.of(log, /* suspectOnly= */ false)));
   }
 
   private LogRepair repairFromLeader() {
     List<SegmentPatch> fitting = new ArrayList<>();
-    for (SegmentPatch patch : log.integrity().patches()) {
+    for (SegmentPatch patch : SegmentPatch.forDamageOf(log)) {
       boolean continues = true;
       while (continues && !patch.isComplete()) {
         continues = patch.add(readLeader(patch.nextOffset()));

@@ -126,7 +126,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
     assertThat(log.integrity().awaitsReplay()).isTrue();
 
     reopenAfter(() -> new LogRepair.Replay(log).run(log));
-    run(log.integrity().verification(/* suspectOnly= */ true));
+    run(LogVerification.of(log, /* suspectOnly= */ true));
 
     assertThat(log.integrity().isSuspect()).isFalse();
   }
@@ -161,7 +161,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
     disk.corrupt(segment, kept + RecordBatch.HEADER_BYTES + 3);
     crashWithFlippedBit(marker);
     log.deleteRecordsBefore(RECORDS + 2);
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
     patch.add(copy);
 
     reopenAfter(() -> new LogRepair.Patch(List.of(patch)).run(log));
@@ -183,7 +183,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
     assertThat(log.integrity().awaitsReplay()).as("while the damage lasts").isFalse();
 
     disk.put(segment, intact);
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
     assertThat(log.integrity().awaitsReplay()).isTrue();
     assertThat(log.integrity().isSuspect()).isTrue();
     reopenAfter(() -> new LogRepair.Replay(log).run(log));

@@ -213,8 +213,11 @@ class DamagedRunningLogTest {
       LogCleaning cleaning = log.cleaning();
       try {
         Compactions.finish(
-            cleaning.begin(
-                cleaning.candidate(0), CompactedLogFixture.LIMITS, /* deletionsExpire= */ true));
+            LogCompaction.begin(
+                log,
+                cleaning.candidate(0),
+                CompactedLogFixture.LIMITS,
+                /* deletionsExpire= */ true));
       } catch (WireException e) {
         assertThat(log.integrity().isSuspect()).as("the damage is reported: %s", e).isTrue();
       }
@@ -227,7 +230,7 @@ class DamagedRunningLogTest {
         restart(stop);
         readAll();
         stage = "the scrub after " + start;
-        TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+        TwinLogFixture.run(LogVerification.of(log, /* suspectOnly= */ false));
         readAll();
       }
     }

@@ -223,7 +223,7 @@ class DerivedFilesPropertyTest {
     private void compact() {
       CleanableLog target = log.cleaning().candidate(cleanedUpTo);
       if (target.dirtyBytes() > 0) {
-        LogCompaction compaction = log.cleaning().begin(target, LIMITS, true);
+        LogCompaction compaction = LogCompaction.begin(log, target, LIMITS, true);
         run(compaction);
         cleanedUpTo = compaction.result().cleanedUpToOffset();
         // The markers on which it has built are committed.
@@ -254,7 +254,7 @@ class DerivedFilesPropertyTest {
 
     private int scrub() {
       note("scrub");
-      LogVerification verification = log.integrity().verification(/* suspectOnly= */ false);
+      LogVerification verification = LogVerification.of(log, /* suspectOnly= */ false);
       run(verification);
       rebuild();
       return verification.damagedDerivedFiles();

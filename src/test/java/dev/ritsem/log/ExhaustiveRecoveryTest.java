@@ -272,7 +272,7 @@ class ExhaustiveRecoveryTest {
     }
 
     private static void scrub(Log log) {
-      LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
+      LogWork verification = LogVerification.of(log, /* suspectOnly= */ false);
       LogWork.Step step = verification.step();
       while (step instanceof LogWork.More) {
         step = verification.step();

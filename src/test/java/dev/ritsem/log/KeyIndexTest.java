@@ -177,7 +177,7 @@ class KeyIndexTest extends LogFixture {
         new SegmentPatch(disk, log, log.published(), segment, segment.health().damage().get(0));
 
     if (leads) {
-      patch = log.integrity().discard(List.of(patch)).get(0);
+      patch = new DamageDiscard(log).of(List.of(patch)).get(0);
     } else {
       patch.add(patch.emptyBatch(1, 3));
     }

@@ -294,8 +294,8 @@ class LogCompactionTest {
   }
 
   private LogCompaction begin(long cleanedUpTo) {
-    return log.cleaning()
-        .begin(log.cleaning().candidate(cleanedUpTo), LIMITS, /* deletionsExpire= */ true);
+    return LogCompaction.begin(
+        log, log.cleaning().candidate(cleanedUpTo), LIMITS, /* deletionsExpire= */ true);
   }
 
   private long clean(long cleanedUpTo) {

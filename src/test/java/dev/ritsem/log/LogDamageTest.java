@@ -65,7 +65,7 @@ class LogDamageTest extends TwinLogFixture {
     disk.corrupt(first, RecordBatch.HEADER_BYTES);
     disk.corrupt(first, disk.content(first).length - 1);
 
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     assertThat(damagedOffsets()).isEqualTo(2);
   }
@@ -150,7 +150,7 @@ class LogDamageTest extends TwinLogFixture {
     int size = disk.content(last).length;
     long baseOffset = log.published().segments().get(segments().size() - 1).baseOffset();
     disk.corrupt(last, RecordBatch.HEADER_BYTES);
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     log.truncateTo(baseOffset);
 
@@ -165,7 +165,7 @@ class LogDamageTest extends TwinLogFixture {
     bytes.putInt(RecordBatch.LENGTH_AT, 3 * size - RecordBatch.LOG_OVERHEAD_BYTES);
     disk.put(segment, bytes.put(RecordBatch.HEADER_BYTES + 3, (byte) 77).array());
 
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 3));
   }
@@ -229,7 +229,7 @@ class LogDamageTest extends TwinLogFixture {
     Path segment = segments().get(0);
     disk.put(segment, ForgedHeaders.over(disk.content(segment), 500, 1));
 
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     assertThat(log.integrity().damage())
         .containsExactly(new OffsetRange(0, log.published().endOffsetOf(0)));
@@ -330,7 +330,7 @@ class LogDamageTest extends TwinLogFixture {
     disk.corrupt(segments().get(0), position);
 
     assertThatThrownBy(() -> log.view().offsetForTimestamp(NOW_MS)).hasMessageContaining("damaged");
-    run(log.integrity().verification(/* suspectOnly= */ true));
+    run(LogVerification.of(log, /* suspectOnly= */ true));
     assertThatThrownBy(() -> log.view().offsetForTimestamp(NOW_MS)).hasMessageContaining("damaged");
 
     repair();
@@ -360,7 +360,7 @@ class LogDamageTest extends TwinLogFixture {
   void theScrubberFindsDamageThatNoReaderHasMet() throws IOException {
     disk.corrupt(segments().get(1), RecordBatch.HEADER_BYTES + 3);
 
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
 
     long offset = log.published().endOffsetOf(0);
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(offset, offset + 1));
@@ -382,12 +382,12 @@ class LogDamageTest extends TwinLogFixture {
   @Test
   void aSegmentWithAWrongChecksumIsRepairedOnce() {
     log.published().segments().get(0).setChecksum(Segment.EMPTY_CHECKSUM);
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
     assertThat(log.integrity().damage()).hasSize(1);
 
     repair();
 
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
     assertThat(log.integrity().damage()).isEmpty();
   }
 
@@ -441,7 +441,7 @@ class LogDamageTest extends TwinLogFixture {
     openWithoutEpochs();
     assertThat(log.published().epochs().entries()).hasSize(2);
 
-    List<SegmentPatch> patches = log.integrity().patches();
+    List<SegmentPatch> patches = SegmentPatch.forDamageOf(log);
     for (SegmentPatch patch : patches) {
       ByteBuffer rest = ByteBuffer.allocate(10_000);
       LongStream.range(patch.nextOffset(), RECORDS).forEach(offset -> rest.put(fromTwin(offset)));
@@ -461,7 +461,7 @@ class LogDamageTest extends TwinLogFixture {
       corruptMagicOf(offset);
     }
     openWithoutEpochs();
-    SegmentPatch first = log.integrity().patches().get(0);
+    SegmentPatch first = SegmentPatch.forDamageOf(log).get(0);
     ByteBuffer behindIt = ByteBuffer.allocate(10_000);
     LongStream.range(log.integrity().damage().get(0).to(), RECORDS)
         .forEach(offset -> behindIt.put(fromTwin(offset)));
@@ -475,7 +475,8 @@ class LogDamageTest extends TwinLogFixture {
     corruptMagicOf(5);
     readUntilError();
 
-    assertThat(log.integrity().patches().get(0).add(TestBatches.placed(5, 1, NOW_MS, "value-5")))
+    assertThat(
+            SegmentPatch.forDamageOf(log).get(0).add(TestBatches.placed(5, 1, NOW_MS, "value-5")))
         .isFalse();
   }
 
@@ -492,7 +493,7 @@ class LogDamageTest extends TwinLogFixture {
   private void openWithoutEpochs() {
     disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
     log = open(new OpenState(false, 0, 0, RECORDS).with(LogManifest.lost(0), 2));
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
     log.integrity().acceptEnd();
   }
 
@@ -503,7 +504,7 @@ class LogDamageTest extends TwinLogFixture {
     twin.truncateTo(0);
     twin.appendAsLeader(TestBatches.of(NOW_MS, "value-X"), 7);
 
-    assertThat(log.integrity().patches().get(0).add(fromTwin(0))).isFalse();
+    assertThat(SegmentPatch.forDamageOf(log).get(0).add(fromTwin(0))).isFalse();
   }
 
   @Test
@@ -519,9 +520,9 @@ class LogDamageTest extends TwinLogFixture {
     bytes[starts[3] + Long.BYTES - 1] ^= 4;
     bytes[starts[4] + RecordBatch.HEADER_BYTES] ^= 1;
     disk.put(segment, bytes);
-    run(log.integrity().verification(/* suspectOnly= */ false));
+    run(LogVerification.of(log, /* suspectOnly= */ false));
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 5));
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
 
     assertThat(patch.readEnclosed().remaining()).as("before any confirmation").isZero();
     patch.add(fromTwin(1));
@@ -536,9 +537,9 @@ class LogDamageTest extends TwinLogFixture {
   void recordsThatAreGivenUpLeaveAGap() throws IOException {
     disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
     readUntilError();
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
 
-    reopenAfter(() -> new LogRepair.Patch(log.integrity().discard(List.of(patch))).run(log));
+    reopenAfter(() -> new LogRepair.Patch(new DamageDiscard(log).of(List.of(patch))).run(log));
 
     assertThat(log.integrity().isSuspect()).isFalse();
     assertThat(records(log.view().read(0, 200, true, RECORDS).records()).get(0).offset()).isOne();

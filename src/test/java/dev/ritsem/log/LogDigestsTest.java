@@ -180,7 +180,8 @@ class LogDigestsTest {
 
   private static LogWork.End compact(Log of) {
     return run(
-        of, of.cleaning().begin(of.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
+        of,
+        LogCompaction.begin(of, of.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
   }
 
   private LogWork.End run(LogWork work) {

@@ -333,7 +333,8 @@ class LogTruncationTest extends LogFixture {
 
   private LogCompaction beginCompaction() {
     CleanerLimits limits = new CleanerLimits(1 << 10, 0.9, 4096, 1 << 20);
-    return log.cleaning().begin(log.cleaning().candidate(0), limits, /* deletionsExpire= */ true);
+    return LogCompaction.begin(
+        log, log.cleaning().candidate(0), limits, /* deletionsExpire= */ true);
   }
 
   private Set<Long> snapshots() {

@@ -268,7 +268,7 @@ class MissingSegmentsTest extends TwinLogFixture {
       restart(() -> disk.put(segment, longer));
     } else {
       disk.put(segment, longer);
-      run(log.integrity().verification(/* suspectOnly= */ false));
+      run(LogVerification.of(log, /* suspectOnly= */ false));
       repair();
     }
 
@@ -313,7 +313,7 @@ class MissingSegmentsTest extends TwinLogFixture {
     disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));
 
     log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
-    run(log.integrity().verification(/* suspectOnly= */ true));
+    run(LogVerification.of(log, /* suspectOnly= */ true));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS - 1, RECORDS));
     repair();

@@ -40,7 +40,7 @@ class MovedBatchesTest extends LogFixture {
     end(PRODUCER + 1, ControlRecordType.COMMIT);
     move(3, 0, 0);
 
-    LogCompaction compaction = log.cleaning().begin(log.cleaning().candidate(0), LIMITS, true);
+    LogCompaction compaction = LogCompaction.begin(log, log.cleaning().candidate(0), LIMITS, true);
 
     assertThatThrownBy(() -> Compactions.finish(compaction)).isInstanceOf(WireException.class);
     assertThat(log.integrity().needsVerification()).isTrue();
@@ -137,7 +137,7 @@ class MovedBatchesTest extends LogFixture {
     List.of("a", "b", "c").forEach(this::append);
     byte[] bytes = disk.content(segment(0));
     disk.corrupt(segment(0), 2 * bytes.length / 3 - 1);
-    TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+    TwinLogFixture.run(LogVerification.of(log, /* suspectOnly= */ false));
     disk.corrupt(segment(0), RecordBatch.LAST_OFFSET_DELTA_AT + 1);
     clock.advanceMs(60_000);
 

@@ -97,7 +97,7 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
   @Test
   void aScrubKeepsTheRememberedChecksums() throws IOException {
     read(1);
-    TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+    TwinLogFixture.run(LogVerification.of(log, /* suspectOnly= */ false));
     move(LAST - 1);
     clock.advanceMs(60_000);
 
@@ -122,7 +122,7 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
     move(1);
     disk.put(SEGMENT, Arrays.copyOf(disk.content(SEGMENT), BATCHES * batchBytes + 1));
 
-    TwinLogFixture.run(log.integrity().verification(/* suspectOnly= */ false));
+    TwinLogFixture.run(LogVerification.of(log, /* suspectOnly= */ false));
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 10 * LAST + 1));
   }

@@ -141,7 +141,7 @@ class OutdatedJournalTest extends LogFixture {
     disk.killProcess();
     log = open(OpenState.UNKNOWN.with(manifest, 0));
     log.integrity().journaled(manifest);
-    LogVerification verification = log.integrity().verification(/* suspectOnly= */ true);
+    LogVerification verification = LogVerification.of(log, /* suspectOnly= */ true);
     while (verification.step() != LogWork.End.DONE) {
       assertThat(log.isOpen()).isTrue();
     }

@@ -19,7 +19,8 @@ class OutdatedWorkTest extends CompactedLogFixture {
     CleanableLog target = log.cleaning().candidate(0);
     closeAndReopen();
 
-    LogCompaction compaction = log.cleaning().begin(target, LIMITS, /* deletionsExpire= */ true);
+    LogCompaction compaction =
+        LogCompaction.begin(log, target, LIMITS, /* deletionsExpire= */ true);
 
     assertThat(compaction.step()).isEqualTo(LogWork.End.OVERTAKEN);
     assertThat(compaction.isCurrent()).isFalse();
@@ -37,7 +38,7 @@ class OutdatedWorkTest extends CompactedLogFixture {
 
     CleanableLog target = targets.get(targets.size() - 1);
 
-    assertThat(log.cleaning().begin(target, LIMITS, /* deletionsExpire= */ true).isCurrent())
+    assertThat(LogCompaction.begin(log, target, LIMITS, /* deletionsExpire= */ true).isCurrent())
         .isFalse();
   }
 

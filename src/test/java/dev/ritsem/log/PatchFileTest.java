@@ -18,7 +18,7 @@ class PatchFileTest extends TwinLogFixture {
   void anotherAttemptLeavesItAlone() throws IOException {
     SegmentPatch patch = completePatch();
 
-    log.integrity().patches().forEach(SegmentPatch::abandon);
+    SegmentPatch.forDamageOf(log).forEach(SegmentPatch::abandon);
 
     reopenAfter(() -> new LogRepair.Patch(List.of(patch)).run(log));
     assertThat(readUntilError()).isEqualTo(RECORDS);
@@ -48,7 +48,7 @@ class PatchFileTest extends TwinLogFixture {
   private SegmentPatch completePatch() throws IOException {
     disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
     log.published().verify(0);
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
     patch.add(fromTwin(0));
     assertThat(patch.isComplete()).isTrue();
     return patch;

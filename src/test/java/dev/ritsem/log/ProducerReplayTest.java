@@ -291,7 +291,7 @@ class ProducerReplayTest extends LogFixture {
 
   private void compact() {
     Compactions.finish(
-        log.cleaning().begin(log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
+        LogCompaction.begin(log, log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
   }
 
   private void deleteFirstSegment() {

@@ -161,7 +161,7 @@ class RecoveryOfGapsTest extends LogFixture {
     log.roll();
     disk.lose(SEGMENT);
     log.published().verify(0);
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
 
     patch.add(TestBatches.placed(1, 0, NOW_MS, "a".repeat(1 + recordBytes)));
 
@@ -213,7 +213,7 @@ class RecoveryOfGapsTest extends LogFixture {
     killAndOpen(6);
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 6));
 
-    SegmentPatch other = log.integrity().patches().get(0);
+    SegmentPatch other = SegmentPatch.forDamageOf(log).get(0);
     other.add(TestBatches.placed(4, 0, NOW_MS, "a"));
     other.add(TestBatches.placed(6, 0, NOW_MS, "a"));
     assertThat(other.fits()).as("a patch of that size with another gap fits").isFalse();
@@ -342,7 +342,7 @@ class RecoveryOfGapsTest extends LogFixture {
     verify();
     assertThat(log.view().epochAt(2)).isOne();
 
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
 
     assertThat(patch.add(ByteBuffer.wrap(intact).position(position))).isTrue();
     assertThat(patch.isComplete()).isTrue();
@@ -461,7 +461,7 @@ class RecoveryOfGapsTest extends LogFixture {
     Path returned = LogFileNames.file(DIRECTORY, 5, LogFileNames.LOG);
     disk.put(returned, disk.content(SEGMENT));
 
-    LogWork.Step first = log.integrity().verification(/* suspectOnly= */ false).step();
+    LogWork.Step first = LogVerification.of(log, /* suspectOnly= */ false).step();
 
     assertThat(((LogWork.Commit) first).change()).accepts(log);
     assertThat(disk.exists(returned)).isFalse();
@@ -589,11 +589,11 @@ class RecoveryOfGapsTest extends LogFixture {
     log = open(new OpenState(true, 12, 0, 12).with(manifest, 1));
     verify();
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 11));
-    return log.integrity().patches().get(0);
+    return SegmentPatch.forDamageOf(log).get(0);
   }
 
   private void repairWith(long... offsets) {
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
     for (long offset : offsets) {
       patch.add(TestBatches.placed(offset, 0, NOW_MS, "a"));
     }
@@ -610,7 +610,7 @@ class RecoveryOfGapsTest extends LogFixture {
   }
 
   private void verify() {
-    LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogWork verification = LogVerification.of(log, /* suspectOnly= */ false);
     LogWork.Step step = verification.step();
     while (step instanceof LogWork.More) {
       step = verification.step();

@@ -78,7 +78,7 @@ class RestoredFilesTest extends LogFixture {
     restore(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG));
 
     log = open(new OpenState(true, 2, 0, 2).with(manifest, 1));
-    LogVerification verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogVerification verification = LogVerification.of(log, /* suspectOnly= */ false);
     while (verification.step() != LogWork.End.DONE) {
       assertThat(log.isOpen()).isTrue();
     }

@@ -229,7 +229,7 @@ class SegmentPatchTest extends LogFixture {
     log = open(new OpenState(false, 11, 0, 13));
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(11, 13));
 
-    SegmentPatch patch = log.integrity().patches().get(0);
+    SegmentPatch patch = SegmentPatch.forDamageOf(log).get(0);
     add(patch, batch(11));
     apply(patch);
     disk.restore(disk.durableCopy());
@@ -338,8 +338,8 @@ class SegmentPatchTest extends LogFixture {
     IntStream.rangeClosed(1, collected).forEach(i -> add(patch, batch(2L * i)));
 
     StringJoiner counts = new StringJoiner(" ");
-    log.integrity()
-        .discard(List.of(patch))
+    new DamageDiscard(log)
+        .of(List.of(patch))
         .get(0)
         .forEachBatch(batch -> counts.add(String.valueOf(batch.recordsCount())));
 
@@ -354,7 +354,7 @@ class SegmentPatchTest extends LogFixture {
     SegmentPatch patch = damage(2, 4, 6);
     add(patch, batch(4));
 
-    apply(log.integrity().discard(List.of(patch)).get(0));
+    apply(new DamageDiscard(log).of(List.of(patch)).get(0));
 
     assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(GapMark.SUFFIX));
   }
@@ -435,12 +435,12 @@ class SegmentPatchTest extends LogFixture {
     for (long offset : baseOffsets) {
       disk.corrupt(SEGMENT, (int) offset / 2 * BATCH_BYTES + RecordBatch.HEADER_BYTES + 3);
     }
-    LogVerification verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogVerification verification = LogVerification.of(log, /* suspectOnly= */ false);
     LogWork.Step step;
     do {
       step = verification.step();
     } while (step instanceof LogWork.More);
-    return log.integrity().patches().get(0);
+    return SegmentPatch.forDamageOf(log).get(0);
   }
 
   private SegmentPatch patchOf(int from, int to) {

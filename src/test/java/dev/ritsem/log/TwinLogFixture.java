@@ -104,7 +104,7 @@ abstract class TwinLogFixture extends LogFixture {
 
   /** Patches the damage, and replicates what is missing at the end. */
   void repair() {
-    List<SegmentPatch> patches = log.integrity().patches();
+    List<SegmentPatch> patches = SegmentPatch.forDamageOf(log);
     for (SegmentPatch patch : patches) {
       while (!patch.isComplete()) {
         assertThat(patch.add(fromTwin(patch.nextOffset()))).isTrue();
@@ -116,7 +116,7 @@ abstract class TwinLogFixture extends LogFixture {
       log.appendAsFollower(fromTwin(log.view().logEndOffset()));
     }
     log.advanceHighWatermark(RECORDS);
-    run(log.integrity().verification(/* suspectOnly= */ true));
+    run(LogVerification.of(log, /* suspectOnly= */ true));
     assertThat(log.integrity().isSuspect()).isFalse();
     clock.advanceMs(2_000);
   }

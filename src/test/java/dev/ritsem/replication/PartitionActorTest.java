@@ -481,7 +481,8 @@ class PartitionActorTest extends PartitionActorFixture {
     CleanableLog target = log.cleaning().candidate(0);
     CleanerLimits limits = CleanerLimits.of(Settings.defaults());
     return partition.runOnLog(
-        "a compaction", open -> open.cleaning().begin(target, limits, /* deletionsExpire= */ true));
+        "a compaction",
+        open -> LogCompaction.begin(open, target, limits, /* deletionsExpire= */ true));
   }
 
   @Test

@@ -228,7 +228,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     boolean deletionsExpire = areAllInSync(partition);
     CompletionStage<Optional<LogCompaction>> begun =
         partition.runOnLog(
-            "a compaction", log -> log.cleaning().begin(found.target(), limits, deletionsExpire));
+            "a compaction",
+            log -> LogCompaction.begin(log, found.target(), limits, deletionsExpire));
     RunningCompaction run =
         new RunningCompaction(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogRepair;
+import dev.ritsem.log.LogVerification;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.digest.LogDigest;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -126,7 +127,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
               .start(
                   replica,
                   CompletableFuture.completedStage(
-                      Optional.of(log.integrity().verification(/* suspectOnly= */ true))))
+                      Optional.of(LogVerification.of(log, /* suspectOnly= */ true))))
               .end());
     } else if (!noteDamage(id, log.integrity().damage())) {
       if (log.integrity().awaitsReplay()) {

@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.DamageDiscard;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.SegmentPatch;
@@ -105,7 +106,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
     this.log = log;
     this.ended = ended;
     this.readUpTo = log.view().logEndOffset();
-    this.patches = log.integrity().patches().stream().limit(PATCHES_MAX).toList();
+    this.patches = SegmentPatch.forDamageOf(log).stream().limit(PATCHES_MAX).toList();
   }
 
   /**
@@ -233,7 +234,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       getContext()
           .pipeToSelf(
               CompletableFuture.supplyAsync(
-                  () -> log.integrity().discard(lost), parts.blockingIo()),
+                  () -> new DamageDiscard(log).of(lost), parts.blockingIo()),
               (ready, fault) -> fault == null ? new Discarded(ready) : new Ended(false, fault));
       return this;
     }

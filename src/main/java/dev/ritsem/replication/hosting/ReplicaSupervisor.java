@@ -192,7 +192,20 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
     PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
     this.replicas = new HostedReplicas(context, parts, node);
-    this.healing = new SelfHealing(context, parts, node, image::get);
+    this.healing =
+        new SelfHealing(
+            context,
+            new SelfHealing.Parts(
+                parts.self(),
+                parts.brokerEpoch(),
+                parts.settings(),
+                image::get,
+                parts.registry(),
+                node.links(),
+                parts.controller(),
+                node.leading().clock(),
+                parts.salts(),
+                parts.blockingIo()));
     this.directoryMaintenance =
         Supervised.child(
             context,

@@ -133,7 +133,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
     } else if (log == null || !log.isOpen()) {
       timers.startSingleTimer(new Attempt(), RETRY_DELAY);
     } else {
-      LogVerification work = log.integrity().verification(nextOffset, parts.onRead());
+      LogVerification work = LogVerification.from(log, nextOffset, parts.onRead());
       getContext()
           .pipeToSelf(
               workers.start(replica, CompletableFuture.completedStage(Optional.of(work))).end(),

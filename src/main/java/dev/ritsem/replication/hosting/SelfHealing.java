@@ -13,7 +13,6 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
-import dev.ritsem.replication.PartitionReplica;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.supervision.Supervised;
 import java.util.List;
@@ -86,23 +85,7 @@ final class SelfHealing {
   private final BrokerComparer comparer;
   private boolean stopped;
 
-  SelfHealing(
-      ActorContext<?> supervisor,
-      ReplicaSupervisor.Parts host,
-      PartitionReplica.Node node,
-      Supplier<ClusterImage> image) {
-    Parts parts =
-        new Parts(
-            host.self(),
-            host.brokerEpoch(),
-            host.settings(),
-            image,
-            host.registry(),
-            node.links(),
-            host.controller(),
-            node.leading().clock(),
-            host.salts(),
-            host.blockingIo());
+  SelfHealing(ActorContext<?> supervisor, Parts parts) {
     this.supervisor = supervisor;
     this.reporter = Supervised.child(supervisor, LogReporter.create(parts), "log-reports");
     this.repairs = Supervised.child(supervisor, LogRepairs.create(parts), "repairs");

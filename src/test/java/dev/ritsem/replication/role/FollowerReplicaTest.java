@@ -3,6 +3,7 @@ package dev.ritsem.replication.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogVerification;
 import dev.ritsem.log.LogWork;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.RemoteStart;
@@ -336,7 +337,7 @@ class FollowerReplicaTest {
     log.flush();
     Path segment = directory.resolve("00000000000000000000.log");
     disk.corrupt(segment, disk.content(segment).length - 2);
-    LogWork verification = log.integrity().verification(/* suspectOnly= */ false);
+    LogWork verification = LogVerification.of(log, /* suspectOnly= */ false);
     LogWork.Step step = verification.step();
     while (step instanceof LogWork.More) {
       step = verification.step();

@@ -323,11 +323,11 @@ class PurgedLogReplicationTest {
 
     private void compact() {
       LogCompaction compaction =
-          log.cleaning()
-              .begin(
-                  log.cleaning().candidate(0),
-                  new CleanerLimits(1 << 12, 0.9, 4096, 1 << 20),
-                  /* deletionsExpire= */ true);
+          LogCompaction.begin(
+              log,
+              log.cleaning().candidate(0),
+              new CleanerLimits(1 << 12, 0.9, 4096, 1 << 20),
+              /* deletionsExpire= */ true);
       Compactions.finish(compaction);
     }
 

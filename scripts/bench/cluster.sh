@@ -42,7 +42,7 @@ tier_settings() {
   elif [ "$BENCH_TIER" = own ]; then
     echo "ritsem.tier=$state/data/tier"
   elif [ -n "${BENCH_S3:-}" ]; then
-    printf '%s\n' remote.log.storage.manager.class.name=dev.ritsem.tier.storage.SegmentStorage remote.log.metadata.manager.listener.name=PLAINTEXT
+    printf '%s\n' remote.log.storage.manager.class.name=dev.ritsem.broker.tier.storage.SegmentStorage remote.log.metadata.manager.listener.name=PLAINTEXT
     s3_settings rsm.config.
   else
     printf '%s\n' remote.log.storage.manager.class.name=io.aiven.kafka.tieredstorage.RemoteStorageManager \

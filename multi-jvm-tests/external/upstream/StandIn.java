@@ -1,7 +1,7 @@
 package upstream;
 
-import dev.ritsem.log.LogView;
-import dev.ritsem.replication.Partition;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.replication.Partition;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;

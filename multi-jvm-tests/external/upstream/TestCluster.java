@@ -1,8 +1,8 @@
 package upstream;
 
-import dev.ritsem.metadata.feature.FeatureRequest;
-import dev.ritsem.metadata.feature.FeaturesImage;
-import dev.ritsem.node.feature.NodeContext;
+import dev.ritsem.broker.metadata.feature.FeatureRequest;
+import dev.ritsem.broker.metadata.feature.FeaturesImage;
+import dev.ritsem.node.internal.feature.NodeContext;
 import dev.ritsem.testkit.ClusterPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
 package upstream;
 
-import dev.ritsem.log.LogView;
-import dev.ritsem.metadata.access.ScramImage;
-import dev.ritsem.metadata.broker.BrokerRegistration;
-import dev.ritsem.metadata.broker.BrokersImage;
-import dev.ritsem.metadata.token.DelegationTokensImage;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.metadata.access.ScramImage;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.token.DelegationTokensImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -293,7 +293,7 @@ final class Views {
   private UnifiedLog offsets(TopicPartition p) {
     Supplier<LogView> log =
         () -> {
-          var id = new dev.ritsem.model.TopicPartition(p.topic(), p.partition());
+          var id = new dev.ritsem.base.TopicPartition(p.topic(), p.partition());
           StandIn.await(
               () ->
                   node.context().replicas().find(id) != null

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Cuts the published artifacts, by package, out of the one jar in which Netty and the internal classes of kafka-clients
+  Cuts the published artifacts, by folder, out of the one jar in which Netty and the internal classes of kafka-clients
   are relocated. pom.xml runs this file, and installs the results from target/artifacts.
 -->
 <project name="artifacts" default="all">
@@ -8,31 +8,19 @@
   <property name="out" location="${project.build.directory}/artifacts"/>
 
   <patternset id="ritsem-client.files">
+    <include name="dev/ritsem/base/**"/>
+    <include name="dev/ritsem/wire/**"/>
     <include name="dev/ritsem/client/**"/>
-    <include name="dev/ritsem/insight/**"/>
-    <include name="dev/ritsem/calls/**"/>
-    <include name="dev/ritsem/placement/**"/>
-    <include name="dev/ritsem/routing/**"/>
-    <include name="dev/ritsem/registryclient/**"/>
-    <include name="dev/ritsem/schema/**"/>
-    <include name="dev/ritsem/transport/**"/>
-    <include name="dev/ritsem/protocol/**"/>
-    <include name="dev/ritsem/record/**"/>
-    <include name="dev/ritsem/config/**"/>
-    <include name="dev/ritsem/model/**"/>
     <include name="dev/ritsem/shaded/**"/>
     <include name="reference.conf"/>
   </patternset>
 
-  <!-- Everything else, except the command line. -->
   <patternset id="ritsem.files">
-    <invert>
-      <patternset refid="ritsem-client.files"/>
-    </invert>
-    <include name="dev/ritsem/**"/>
+    <include name="dev/ritsem/broker/**"/>
+    <include name="dev/ritsem/service/**"/>
+    <include name="dev/ritsem/node/**"/>
+    <include name="dev/ritsem/testkit/**"/>
     <include name="ritsem-akka.conf"/>
-    <exclude name="dev/ritsem/cli/**"/>
-    <exclude name="dev/ritsem/plan/**"/>
   </patternset>
 
   <macrodef name="artifact">
@@ -65,7 +53,7 @@
   </macrodef>
 
   <target name="all">
-    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.client.persistence,dev.ritsem.client.projection,dev.ritsem.client.serde,dev.ritsem.client.sharding,dev.ritsem.client.state,dev.ritsem.calls,dev.ritsem.insight"/>
+    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.client.persistence,dev.ritsem.client.projection,dev.ritsem.client.serde,dev.ritsem.client.sharding,dev.ritsem.client.state,dev.ritsem.wire.calls,dev.ritsem.client.internal.diagnostics"/>
     <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node,dev.ritsem.testkit"/>
     <copy todir="${out}" overwrite="true">
       <fileset dir="${here}" includes="ritsem*.xml"/>

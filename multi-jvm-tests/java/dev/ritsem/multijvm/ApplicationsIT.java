@@ -2,7 +2,7 @@ package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.security.TestCertificate;
+import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.testkit.StartedNode;
 import java.io.File;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class GroupRecordsIT {
   private static final Path FILE =
       Path.of(
-          "src/test/resources/dev/ritsem/coordinator/group/record/group-records-kafka-4.4.0.txt");
+          "src/test/resources/dev/ritsem/broker/coordinator/group/record/group-records-kafka-4.4.0.txt");
 
   @Test
   void kafkasClassesWriteTheExpectedFile() throws IOException {

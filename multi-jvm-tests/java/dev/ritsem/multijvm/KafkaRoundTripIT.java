@@ -2,12 +2,12 @@ package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.ClusterContents;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.SystemResources;
-import dev.ritsem.node.takeover.KafkaRelease;
-import dev.ritsem.node.takeover.KafkaTakeover;
+import dev.ritsem.node.internal.takeover.KafkaRelease;
+import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.FreePorts;

@@ -3,7 +3,7 @@ package dev.ritsem.multijvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.calls.KeySequences;
+import dev.ritsem.wire.calls.KeySequences;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.ritsem.multijvm;
 
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsLoader;
-import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.node.SystemResources;
-import dev.ritsem.node.takeover.KafkaTakeover;
+import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.DyingDisk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -100,7 +100,7 @@ class LauncherIT {
     environment.remove("RITSEM_OPTS");
     assertThat(Files.readString(classes))
         .as("a quick command does without actors, event loops and a log")
-        .contains("dev.ritsem.cli.tool.TopicsCommand")
+        .contains("dev.ritsem.tool.cli.topic.TopicsCommand")
         .doesNotContain("akka.actor.ActorSystem", "io.netty.channel.nio", "ch.qos.logback");
     assertThat(client("topics", "--describe", "--topic", "rides").out())
         .contains("PartitionCount: 2");

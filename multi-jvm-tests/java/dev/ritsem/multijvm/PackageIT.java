@@ -3,8 +3,8 @@ package dev.ritsem.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ritsem.connect.ConnectDirectory;
 import dev.ritsem.testkit.FreePorts;
+import dev.ritsem.tool.connect.ConnectDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.ritsem.multijvm;
 
+import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.multijvm.link.Network;
 import dev.ritsem.multijvm.link.Party;
-import dev.ritsem.security.TestCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

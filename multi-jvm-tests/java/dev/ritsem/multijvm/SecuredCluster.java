@@ -1,6 +1,6 @@
 package dev.ritsem.multijvm;
 
-import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.FreePorts;

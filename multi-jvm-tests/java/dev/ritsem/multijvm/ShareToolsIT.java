@@ -138,7 +138,7 @@ class ShareToolsIT {
   void kafkasClassesWriteTheExpectedState() throws IOException {
     Path expected =
         Checkout.root()
-            .resolve("src/test/resources/dev/ritsem/coordinator/share")
+            .resolve("src/test/resources/dev/ritsem/broker/coordinator/share")
             .resolve("share-state-records-kafka-4.4.0.txt");
     Verdict verdict =
         tools

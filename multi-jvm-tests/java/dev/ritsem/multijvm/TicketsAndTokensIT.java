@@ -2,9 +2,9 @@ package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.security.KerberosCenter;
-import dev.ritsem.security.SecuredBroker;
-import dev.ritsem.security.TestCertificate;
+import dev.ritsem.broker.security.KerberosCenter;
+import dev.ritsem.broker.security.SecuredBroker;
+import dev.ritsem.broker.security.TestCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

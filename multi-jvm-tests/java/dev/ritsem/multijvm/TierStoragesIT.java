@@ -1,12 +1,12 @@
 package dev.ritsem.multijvm;
 
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.Sources;
-import dev.ritsem.model.SystemClock;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.tier.storage.StorageContract;
+import dev.ritsem.broker.tier.storage.TierStorages;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testkit.FreePorts;
-import dev.ritsem.tier.storage.StorageContract;
-import dev.ritsem.tier.storage.TierStorages;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

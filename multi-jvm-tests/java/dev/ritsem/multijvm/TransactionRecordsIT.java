@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TransactionRecordsIT {
   private static final Path FILE =
       Path.of(
-          "src/test/resources/dev/ritsem/coordinator/transaction/record/"
+          "src/test/resources/dev/ritsem/broker/coordinator/transaction/record/"
               + "transaction-records-kafka-4.4.0.txt");
 
   @Test

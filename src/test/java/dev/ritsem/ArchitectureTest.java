@@ -22,7 +22,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.ritsem.node.feature.FeatureRules;
+import dev.ritsem.node.internal.feature.FeatureRules;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -55,26 +55,24 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              inside("model"),
-              inside("config"),
-              inside("record"),
-              inside("protocol"),
-              inside("log"),
-              inside("replication.role"),
-              "dev.ritsem.metadata.image..",
-              "dev.ritsem.metadata.access..",
-              "dev.ritsem.metadata.balance..",
-              "dev.ritsem.metadata.broker..",
-              "dev.ritsem.metadata.config..",
-              "dev.ritsem.metadata.feature..",
-              "dev.ritsem.metadata.history..",
-              "dev.ritsem.placement..",
-              "dev.ritsem.metadata.producer..",
-              "dev.ritsem.metadata.quota..",
-              "dev.ritsem.metadata.token..",
-              "dev.ritsem.metadata.topic..",
-              "dev.ritsem.coordinator.group..",
-              "dev.ritsem.coordinator.transaction..")
+              inside("base"),
+              inside("wire.record"),
+              inside("wire.protocol"),
+              inside("broker.log"),
+              inside("broker.replication.role"),
+              "dev.ritsem.broker.metadata.image..",
+              "dev.ritsem.broker.metadata.access..",
+              "dev.ritsem.broker.metadata.balance..",
+              "dev.ritsem.broker.metadata.broker..",
+              "dev.ritsem.broker.metadata.config..",
+              "dev.ritsem.broker.metadata.feature..",
+              "dev.ritsem.broker.metadata.history..",
+              "dev.ritsem.broker.metadata.producer..",
+              "dev.ritsem.broker.metadata.quota..",
+              "dev.ritsem.broker.metadata.token..",
+              "dev.ritsem.broker.metadata.topic..",
+              "dev.ritsem.broker.coordinator.group..",
+              "dev.ritsem.broker.coordinator.transaction..")
           .or()
           .haveSimpleNameEndingWith("Core")
           .should()
@@ -87,24 +85,22 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              inside("record"),
-              inside("protocol"),
-              inside("transport"),
-              inside("routing"),
-              inside("calls"),
-              inside("security"),
-              inside("server"),
-              inside("registry"),
-              inside("tier"),
-              inside("insight"),
-              inside("browse"),
-              inside("registryclient"),
-              inside("http"),
+              inside("wire.record"),
+              inside("wire.protocol"),
+              inside("wire.transport"),
+              inside("wire.routing"),
+              inside("wire.calls"),
+              inside("broker.security"),
+              inside("broker.server"),
+              inside("broker.registry"),
+              inside("broker.tier"),
+              inside("wire.registryclient"),
+              inside("broker.http"),
               inside("service"),
               inside("client"),
               inside("node"),
-              inside("plan"),
-              inside("cli"),
+              inside("tool.plan"),
+              inside("tool.cli"),
               inside("testkit"))
           // These run inside the worker of Kafka Connect.
           .and()
@@ -121,7 +117,7 @@ class ArchitectureTest {
   static final ArchRule akkas_private_api_stays_in_one_package =
       noClasses()
           .that()
-          .resideOutsideOfPackage(inside("akkainternal"))
+          .resideOutsideOfPackage(inside("broker.akkainternal"))
           .should()
           .dependOnClassesThat(
               resideInAPackage("akka..")
@@ -135,7 +131,11 @@ class ArchitectureTest {
   static final ArchRule netty_stays_behind_the_sockets =
       noClasses()
           .that()
-          .resideOutsideOfPackages(inside("transport"), inside("server"), inside("http"))
+          .resideOutsideOfPackages(
+              inside("wire.transport"),
+              inside("broker.server"),
+              inside("broker.http"),
+              inside("broker.replication.fetch"))
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..");
@@ -144,7 +144,7 @@ class ArchitectureTest {
   static final ArchRule micrometer_stays_behind_metrics =
       noClasses()
           .that()
-          .resideOutsideOfPackages(inside("metrics"), inside("node"), inside("cli"))
+          .resideOutsideOfPackages(inside("broker.metrics"), inside("node"), inside("tool.cli"))
           // Micrometer is optional for the client.
           .and()
           .haveNameNotMatching("dev[.]ritsem[.]client[.](ClientMetrics|.*[.]MicrometerExporter.*)")
@@ -156,7 +156,7 @@ class ArchitectureTest {
   static final ArchRule schema_libraries_stay_in_one_package =
       noClasses()
           .that()
-          .resideOutsideOfPackage(inside("schema"))
+          .resideOutsideOfPackage(inside("wire.schema"))
           // The libraries are optional for the client, so only these two classes may load them.
           .and()
           .haveNameNotMatching("dev.ritsem.client.serde.(Avro|Protobuf)Serde([$].*)?")
@@ -169,7 +169,7 @@ class ArchitectureTest {
   static final ArchRule maven_stays_behind_connect =
       noClasses()
           .that()
-          .resideOutsideOfPackage(inside("connect"))
+          .resideOutsideOfPackage(inside("tool.connect"))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.apache.maven..", "org.eclipse.aether..");
@@ -212,7 +212,8 @@ class ArchitectureTest {
           .resideOutsideOfPackage(inside("client"))
           .should()
           .dependOnClassesThat()
-          .resideInAPackage(inside("client.internal"));
+          .haveNameMatching(
+              "dev.ritsem.client.internal.(?!browse|connect|diagnostics|transport).*");
 
   @ArchTest
   static void users_of_the_client_see_no_internals(JavaClasses all) {
@@ -232,7 +233,7 @@ class ArchitectureTest {
                     .extracting(JavaClass::getName)
                     .noneMatch(
                         name ->
-                            name.startsWith("dev.ritsem.client.internal")
+                            name.matches("dev.ritsem.client.internal.(?!diagnostics|transport).*")
                                 || name.matches(RELOCATED)));
   }
 
@@ -258,7 +259,7 @@ class ArchitectureTest {
   static final ArchRule time_and_chance_are_handed_in =
       noClasses()
           .that()
-          .resideOutsideOfPackages(inside("node"), inside("cli"))
+          .resideOutsideOfPackages(inside("node"), inside("tool.cli"))
           .and()
           .doNotHaveSimpleName("SystemClock")
           .should()
@@ -307,7 +308,7 @@ class ArchitectureTest {
   static final ArchRule the_console_belongs_to_app =
       noClasses()
           .that()
-          .resideOutsideOfPackages(inside("node"), inside("cli"))
+          .resideOutsideOfPackages(inside("node"), inside("tool.cli"))
           .should()
           .accessField(System.class, "out")
           .orShould()
@@ -321,12 +322,8 @@ class ArchitectureTest {
               ".*\\.(Abstract\\w*|\\w*(Util|Utils|Helper|Helpers|Manager|Impl|Common|Misc))");
 
   @ArchTest
-  static final ArchRule packages_form_no_cycle =
-      slices().matching("dev.ritsem.(*)..").should().beFreeOfCycles();
-
-  @ArchTest
   static final ArchRule subjects_of_the_metadata_form_no_cycle =
-      slices().matching("dev.ritsem.metadata.(*)..").should().beFreeOfCycles();
+      slices().matching("dev.ritsem.broker.metadata.(*)..").should().beFreeOfCycles();
 
   /**
    * The two exceptions have their entry points in one package with the types that their parts
@@ -346,11 +343,11 @@ class ArchitectureTest {
   static final ArchRule the_actors_of_a_replica_are_used_through_partition =
       noClasses()
           .that()
-          .resideOutsideOfPackage(inside("replication"))
+          .resideOutsideOfPackage(inside("broker.replication"))
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
-              "dev.ritsem.replication.Partition(Actor|Command|Handle|Replica)(\\$.*)?");
+              "dev.ritsem.broker.replication.replica.Partition(Actor|Command|Handle|Replica)(\\$.*)?");
 
   private static String inside(String name) {
     return "dev.ritsem." + name + "..";

@@ -32,67 +32,67 @@ class ConcurrencyRules {
   private static final List<String> MAY_LOCK =
       List.of(
           // Record bytes pass through these packages, where a hand-off to an actor costs too much.
-          "log/",
-          "replication/",
-          "server/",
-          "transport/",
-          "tier/",
-          "metrics/",
+          "broker/log/",
+          "broker/replication/",
+          "broker/server/",
+          "wire/transport/",
+          "broker/tier/",
+          "broker/metrics/",
           // Shared limits and caches, which event loops must query without waiting.
-          "model/FairExecutor",
-          "model/Lazy",
-          "model/Limiter",
-          "model/LruCache",
-          "model/SharedBudget",
-          "model/SingleFlight",
-          "model/TokenBucket",
+          "base/concurrent/FairExecutor",
+          "base/concurrent/Lazy",
+          "base/limit/Limiter",
+          "base/limit/LruCache",
+          "base/limit/SharedBudget",
+          "base/concurrent/SingleFlight",
+          "base/limit/TokenBucket",
           // Caches with their own rules for loading or expiry.
           "client/Admin",
-          "coordinator/CoordinatorLocator",
-          "coordinator/ProducerIds",
-          "coordinator/group/consumer/TopicPatterns",
-          "http/HttpSessions",
-          "insight/ConnectorReader",
-          "insight/LagTrend",
-          "registryclient/KnownSchemas",
+          "broker/coordinator/CoordinatorLocator",
+          "broker/coordinator/ProducerIds",
+          "broker/coordinator/group/consumer/TopicPatterns",
+          "broker/http/HttpSessions",
+          "client/internal/diagnostics/ConnectorReader",
+          "client/internal/diagnostics/LagTrend",
+          "wire/registryclient/KnownSchemas",
           "service/console/RecentSamples",
           "service/console/Refreshed",
-          "service/rest/MatchingTopics",
+          "service/rest/consume/MatchingTopics",
           // Exception: starting and closing resources, which must also work without a running actor
           // system.
-          "client/transport/LoginWhenNeeded",
-          "node/assembly/",
-          "node/feature/HttpFeature",
-          "node/feature/MetricsFeature",
-          "security/TlsKeys",
+          "client/internal/transport/LoginWhenNeeded",
+          "node/internal/assembly/",
+          "node/internal/feature/HttpFeature",
+          "node/internal/feature/MetricsFeature",
+          "broker/security/TlsKeys",
           // Exception: commands and test tools, whose callbacks run outside of actors.
-          "cli/connect/KeptProgram",
-          "cli/process/NodeRecord",
-          "cli/tool/ConnectionNotices",
-          "cli/tool/ToolBrokers",
-          "connect/DownloadListener",
-          "insight/ClusterVerification",
+          "tool/cli/connect/KeptProgram",
+          "tool/cli/node/process/NodeRecord",
+          "tool/cli/connection/ConnectionNotices",
+          "tool/cli/connection/ToolBrokers",
+          "tool/connect/DownloadListener",
+          "client/internal/diagnostics/ClusterVerification",
           "testkit/",
           // Exception: required by an interface or an object of Akka, the JDK, a library or a
           // plugin.
-          "cli/tool/LogOutput",
+          "tool/cli/output/LogOutput",
           "client/internal/store/RocksStores",
-          "liveness/membership/MemberDetector",
-          "node/akka/TicklessScheduler",
-          "node/feature/QuotaFeature",
-          "routing/Retries",
-          "schema/LimitedJson",
-          "security/ListenerConfigs",
+          "broker/liveness/membership/MemberDetector",
+          "node/internal/akka/TicklessScheduler",
+          "node/internal/feature/QuotaFeature",
+          "wire/routing/Retries",
+          "wire/schema/LimitedJson",
+          "broker/security/ListenerConfigs",
           // Exception: state that actors or stream stages share with synchronous callers.
           "client/ConnectionEvents",
           "client/internal/RestartingControl",
           "client/internal/group/TransactionHold",
-          "coordinator/group/GroupMetrics",
-          "coordinator/share/ShareCoordinatorMetrics",
-          "liveness/BrokerSession",
-          "metadata/image/ImageArrivals",
-          "metadata/image/ImagePublisher",
-          "node/cluster/NamedVoters");
+          "broker/coordinator/group/GroupMetrics",
+          "broker/coordinator/share/ShareCoordinatorMetrics",
+          "broker/liveness/BrokerSession",
+          "broker/metadata/image/ImageArrivals",
+          "broker/metadata/image/ImagePublisher",
+          "node/internal/cluster/NamedVoters");
 
   /** Reads the sources, because ArchUnit does not see synchronized blocks. */
   @ArchTest
@@ -106,7 +106,7 @@ class ConcurrencyRules {
       }
     }
     assertThat(locking)
-        .as("locks outside of the list: use an actor, or a cache or limit from the model package")
+        .as("locks outside of the list: use an actor, or a cache or limit from base")
         .filteredOn(file -> MAY_LOCK.stream().noneMatch(place -> covers(place, file)))
         .isEmpty();
     assertThat(MAY_LOCK)
@@ -131,7 +131,7 @@ class ConcurrencyRules {
                         || creates(call, ScheduledThreadPoolExecutor.class)
                         || creates(call, ForkJoinPool.class)
                         || creates(call, Timer.class)))
-        .containsOnly("model.IdleThreads", "node.akka.TicklessScheduler");
+        .containsOnly("base.concurrent.IdleThreads", "node.internal.akka.TicklessScheduler");
   }
 
   @ArchTest
@@ -139,10 +139,10 @@ class ConcurrencyRules {
     assertThat(callers(all, call -> creates(call, Thread.class)))
         .filteredOn(ConcurrencyRules::canRunInANode)
         .containsOnly(
-            "model.IdleThreads",
+            "base.concurrent.IdleThreads",
             "node.HostedNode",
-            "node.akka.NodeAkkaConfig",
-            "node.assembly.RestartingNode");
+            "node.internal.akka.NodeAkkaConfig",
+            "node.internal.assembly.RestartingNode");
   }
 
   @ArchTest
@@ -153,7 +153,7 @@ class ConcurrencyRules {
   }
 
   private static boolean canRunInANode(String type) {
-    return !type.startsWith("cli.") && !type.startsWith("testkit.");
+    return !type.startsWith("tool.cli.") && !type.startsWith("testkit.");
   }
 
   private static boolean creates(JavaAccess<?> call, Class<?> type) {

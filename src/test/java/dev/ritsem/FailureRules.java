@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** No failure within a node ends something unnoticed. See docs/internals/supervision.md. */
 class FailureRules {
-  private static final List<String> OUTSIDE_OF_NODES = List.of("cli.", "client.", "testkit.");
+  private static final List<String> OUTSIDE_OF_NODES = List.of("tool.cli.", "client.", "testkit.");
 
   /** Methods that report a full heap, or end with a call of one. */
   private static final Set<String> REPORTING =

@@ -2,113 +2,94 @@ package dev.ritsem;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.core.domain.properties.HasReturnType.Predicates.rawReturnType;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.security.access.RequestAccess;
-import java.util.Map;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.wire.routing.ClusterClient;
 import java.util.stream.Stream;
 
-/**
- * The four layers, and the order of the packages within each. docs/internals/packages.md has the
- * same tables.
- */
+/** Which of the eight folders may use which. docs/internals/packages.md draws the same. */
 class LayerRules {
-  /** Each package of the client layer, and those that it may use. */
-  private static final Map<String, String> CLIENT =
-      Map.ofEntries(
-          Map.entry("model", ""),
-          Map.entry("placement", ""),
-          Map.entry("config", "model"),
-          Map.entry("calls", "model"),
-          Map.entry("record", "model"),
-          Map.entry("schema", "model"),
-          Map.entry("protocol", "model record"),
-          Map.entry("transport", "model config record protocol"),
-          Map.entry("routing", "model"),
-          Map.entry("insight", "model placement calls record protocol routing"),
-          Map.entry(
-              "client",
-              "model config calls record protocol transport routing insight schema registryclient"),
-          Map.entry("registryclient", "model config schema routing"),
-          Map.entry("connectclient", "model config insight"),
-          Map.entry("browse", "model record protocol routing insight registryclient"));
-
-  /** What every package of the broker may use. */
-  private static final String BASICS = "model config calls record supervision";
-
-  /** Each package of the broker, and those that it may use besides the {@link #BASICS}. */
-  private static final Map<String, String> BROKER =
-      Map.ofEntries(
-          Map.entry("akkainternal", ""),
-          Map.entry("supervision", ""),
-          Map.entry("metrics", ""),
-          Map.entry("log", "metrics"),
-          Map.entry("metadata", "placement metrics log"),
-          Map.entry("security", "transport metadata"),
-          Map.entry("liveness", "akkainternal metadata"),
-          Map.entry("replication", "metrics log metadata"),
-          Map.entry("coordinator", "metrics log metadata replication"),
-          Map.entry("tier", "protocol routing metrics log metadata replication"),
-          Map.entry(
-              "server",
-              "protocol transport routing metrics log metadata security liveness replication coordinator"),
-          Map.entry(
-              "registry",
-              "schema transport routing registryclient log metadata security coordinator server"),
-          Map.entry("http", "transport insight registryclient metrics security server registry"));
-
-  /**
-   * What a service knows of its node: the HTTP server's interface, supervision, and the calling
-   * user.
-   */
-  private static final DescribedPredicate<JavaClass> HOST_OF_SERVICES =
-      resideInAnyPackage("dev.ritsem.http", "dev.ritsem.supervision").or(type(RequestAccess.class));
-
-  private static final String SERVICES = "service";
-
-  private static final String TOOLS =
-      "plan connect cli.tool cli.insight cli.secure cli.plan cli.connect cli.transaction";
-
-  /** They put the layers together: to run a node, or to read its files. */
-  private static final String ASSEMBLY = "node testkit cli";
+  private static final DescribedPredicate<JavaClass> SERVICES_AND_TOOLS =
+      in("service", "tool").and(not(in("tool.cli.node")));
 
   @ArchTest
-  static void the_client_uses_no_other_layer(JavaClasses all) {
-    CLIENT.forEach((name, allowed) -> usesOnly(name, in(allowed)).check(all));
-  }
+  static final ArchRule folders_use_only_the_folders_below_them =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("base")
+          .definedBy(in("base"))
+          .layer("wire")
+          .definedBy(in("wire"))
+          .layer("client")
+          .definedBy(in("client"))
+          .layer("broker")
+          .definedBy(in("broker"))
+          .layer("service")
+          .definedBy(in("service"))
+          .layer("node")
+          .definedBy(in("node"))
+          .layer("testkit")
+          .definedBy(in("testkit"))
+          .layer("tool")
+          .definedBy(in("tool"))
+          .ensureAllClassesAreContainedInArchitecture()
+          .whereLayer("base")
+          .mayNotAccessAnyLayer()
+          .whereLayer("wire")
+          .mayOnlyAccessLayers("base")
+          .whereLayer("client")
+          .mayOnlyAccessLayers("base", "wire")
+          .whereLayer("broker")
+          .mayOnlyAccessLayers("base", "wire")
+          .whereLayer("service")
+          .mayOnlyBeAccessedByLayers("node")
+          .whereLayer("node")
+          .mayOnlyBeAccessedByLayers("testkit", "tool")
+          .whereLayer("testkit")
+          .mayNotBeAccessedByAnyLayer()
+          .whereLayer("tool")
+          .mayNotBeAccessedByAnyLayer();
 
   @ArchTest
-  static void the_broker_uses_neither_services_nor_tools(JavaClasses all) {
-    BROKER.forEach((name, allowed) -> usesOnly(name, in(BASICS + " " + allowed)).check(all));
-  }
+  static final ArchRule services_know_only_the_http_server_supervision_and_their_caller =
+      noClasses()
+          .that(in("service"))
+          .should()
+          .dependOnClassesThat(
+              in("broker")
+                  .and(not(resideInAnyPackage("dev.ritsem.broker.http")))
+                  .and(not(in("broker.supervision")))
+                  .and(not(type(RequestAccess.class))));
 
+  /** The root of the command line lists a node's settings. */
   @ArchTest
-  static final ArchRule services_use_the_client =
-      usesOnly(SERVICES, in(String.join(" ", CLIENT.keySet())).or(HOST_OF_SERVICES));
-
-  @ArchTest
-  static final ArchRule tools_use_the_client =
-      usesOnly(TOOLS, in(String.join(" ", CLIENT.keySet())));
+  static final ArchRule only_the_commands_of_a_node_use_the_broker =
+      noClasses()
+          .that(in("tool").and(not(in("tool.cli.node"))))
+          .and()
+          .resideOutsideOfPackage("dev.ritsem.tool.cli")
+          .should()
+          .dependOnClassesThat(in("broker", "node"));
 
   @ArchTest
   static final ArchRule services_and_tools_build_no_requests =
       noClasses()
-          .that(in(SERVICES + " " + TOOLS))
+          .that(SERVICES_AND_TOOLS)
+          .and()
+          .resideOutsideOfPackage("dev.ritsem.tool.cli")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -117,19 +98,19 @@ class LayerRules {
   @ArchTest
   static final ArchRule services_and_tools_use_one_admin_client =
       noClasses()
-          .that(in(SERVICES + " " + TOOLS))
+          .that(SERVICES_AND_TOOLS)
           .should()
           .dependOnClassesThat()
           .haveNameMatching("org.apache.kafka.clients.admin.(Kafka)?Admin(Client)?");
 
   /**
-   * Every operation in {@code insight} needs a {@link ClusterReader}. Without one, services and
-   * tools can reach the operations only through {@code Admin} and its monitor.
+   * Every diagnostic needs a {@link ClusterReader}. Without one, services and tools can reach them
+   * only through {@code Admin} and the monitor.
    */
   @ArchTest
   static final ArchRule services_and_tools_administer_through_admin =
       noClasses()
-          .that(in(SERVICES + " " + TOOLS + " cli"))
+          .that(in("service", "tool"))
           .should()
           .dependOnClassesThat(type(ClusterReader.class))
           .orShould()
@@ -142,7 +123,7 @@ class LayerRules {
   @ArchTest
   static final ArchRule services_and_tools_route_no_requests =
       noClasses()
-          .that(in(SERVICES + " " + TOOLS))
+          .that(SERVICES_AND_TOOLS)
           .should()
           .callMethodWhere(
               target(owner(type(ClusterClient.class)))
@@ -152,51 +133,35 @@ class LayerRules {
   @ArchTest
   static final ArchRule only_the_list_of_features_names_a_service =
       noClasses()
-          .that()
-          .resideOutsideOfPackage("dev.ritsem.service.*..")
+          .that(not(in("service.*")))
           .and()
           .doNotHaveSimpleName("NodeFeatures")
           .should()
-          .dependOnClassesThat()
-          .resideInAPackage("dev.ritsem.service.*..");
+          .dependOnClassesThat(in("service.*"));
 
   @ArchTest
   static final ArchRule services_do_not_use_each_other =
       slices().matching("dev.ritsem.service.(*)..").should().notDependOnEachOther();
 
   @ArchTest
-  static final ArchRule a_node_uses_no_tool =
-      noClasses().that(in("node testkit")).should().dependOnClassesThat(in(TOOLS + " cli"));
+  static final ArchRule the_packages_of_a_folder_form_no_cycle =
+      slices()
+          .matching("dev.ritsem.(*).(*)..")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(in("client"), in("client"));
 
+  /** Their members are public only for the other parts of the log. */
   @ArchTest
-  static void every_class_belongs_to_a_layer(JavaClasses all) {
-    DescribedPredicate<JavaClass> known =
-        in(
-            String.join(
-                " ",
-                String.join(" ", CLIENT.keySet()),
-                String.join(" ", BROKER.keySet()),
-                SERVICES,
-                TOOLS,
-                ASSEMBLY));
+  static final ArchRule segments_are_reached_through_their_log =
+      noClasses()
+          .that(not(in("broker.log")))
+          .should()
+          .dependOnClassesThat(in("broker.log.segment", "broker.log.flush"));
 
-    assertThat(all).hasSizeGreaterThan(10).allMatch(known);
-  }
-
-  private static ArchRule usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {
-    return noClasses()
-        .that(in(packages))
-        .should()
-        .dependOnClassesThat(
-            resideInAPackage("dev.ritsem..").and(not(in(packages))).and(not(allowed)));
-  }
-
-  /** The classes of packages and of those below them. The names are separated by spaces. */
-  private static DescribedPredicate<JavaClass> in(String packages) {
+  /** The classes of packages and of those below them. */
+  private static DescribedPredicate<JavaClass> in(String... packages) {
     return resideInAnyPackage(
-        Stream.of(packages.split(" "))
-            .filter(name -> !name.isEmpty())
-            .map(name -> "dev.ritsem." + name + "..")
-            .toArray(String[]::new));
+        Stream.of(packages).map(name -> "dev.ritsem." + name + "..").toArray(String[]::new));
   }
 }

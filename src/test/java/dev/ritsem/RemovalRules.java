@@ -9,10 +9,10 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.DiskFile;
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.log.disk.Removal;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.DiskFile;
+import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.broker.log.disk.Removal;
 import java.nio.file.Files;
 import java.util.Set;
 
@@ -43,7 +43,9 @@ class RemovalRules {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "dev.ritsem.log..", "dev.ritsem.replication..", "dev.ritsem.metadata.quorum..")
+              "dev.ritsem.broker.log..",
+              "dev.ritsem.broker.replication..",
+              "dev.ritsem.broker.metadata.quorum..")
           .and()
           .doNotBelongToAnyOf(Removal.class, NioDisk.class)
           .should()

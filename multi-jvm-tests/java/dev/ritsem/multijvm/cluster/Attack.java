@@ -1,10 +1,10 @@
 package dev.ritsem.multijvm.cluster;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.ritsem.broker.registry.RegistryCall;
+import dev.ritsem.broker.registry.RegistryEnvelope;
 import dev.ritsem.multijvm.HostileBatches;
 import dev.ritsem.multijvm.WireConnection;
-import dev.ritsem.registry.RegistryCall;
-import dev.ritsem.registry.RegistryEnvelope;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,16 +1,16 @@
 package dev.ritsem.multijvm.cluster;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.SystemResources;
-import dev.ritsem.node.takeover.KafkaRelease;
-import dev.ritsem.node.takeover.KafkaTakeover;
-import dev.ritsem.node.takeover.ReleaseRefusedException;
+import dev.ritsem.node.internal.takeover.KafkaRelease;
+import dev.ritsem.node.internal.takeover.KafkaTakeover;
+import dev.ritsem.node.internal.takeover.ReleaseRefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

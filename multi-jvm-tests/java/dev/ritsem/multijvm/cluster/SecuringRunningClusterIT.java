@@ -2,9 +2,9 @@ package dev.ritsem.multijvm.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.security.TestCertificate;
 import dev.ritsem.testing.Background;
 import dev.ritsem.testkit.FreePorts;
 import java.nio.file.Path;

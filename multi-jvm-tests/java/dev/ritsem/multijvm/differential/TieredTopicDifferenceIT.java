@@ -2,11 +2,11 @@ package dev.ritsem.multijvm.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.tier.storage.SegmentStorage;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
-import dev.ritsem.tier.storage.SegmentStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ritsem.multijvm.link;
 
-import dev.ritsem.testkit.link.ProxyDirection;
-import dev.ritsem.testkit.link.TcpProxy;
+import dev.ritsem.testkit.internal.ProxyDirection;
+import dev.ritsem.testkit.internal.TcpProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package dev.ritsem.service.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ritsem.cli.ToolRun;
-import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.FreePorts;
+import dev.ritsem.tool.cli.ToolRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import akka.NotUsed;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
-import dev.ritsem.model.CompletionCause;
+import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

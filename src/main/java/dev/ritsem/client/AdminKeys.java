@@ -1,6 +1,6 @@
 package dev.ritsem.client;
 
-import dev.ritsem.config.Setting;
+import dev.ritsem.base.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,12 +2,12 @@ package dev.ritsem.client;
 
 import akka.actor.ClassicActorSystemProvider;
 import com.typesafe.config.Config;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
-import dev.ritsem.client.transport.Connector;
-import dev.ritsem.config.Setting;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.model.Clock;
+import dev.ritsem.client.internal.transport.Connector;
 import java.util.Map;
 
 /**

@@ -1,8 +1,8 @@
 package dev.ritsem.client;
 
 import akka.actor.ClassicActorSystemProvider;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.internal.metrics.MicrometerExporter;
-import dev.ritsem.model.SystemClock;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**

@@ -1,9 +1,9 @@
 package dev.ritsem.client;
 
 import com.typesafe.config.Config;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.Settings;
 import dev.ritsem.client.internal.ClientBlock;
-import dev.ritsem.config.Setting;
-import dev.ritsem.config.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package dev.ritsem.client;
 
 import akka.actor.ClassicActorSystemProvider;
 import com.typesafe.config.Config;
+import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.internal.ClientBlock;
-import dev.ritsem.config.SettingsException;
 import java.time.Duration;
 import java.util.function.Consumer;
 

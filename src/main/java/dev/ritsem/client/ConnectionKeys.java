@@ -1,7 +1,7 @@
 package dev.ritsem.client;
 
-import dev.ritsem.client.transport.PropertiesConnector;
-import dev.ritsem.config.Setting;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.client.internal.transport.PropertiesConnector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,12 +1,12 @@
 package dev.ritsem.node;
 
-import dev.ritsem.config.Setting;
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.log.config.LogSettings;
-import dev.ritsem.log.directory.LogDirectories;
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.log.directory.LogDirectories;
+import dev.ritsem.broker.log.disk.NioDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

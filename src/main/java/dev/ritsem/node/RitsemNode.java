@@ -3,23 +3,23 @@ package dev.ritsem.node;
 import akka.Done;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.client.transport.Connector;
-import dev.ritsem.client.transport.InProcessConnector;
-import dev.ritsem.client.transport.LocalBroker;
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.metrics.Metrics;
-import dev.ritsem.metrics.MicrometerMetrics;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.akka.NodeAkkaConfig;
-import dev.ritsem.node.assembly.DiscoveringStart;
-import dev.ritsem.node.assembly.NodeAssembly;
-import dev.ritsem.node.assembly.NodeRun;
-import dev.ritsem.node.assembly.NodeRunEnd;
-import dev.ritsem.node.assembly.RestartingNode;
-import dev.ritsem.node.cluster.ClusterSettings;
-import dev.ritsem.node.cluster.KnownVoters;
-import dev.ritsem.supervision.Restarts;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.broker.metrics.Metrics;
+import dev.ritsem.broker.metrics.MicrometerMetrics;
+import dev.ritsem.broker.supervision.Restarts;
+import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.transport.InProcessConnector;
+import dev.ritsem.client.internal.transport.LocalBroker;
+import dev.ritsem.node.internal.akka.NodeAkkaConfig;
+import dev.ritsem.node.internal.assembly.DiscoveringStart;
+import dev.ritsem.node.internal.assembly.NodeAssembly;
+import dev.ritsem.node.internal.assembly.NodeRun;
+import dev.ritsem.node.internal.assembly.NodeRunEnd;
+import dev.ritsem.node.internal.assembly.RestartingNode;
+import dev.ritsem.node.internal.cluster.ClusterSettings;
+import dev.ritsem.node.internal.cluster.KnownVoters;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class RitsemNode {
    *
    * @param settings made with {@link NodeSettings#of}
    * @return completes when the node serves clients; fails with a {@link NodeStartException} or a
-   *     {@link dev.ritsem.config.SettingsException} after all resources were released
+   *     {@link dev.ritsem.base.config.SettingsException} after all resources were released
    */
   public static CompletionStage<RitsemNode> start(Settings settings) {
     return start(settings, ConfigFactory.empty());

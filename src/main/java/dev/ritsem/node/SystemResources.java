@@ -1,9 +1,9 @@
 package dev.ritsem.node;
 
-import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.SystemClock;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.NioDisk;
 
 /**
  * The clock and the disk of a node. Tests replace them by a clock that they set, or a disk that

@@ -1,6 +1,6 @@
 package dev.ritsem.service;
 
-import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.base.config.SettingsCatalogue;
 import java.util.List;
 
 /**

@@ -2,8 +2,7 @@
  * Services: what a node offers over HTTP, on top of the client. Each has a package below this one
  * and a line in the node's list of features, and can be left out.
  *
- * <p>May use: the client, {@code http}, and the {@code RequestAccess} of the calling user. Start
- * reading at {@link dev.ritsem.service.Service}.
+ * <p>Start reading at {@link dev.ritsem.service.Service}.
  */
 @NullMarked
 package dev.ritsem.service;

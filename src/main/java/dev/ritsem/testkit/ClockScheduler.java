@@ -5,7 +5,7 @@ import akka.actor.Scheduler.TaskRunOnClose;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.node.akka.TicklessScheduler;
+import dev.ritsem.node.internal.akka.TicklessScheduler;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package dev.ritsem.testkit;
 
-import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;

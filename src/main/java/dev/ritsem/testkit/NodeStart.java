@@ -1,7 +1,7 @@
 package dev.ritsem.testkit;
 
 import com.typesafe.config.Config;
-import dev.ritsem.config.Settings;
+import dev.ritsem.base.config.Settings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.node.SystemResources;

@@ -1,6 +1,6 @@
 package dev.ritsem.testkit;
 
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,9 +1,9 @@
 package dev.ritsem.testkit;
 
 import com.typesafe.config.Config;
-import dev.ritsem.config.Settings;
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.node.SystemResources;

@@ -4,9 +4,7 @@
  * dev.ritsem.testkit.RitsemCluster} is the same without JUnit. Clusters share nothing and leave
  * nothing behind, so tests may run in parallel.
  *
- * <p>May use: {@code model}, {@code config}, {@code log} (its disk), {@code transport}, {@code
- * client}, {@code node}, and of libraries Akka, the types of kafka-clients in the streams API, and
- * JUnit's API, which the program provides. Start reading at {@link dev.ritsem.testkit.RitsemTest}.
+ * <p>Start reading at {@link dev.ritsem.testkit.RitsemTest}.
  */
 @NullMarked
 package dev.ritsem.testkit;

@@ -3,12 +3,12 @@ package dev.ritsem.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.calls.BalancerCommand;
-import dev.ritsem.calls.BalancerCommand.Command;
-import dev.ritsem.insight.Health;
-import dev.ritsem.insight.ReplicaMover.Move;
+import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
+import dev.ritsem.wire.calls.BalancerCommand;
+import dev.ritsem.wire.calls.BalancerCommand.Command;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

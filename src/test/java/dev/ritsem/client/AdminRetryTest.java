@@ -4,10 +4,10 @@ import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.client.transport.InProcessConnector;
-import dev.ritsem.client.transport.LocalBroker;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.internal.transport.InProcessConnector;
+import dev.ritsem.client.internal.transport.LocalBroker;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;

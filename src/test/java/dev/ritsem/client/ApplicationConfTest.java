@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import dev.ritsem.config.SettingsException;
+import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.node.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.testkit.FreePorts;
-import dev.ritsem.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.ConnectionEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

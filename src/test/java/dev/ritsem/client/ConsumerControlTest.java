@@ -16,7 +16,7 @@ import dev.ritsem.client.ConsumerMessage.EndOfPartition;
 import dev.ritsem.client.ConsumerMessage.Progress;
 import dev.ritsem.client.ConsumerMessage.Received;
 import dev.ritsem.client.StreamsTestCluster.Way;
-import dev.ritsem.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.ConnectionEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,14 +1,14 @@
 package dev.ritsem.client;
 
-import dev.ritsem.client.transport.LocalBroker;
-import dev.ritsem.model.SystemClock;
-import dev.ritsem.protocol.ApiVersionTable;
-import dev.ritsem.protocol.EncodedResponse;
-import dev.ritsem.protocol.RequestDecoder;
-import dev.ritsem.protocol.RequestFrame;
-import dev.ritsem.protocol.ResponseEncoder;
-import dev.ritsem.record.RecordsSlice;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.client.internal.transport.LocalBroker;
+import dev.ritsem.wire.protocol.ApiVersionTable;
+import dev.ritsem.wire.protocol.EncodedResponse;
+import dev.ritsem.wire.protocol.RequestDecoder;
+import dev.ritsem.wire.protocol.RequestFrame;
+import dev.ritsem.wire.protocol.ResponseEncoder;
+import dev.ritsem.wire.record.RecordsSlice;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

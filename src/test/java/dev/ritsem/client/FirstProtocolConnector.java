@@ -1,11 +1,11 @@
 package dev.ritsem.client;
 
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.client.transport.Connector;
-import dev.ritsem.client.transport.Transport;
-import dev.ritsem.transport.BrokerAddress;
-import dev.ritsem.transport.ConnectionEvent;
-import dev.ritsem.transport.TransportOptions;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportOptions;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

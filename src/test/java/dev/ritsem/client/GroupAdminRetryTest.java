@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ritsem.client.transport.InProcessConnector;
-import dev.ritsem.client.transport.LocalBroker;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.internal.transport.InProcessConnector;
+import dev.ritsem.client.internal.transport.LocalBroker;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumMap;

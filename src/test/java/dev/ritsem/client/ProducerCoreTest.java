@@ -2,14 +2,14 @@ package dev.ritsem.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.internal.producer.ProducerLimits;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.Compression;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.Compression;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

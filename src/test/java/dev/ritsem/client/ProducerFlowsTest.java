@@ -10,7 +10,7 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
-import dev.ritsem.client.transport.Connector;
+import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.testkit.RitsemCluster;
@@ -386,7 +386,7 @@ class ProducerFlowsTest {
 
   private Connector connector(Way way) {
     return way == Way.TCP
-        ? dev.ritsem.client.transport.TcpConnector.plaintext(cluster.bootstrapServers())
+        ? dev.ritsem.client.internal.transport.TcpConnector.plaintext(cluster.bootstrapServers())
         : cluster.inProcess();
   }
 

@@ -2,7 +2,7 @@ package dev.ritsem.client;
 
 import dev.ritsem.client.internal.cluster.MetadataLimits;
 import dev.ritsem.client.internal.producer.ProducerLimits;
-import dev.ritsem.record.Compression;
+import dev.ritsem.wire.record.Compression;
 
 /** Small batches and short pauses, so that a few hundred records meet every turn. */
 public final class ProducerLimitsForTests {

@@ -1,8 +1,8 @@
 package dev.ritsem.client;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.transaction.TransactionalProducerCore;
-import dev.ritsem.model.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

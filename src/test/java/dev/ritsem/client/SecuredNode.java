@@ -1,7 +1,7 @@
 package dev.ritsem.client;
 
-import dev.ritsem.security.TestCertificate;
-import dev.ritsem.security.TokenIssuer;
+import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.broker.security.TokenIssuer;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.net.URI;

@@ -3,9 +3,9 @@ package dev.ritsem.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.ResponseEncoder;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.testing.Background;
+import dev.ritsem.wire.protocol.ResponseEncoder;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

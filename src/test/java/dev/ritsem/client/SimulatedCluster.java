@@ -1,13 +1,13 @@
 package dev.ritsem.client;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.MemoryRecordsSlice;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package dev.ritsem.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

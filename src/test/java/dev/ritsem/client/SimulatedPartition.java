@@ -1,7 +1,7 @@
 package dev.ritsem.client;
 
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

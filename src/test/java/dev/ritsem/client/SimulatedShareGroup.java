@@ -1,9 +1,9 @@
 package dev.ritsem.client;
 
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.MemoryRecordsSlice;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

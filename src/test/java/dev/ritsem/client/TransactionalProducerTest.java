@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.stream.javadsl.Sink;
+import dev.ritsem.client.internal.transport.TcpConnector;
 import dev.ritsem.client.serde.AvroSerde;
 import dev.ritsem.client.serde.SchemaRegistry;
 import dev.ritsem.client.serde.SchemaRegistryException;
 import dev.ritsem.client.serde.ShopSchemas;
-import dev.ritsem.client.transport.TcpConnector;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.util.ArrayList;

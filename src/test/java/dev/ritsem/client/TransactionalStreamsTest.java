@@ -12,7 +12,7 @@ import akka.stream.javadsl.Source;
 import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.StreamsTestCluster.Way;
-import dev.ritsem.client.transport.Connector;
+import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;

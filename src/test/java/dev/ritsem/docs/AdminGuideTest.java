@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
-import dev.ritsem.insight.ClusterMonitor;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.RestartCheck;
+import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.RestartCheck;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import java.util.Map;

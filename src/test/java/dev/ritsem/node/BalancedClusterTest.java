@@ -2,14 +2,14 @@ package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.calls.BalancerCommand;
-import dev.ritsem.calls.BalancerCommand.Command;
-import dev.ritsem.calls.RitsemCalls;
-import dev.ritsem.model.SystemClock;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
-import dev.ritsem.transport.BlockingBrokerConnection;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.calls.BalancerCommand;
+import dev.ritsem.wire.calls.BalancerCommand.Command;
+import dev.ritsem.wire.calls.RitsemCalls;
+import dev.ritsem.wire.transport.BlockingBrokerConnection;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

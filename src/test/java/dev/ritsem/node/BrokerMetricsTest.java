@@ -4,8 +4,8 @@ import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.security.TestCertificate;
-import dev.ritsem.server.RecordingReporter;
+import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.broker.server.RecordingReporter;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.lang.management.ManagementFactory;

@@ -3,8 +3,8 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.testing.Background;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.Patience;

@@ -3,11 +3,11 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.ritsem.config.Setting;
-import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.config.SettingsLoader;
-import dev.ritsem.config.SettingsReference;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.base.config.SettingsReference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.publishing.ImageFile;
+import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.publishing.ImageFile;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsLoader;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.cluster.ClusterSettings;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.node.internal.cluster.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

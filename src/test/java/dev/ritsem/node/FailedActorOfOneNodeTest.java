@@ -7,7 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
-import dev.ritsem.insight.Health;
+import dev.ritsem.client.internal.diagnostics.Health;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.RunningActors;
 import java.io.File;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
 import akka.actor.Kill;
-import dev.ritsem.akkainternal.SystemActors;
-import dev.ritsem.model.CompletionCause;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.akkainternal.SystemActors;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.RunningActors;
 import dev.ritsem.testkit.FreePorts;

@@ -4,7 +4,7 @@ import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
-import dev.ritsem.server.RawClient;
+import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;

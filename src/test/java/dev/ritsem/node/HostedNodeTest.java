@@ -12,6 +12,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.Consumer;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.Producer;
@@ -19,7 +20,6 @@ import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
-import dev.ritsem.config.SettingsException;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -232,7 +232,7 @@ class HostedNodeTest {
     return all;
   }
 
-  private dev.ritsem.config.Settings settings(Map<String, String> more) {
+  private dev.ritsem.base.config.Settings settings(Map<String, String> more) {
     return NodeSettings.of(values(more));
   }
 

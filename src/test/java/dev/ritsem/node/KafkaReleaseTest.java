@@ -3,11 +3,11 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.log.directory.LogDirectoryException;
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.node.takeover.KafkaRelease;
-import dev.ritsem.node.takeover.KafkaRelease.Released;
-import dev.ritsem.node.takeover.KafkaTakeover;
+import dev.ritsem.broker.log.directory.LogDirectoryException;
+import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.node.internal.takeover.KafkaRelease;
+import dev.ritsem.node.internal.takeover.KafkaRelease.Released;
+import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
@@ -252,7 +252,7 @@ class KafkaReleaseTest {
                     "ritsem.tier.s3.secret.access.key", "hidden")))
         .contains(
             "remote.log.storage.system.enable=true",
-            "remote.log.storage.manager.class.name=dev.ritsem.tier.storage.SegmentStorage",
+            "remote.log.storage.manager.class.name=dev.ritsem.broker.tier.storage.SegmentStorage",
             "rsm.config.ritsem.tier=s3://bucket/a",
             "rsm.config.ritsem.tier.s3.access.key.id=me",
             "remote.log.metadata.manager.listener.name=PLAINTEXT")

@@ -3,9 +3,9 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsLoader;
-import dev.ritsem.security.TestCertificate;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;

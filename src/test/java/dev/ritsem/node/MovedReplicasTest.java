@@ -56,7 +56,7 @@ class MovedReplicasTest {
     Map<String, Object> config = Map.of("bootstrap.servers", servers);
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     try (CapturedLog log =
-            new CapturedLog("dev.ritsem.replication.hosting.ReplicaMoves", Level.WARN);
+            new CapturedLog("dev.ritsem.broker.replication.hosting.ReplicaMoves", Level.WARN);
         Admin admin = Admin.create(config);
         KafkaProducer<String, String> producer =
             new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {

@@ -2,7 +2,7 @@ package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.server.RawClient;
+import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import java.util.List;

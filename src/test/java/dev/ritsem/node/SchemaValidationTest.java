@@ -3,11 +3,11 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.cli.ToolRun;
-import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.client.SendProducer;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
+import dev.ritsem.tool.cli.ToolRun;
+import dev.ritsem.tool.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

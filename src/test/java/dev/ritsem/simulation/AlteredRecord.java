@@ -1,13 +1,13 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.tier.Waits;
+import dev.ritsem.broker.tier.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

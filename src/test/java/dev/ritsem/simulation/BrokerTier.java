@@ -1,14 +1,14 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metrics.MetricTable;
-import dev.ritsem.metrics.MetricsSource;
-import dev.ritsem.model.Sources;
-import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.base.time.Sources;
+import dev.ritsem.broker.metrics.MetricTable;
+import dev.ritsem.broker.metrics.MetricsSource;
+import dev.ritsem.broker.tier.TieredStorage;
+import dev.ritsem.broker.tier.TieredStorageOnExecutors;
+import dev.ritsem.broker.tier.metadata.MetadataTopicSettings;
+import dev.ritsem.broker.tier.metadata.TopicSegmentMetadata;
 import dev.ritsem.simulation.ClusterScenario.Replication;
-import dev.ritsem.tier.TieredStorage;
-import dev.ritsem.tier.TieredStorageOnExecutors;
-import dev.ritsem.tier.metadata.MetadataTopicSettings;
-import dev.ritsem.tier.metadata.TopicSegmentMetadata;
+import dev.ritsem.wire.routing.BrokerClient;
 import java.util.concurrent.Executor;
 
 /** Tiered storage in a broker process, assembled as in {@code TierFeature}. */

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicIdPartition;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;

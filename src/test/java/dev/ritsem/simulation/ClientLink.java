@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;

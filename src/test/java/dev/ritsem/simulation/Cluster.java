@@ -1,11 +1,11 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.broker.BrokersImage;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.quorum.Voter;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.IdSource;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.IdSource;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.quorum.Voter;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.simulation.invariant.Invariant;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.quorum.QuorumMessage;
-import dev.ritsem.metadata.topic.NewTopic;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.LeadershipLease;
-import dev.ritsem.replication.Replicas;
-import dev.ritsem.replication.peer.FollowerFetchRequest;
-import dev.ritsem.replication.peer.FollowerFetchTargets;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
+import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 
 /**
  * The hooks for breaking a rule of the cluster on purpose, to test that an invariant detects it.

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.BrokerService.Granted;
 import dev.ritsem.simulation.invariant.Invariant;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.LogView;
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.quorum.VoterFiles;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.replication.Partition;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.metadata.quorum.VoterFiles;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
 import dev.ritsem.simulation.invariant.StoredBatch;

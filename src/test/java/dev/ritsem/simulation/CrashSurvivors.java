@@ -1,14 +1,14 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.config.LogConfig;
-import dev.ritsem.model.SystemTopics;
-import dev.ritsem.model.TopicPartition;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

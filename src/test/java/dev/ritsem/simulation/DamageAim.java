@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.broker.log.disk.LogFileNames;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

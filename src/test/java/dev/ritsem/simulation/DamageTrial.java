@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.broker.log.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.Log;
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.topic.ContentDifference;
-import dev.ritsem.metadata.topic.ElectionType;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.topic.ContentDifference;
+import dev.ritsem.broker.metadata.topic.ElectionType;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.OffsetRange;
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ScannedReplica;

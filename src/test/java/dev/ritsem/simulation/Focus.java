@@ -1,8 +1,8 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.config.Setting;
-import dev.ritsem.log.config.LogSettings;
-import dev.ritsem.replication.ReplicationSettings;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.simulation.ClusterScenario.Replication;
 import dev.ritsem.simulation.DamageAim.Moment;
 import dev.ritsem.simulation.DamageAim.Target;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import java.util.ArrayList;
 import java.util.List;

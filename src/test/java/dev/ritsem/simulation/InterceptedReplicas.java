@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.Replicas;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.Replicas;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

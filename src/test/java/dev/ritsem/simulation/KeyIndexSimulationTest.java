@@ -2,18 +2,18 @@ package dev.ritsem.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.calls.KeySequences;
-import dev.ritsem.metadata.topic.NewTopic;
-import dev.ritsem.model.LeadershipLease;
-import dev.ritsem.replication.KeyLookup;
-import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.Replicas;
-import dev.ritsem.replication.role.LeaderClaim;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.replication.KeyLookup;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.role.LeaderClaim;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.KeysAreLinearizable;
 import dev.ritsem.simulation.invariant.Violation;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.calls.KeySequences;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

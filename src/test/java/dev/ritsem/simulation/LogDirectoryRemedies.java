@@ -1,10 +1,10 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.directory.LogDirectory;
-import dev.ritsem.metadata.broker.BrokersImage;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.directory.LogDirectory;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

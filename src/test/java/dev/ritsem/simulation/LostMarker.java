@@ -1,9 +1,9 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.time.Clock;
 
 /**
  * The clock of one machine, with a constant offset and a small drift. It continues while processes

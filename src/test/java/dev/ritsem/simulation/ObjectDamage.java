@@ -1,9 +1,9 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.log.config.LogSettings;
-import dev.ritsem.model.OffsetRange;
-import dev.ritsem.tier.config.TierSettings;
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.tier.config.TierSettings;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**

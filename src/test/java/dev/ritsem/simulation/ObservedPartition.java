@@ -1,12 +1,12 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.LogView;
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.OffsetRange;
-import dev.ritsem.model.SystemTopics;
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.KeyValueState;
 import dev.ritsem.simulation.invariant.ReplicaSight;

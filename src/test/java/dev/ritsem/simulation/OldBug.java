@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.quorum.QuorumSimulationTest;
-import dev.ritsem.node.takeover.TakeoverSimulationTest;
+import dev.ritsem.broker.metadata.quorum.QuorumSimulationTest;
+import dev.ritsem.node.internal.takeover.TakeoverSimulationTest;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -21,7 +21,7 @@ enum OldBug {
       Symptoms.LOST_RECORDS,
       Edits.shortLogIgnoredIf("state.cleanShutdown()"),
       new SourceEdit(
-          "log.directory.LogDirectory",
+          "broker.log.directory.LogDirectory",
           "cleanShutdown && !closedLogs.haveChanged() && !checkpoints.hasLostAny()",
           "cleanShutdown"),
       Edits.FOLLOWERS_TRUNCATE),
@@ -31,7 +31,7 @@ enum OldBug {
       scenario -> has(scenario, Fault.OUTAGE),
       Symptoms.LOST_RECORDS,
       new SourceEdit(
-          "metadata.topic.NextPartitionRegistration",
+          "broker.metadata.topic.NextPartitionRegistration",
           "if (replicas.size() > 1) { becomeCandidate(broker); }",
           "if (replicas.size() > 1) { becomeCandidate(broker); } if (comparing && !before.recovery().comparing() && loss != RecordLoss.ALL) { choose(broker); }"),
       Edits.shortLogIgnoredIf("!state.cleanShutdown()"),
@@ -41,7 +41,7 @@ enum OldBug {
   COPY_VOTES_WITH_ITS_SOURCE(
       scenario -> scenario.replication().factor() == 3 && !scenario.tiered(),
       Symptoms.LOST_RECORDS,
-      new SourceEdit("metadata.topic.ContentDifference", "&& !compared.isCopy(id)", "")),
+      new SourceEdit("broker.metadata.topic.ContentDifference", "&& !compared.isCopy(id)", "")),
 
   /** Recovery cuts the log at an unflushed batch whose base offset or leader epoch is damaged. */
   RECOVERY_CUTS_AT_DAMAGED_HEADER(
@@ -51,7 +51,7 @@ enum OldBug {
                   && has(scenario, Fault.FLIPPED_BIT, Fault.FLIPPED_BITS)),
       Symptoms.LOST_RECORDS,
       new SourceEdit(
-          "log.SegmentRecovery",
+          "broker.log.recovery.SegmentRecovery",
           "if (!stays(damage, map, file)) {",
           "BatchScanner first = SegmentLookup.scanner(file, damage.position(), (int) file.size()); if (!stays(damage, map, file) || (damage.offsets().from() >= state.flushedOffset() && first.next() && first.hasValidChecksum())) {")),
 
@@ -63,7 +63,7 @@ enum OldBug {
       Edits.UNVERIFIED_TRANSACTION_INDEX,
       Edits.INDEXES_NOT_SCRUBBED,
       new SourceEdit(
-          "log.PublishedView",
+          "broker.log.read.PublishedView",
           "segments.get(index).transactionIndex();",
           "segments.get(index).transactionIndex().unverified();")),
 
@@ -76,7 +76,7 @@ enum OldBug {
       Edits.UNVERIFIED_TRANSACTION_INDEX,
       Edits.INDEXES_NOT_SCRUBBED,
       new SourceEdit(
-          "log.MarkerScan",
+          "broker.log.compaction.MarkerScan",
           "if (firstOffset != null && outcome == ControlRecordType.ABORT) {",
           "List<AbortedTransaction> listed = new ArrayList<>(); try { view.segments().get(index).transactionIndex().unverified().collect(markerOffset, markerOffset + 1, listed); } catch (IOException e) { throw new java.io.UncheckedIOException(e); } if (firstOffset != null && listed.stream().anyMatch(one -> one.producerId() == producerId && one.lastOffset() == markerOffset)) {")),
 
@@ -87,7 +87,7 @@ enum OldBug {
               && hasDamage(scenario),
       Symptoms.LOST_RECORDS,
       new SourceEdit(
-          "metadata.topic.NextPartitionRegistration",
+          "broker.metadata.topic.NextPartitionRegistration",
           "private boolean areProvenEqual() { return",
           "private boolean areProvenEqual() { return true ||")),
 
@@ -96,19 +96,19 @@ enum OldBug {
       OldBug::changesContent,
       "JournalLosesNothingSilently",
       new SourceEdit(
-          "replication.journal.JournalRecovery",
+          "broker.replication.journal.JournalRecovery",
           "private long nextOffset;",
           "private long nextOffset; private boolean isOpen;"),
       new SourceEdit(
-          "replication.journal.JournalRecovery",
+          "broker.replication.journal.JournalRecovery",
           "read(segment);",
           "isOpen = segment == segments.get(segments.size() - 1); read(segment);"),
       new SourceEdit(
-          "replication.journal.JournalRecovery",
+          "broker.replication.journal.JournalRecovery",
           "boolean isDamaged =",
           "boolean isDamaged = !isOpen &&"),
       new SourceEdit(
-          "replication.journal.JournalRecovery",
+          "broker.replication.journal.JournalRecovery",
           "index.reserve(key, value);",
           "if (hasLostBytes()) { index.reserve(key, value); }")),
 
@@ -116,7 +116,7 @@ enum OldBug {
   OLD_MESSAGE_FORMATS(
       scenario -> true,
       "records of an accepted log",
-      new SourceEdit("log.OldFormatScan", "(magic == 0 || magic == 1)", "false")) {
+      new SourceEdit("broker.log.recovery.OldFormatScan", "(magic == 0 || magic == 1)", "false")) {
     @Override
     SimulationContract<?> simulation() {
       return new TakeoverSimulationTest();
@@ -127,8 +127,9 @@ enum OldBug {
   DAMAGED_SEGMENT_UPLOADED(
       scenario -> scenario.tiered() && hasDamage(scenario) && !has(scenario, Fault.TIER_FAILURE),
       Symptoms.LOST_RECORDS,
-      new SourceEdit("log.LogTiering", "view.verify(index);", "view.verifier(index);"),
-      new SourceEdit("tier.SegmentTransfer", "scans.scan(uploaded).damaged();", "List.of();"),
+      new SourceEdit("broker.log.LogTiering", "view.verify(index);", "view.verifier(index);"),
+      new SourceEdit(
+          "broker.tier.SegmentTransfer", "scans.scan(uploaded).damaged();", "List.of();"),
       Edits.DELETED_WITHOUT_VERIFIED_COPY),
 
   /** A journal with a damaged segment is not opened. */
@@ -136,7 +137,7 @@ enum OldBug {
       OldBug::changesContent,
       Symptoms.NO_RECOVERY,
       new SourceEdit(
-          "replication.journal.JournalRecovery",
+          "broker.replication.journal.JournalRecovery",
           "damaged.add(segment);",
           "if (true) { throw new IOException(\"damaged\"); }")),
 
@@ -145,7 +146,7 @@ enum OldBug {
       OldBug::changesContent,
       Symptoms.NO_RECOVERY,
       new SourceEdit(
-          "replication.journal.SnapshotFiles",
+          "broker.replication.journal.SnapshotFiles",
           "repairs.setAside(disk, snapshot.path());",
           "if (true) { throw new IOException(\"damaged\"); }")),
 
@@ -154,7 +155,7 @@ enum OldBug {
       scenario -> has(scenario, Fault.LOST_FILE, Fault.LOST_DIRECTORY),
       Symptoms.NO_RECOVERY,
       new SourceEdit(
-          "replication.hosting.ReplicaSupervisor",
+          "broker.replication.hosting.ReplicaSupervisor",
           "if (hosted && shutdown == null) {",
           "if (hosted && shutdown == null && FileFaults.isPassing(failed.fault())) {")),
 
@@ -163,7 +164,7 @@ enum OldBug {
       scenario -> has(scenario, Fault.LOST_FILE),
       "OneIntactCopyRemains|LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
       new SourceEdit(
-          "log.LogLoader",
+          "broker.log.recovery.LogLoader",
           "ManifestCheck.of(\n            disk, directory, state.manifest(), found, expected(files, found), setAside)",
           "found")),
 
@@ -174,13 +175,14 @@ enum OldBug {
   DAMAGED_TIER_METADATA(
       scenario -> scenario.tiered() && has(scenario, Fault.FLIPPED_BIT),
       "LogStartMovesForAReason|the tier has \\d+ bytes|the consumer is at",
-      new SourceEdit("tier.metadata.MetadataBatches", "return batch.hasValidCrc() &&", "return"),
       new SourceEdit(
-          "tier.metadata.MetadataBatches",
+          "broker.tier.metadata.MetadataBatches", "return batch.hasValidCrc() &&", "return"),
+      new SourceEdit(
+          "broker.tier.metadata.MetadataBatches",
           "if (batch.isControl()) {",
           "if (batch.isControl() || !batch.hasValidCrc()) {"),
       new SourceEdit(
-          "tier.RemoteSegments",
+          "broker.tier.RemoteSegments",
           "this.endOffset = endOfCopies(notLocal.to());",
           "this.endOffset = gaps.isEmpty() ? endOfCopies(notLocal.to()) : gaps.get(0).from();"),
       Edits.DELETED_WITHOUT_VERIFIED_COPY,
@@ -195,10 +197,10 @@ enum OldBug {
           scenario.tiered() && scenario.operations().contains(Operator.Operation.ACCEPT_LOSS),
       "LogStartMovesForAReason|the consumer is at",
       new SourceEdit(
-          "log.LogTruncation",
+          "broker.log.LogTruncation",
           "restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);",
           "truncate(log.logStartOffset(), log.config().isTiered() ? Math.min(log.logStartOffset(), offset) : offset, () -> empty(offset, setsAside));"),
-      new SourceEdit("tier.RemoteSegments", "|| hasUsefulPrefix(one, log)", ""),
+      new SourceEdit("broker.tier.RemoteSegments", "|| hasUsefulPrefix(one, log)", ""),
       Edits.DELETED_WITHOUT_VERIFIED_COPY,
       Edits.GAP_TAKEN_FOR_DELETED),
 
@@ -209,7 +211,9 @@ enum OldBug {
               && has(scenario, Fault.NETWORK_CUT),
       "DeletedRecordsStayDeleted",
       new SourceEdit(
-          "replication.role.LeaderReplica", "core.deletedEverywhereBefore()", "Long.MAX_VALUE")),
+          "broker.replication.role.LeaderReplica",
+          "core.deletedEverywhereBefore()",
+          "Long.MAX_VALUE")),
 
   /**
    * The writer never lowers the progress of a voter, which keeps its incarnation on an old copy.
@@ -218,16 +222,16 @@ enum OldBug {
       scenario -> true,
       "(every voter catches up|busy loop).*new disk",
       new SourceEdit(
-          "metadata.quorum.WriterEpoch",
+          "broker.metadata.quorum.WriterEpoch",
           "voter.committed = response.committed();",
           "voter.committed = Math.max(voter.committed, response.committed());"),
       new SourceEdit(
-          "metadata.quorum.WriterEpoch",
+          "broker.metadata.quorum.WriterEpoch",
           "voter.matched = -1; voter.next = Math.min(voter.committed,",
           "voter.next = Math.min(Math.max(voter.matched, voter.committed),"),
-      new SourceEdit("metadata.quorum.WriterEpoch", "return stalled;", "return false;"),
+      new SourceEdit("broker.metadata.quorum.WriterEpoch", "return stalled;", "return false;"),
       new SourceEdit(
-          "metadata.quorum.StoredIndexes",
+          "broker.metadata.quorum.StoredIndexes",
           "return lastIndex < indexes.getOrDefault(voter, 0L);",
           "return false;")) {
 
@@ -262,7 +266,7 @@ enum OldBug {
               && has(scenario, Fault.OLD_IMAGE),
       Symptoms.LOST_RECORDS,
       new SourceEdit(
-          "replication.hosting.ReplicaAssigner",
+          "broker.replication.hosting.ReplicaAssigner",
           "!isNewerThanFiles && parts.placement().mayHoldOtherTopic(id)",
           "false"),
       Edits.shortLogIgnoredIf("true"),
@@ -273,11 +277,11 @@ enum OldBug {
       scenario -> canBeIdle(scenario) && scenario.restMs() > 0 && hasDamage(scenario),
       Symptoms.LOST_RECORDS + "|ConsumersMissNothing",
       new SourceEdit(
-          "replication.hosting.ReplicaDirectory",
+          "broker.replication.hosting.ReplicaDirectory",
           "void reopens(ClosedLog log) {",
           "final Set<TopicIdPartition> wasIdle = ConcurrentHashMap.newKeySet(); void reopens(ClosedLog log) { wasIdle.add(log.id());"),
       new SourceEdit(
-          "replication.hosting.ReplicaDirectory",
+          "broker.replication.hosting.ReplicaDirectory",
           "log.integrity().journaled(decided.log());",
           "log.integrity().journaled(decided.log()); if (wasIdle.remove(id)) { log.integrity().acceptEnd(); }"),
       Edits.FOLLOWERS_TRUNCATE),
@@ -286,7 +290,8 @@ enum OldBug {
   CLEAN_MARK_WITHOUT_RECOVERY(
       scenario -> has(scenario, Fault.OLD_IMAGE),
       "CleanMarksAreTrue",
-      new SourceEdit("replication.hosting.ReplicaSupervisor", "&& assigner.hasAllLogs()", "")),
+      new SourceEdit(
+          "broker.replication.hosting.ReplicaSupervisor", "&& assigner.hasAllLogs()", "")),
 
   /**
    * A replica from an old backup continues, although tombstones and markers after its end are gone.
@@ -296,18 +301,18 @@ enum OldBug {
       scenario -> scenario.cleanup().compacts() && has(scenario, Fault.RESTORED_BACKUP),
       "a key has|a transaction without a marker|ReadCommittedIsExact",
       new SourceEdit(
-          "replication.role.LeaderResponse",
+          "broker.replication.role.LeaderResponse",
           "if (!view.purgeMark().from(request.fetchOffset()).equals(request.purgeMark())) {",
           "if (false) {"),
       new SourceEdit(
-          "log.digest.DigestCalculation", "compactedBefore, sum);", "compactedBefore, 0);")),
+          "broker.log.digest.DigestCalculation", "compactedBefore, sum);", "compactedBefore, 0);")),
 
   /** Compaction removes each tombstone when it first meets it. Ritsem never had this bug. */
   TOMBSTONES_DROPPED(
       scenario -> scenario.cleanup().compacts(),
       Symptoms.LOST_RECORDS + "|ConsumersMissNothing",
       new SourceEdit(
-          "log.BatchCleaner",
+          "broker.log.compaction.BatchCleaner",
           "long newestOffset = newest.get(key);",
           "long newestOffset = tombstone ? Long.MAX_VALUE : newest.get(key);")),
 
@@ -316,9 +321,11 @@ enum OldBug {
       scenario -> scenario.operations().contains(Operator.Operation.ACCEPT_LOST_MARKER),
       "ReadCommittedIsExact",
       new SourceEdit(
-          "log.DamageDiscard", "skip(patch, open.subList(0, room));", "skip(patch, List.of());"),
+          "broker.log.repair.DamageDiscard",
+          "skip(patch, open.subList(0, room));",
+          "skip(patch, List.of());"),
       new SourceEdit(
-          "log.SegmentPatch",
+          "broker.log.repair.SegmentPatch",
           "abortsTransactions = !aborted.isEmpty();",
           "abortsTransactions = true;")),
 
@@ -327,11 +334,11 @@ enum OldBug {
       scenario -> scenario.operations().contains(Operator.Operation.DELETE_AFTER_FAILOVER),
       "NoFalseAlarms.*lacks the committed",
       new SourceEdit(
-          "replication.role.FollowerReplica",
+          "broker.replication.role.FollowerReplica",
           "&& reportedHighWatermark < log.view().highWatermark()",
           "&& false"),
       new SourceEdit(
-          "replication.role.LeaderResponse",
+          "broker.replication.role.LeaderResponse",
           "return diverging(request, UNKNOWN_EPOCH, view.logStartOffset());",
           "return diverging(request, UNKNOWN_EPOCH, hasUnverifiableRecords(view, request)"
               + " ? request.seenHighWatermark() : view.logStartOffset());"));
@@ -397,42 +404,44 @@ enum OldBug {
   private static final class Edits {
     static final SourceEdit FOLLOWERS_TRUNCATE =
         new SourceEdit(
-            "replication.role.FollowerReplica", "if (mayLose(committed, before)) {", "if (true) {");
+            "broker.replication.role.FollowerReplica",
+            "if (mayLose(committed, before)) {",
+            "if (true) {");
     static final SourceEdit DELETED_WITHOUT_VERIFIED_COPY =
-        new SourceEdit("log.Retention", "? withVerifiedCopies(limit)", "? limit");
+        new SourceEdit("broker.log.Retention", "? withVerifiedCopies(limit)", "? limit");
     static final SourceEdit GAP_TAKEN_FOR_DELETED =
         new SourceEdit(
-            "tier.TieredPartition",
+            "broker.tier.TieredPartition",
             "Math.min(deletedUpTo, segments.gaps().get(0).to())",
             "segments.gaps().get(0).to()");
     static final SourceEdit FOLLOWER_REPORTS_IGNORED =
-        new SourceEdit("replication.role.FollowerReplica", "refetches = true;", "");
+        new SourceEdit("broker.replication.role.FollowerReplica", "refetches = true;", "");
 
     static final SourceEdit DIGESTS_REPORT_NO_DAMAGE =
-        new SourceEdit("log.DigestReading", "segment.health().suspect();", "");
+        new SourceEdit("broker.log.DigestReading", "segment.health().suspect();", "");
     static final SourceEdit UNVERIFIED_INDEX_FILE =
         new SourceEdit(
-            "log.index.IndexFile",
+            "broker.log.index.IndexFile",
             "int entryBytes() {",
             "IndexFile unverified() { return new IndexFile(disk, path(), entryBytes); } int entryBytes() {");
     static final SourceEdit UNVERIFIED_TRANSACTION_INDEX =
         new SourceEdit(
-            "log.index.TransactionIndex",
+            "broker.log.index.TransactionIndex",
             "public boolean isPresent() {",
             "public TransactionIndex unverified() { return present && file.damage() == null ? new TransactionIndex(file.unverified(), true) : this; } public boolean isPresent() {");
     static final SourceEdit INDEXES_NOT_SCRUBBED =
-        new SourceEdit("log.DerivedFiles", "segment.verifyIndexes();", "0;");
+        new SourceEdit("broker.log.DerivedFiles", "segment.verifyIndexes();", "0;");
 
     static SourceEdit notScrubbed(String topic) {
       return new SourceEdit(
-          "log.LogIntegrity",
+          "broker.log.repair.LogVerification",
           "/* suspectOnly= */ false, fromOffset",
           "log.id().topic().equals(\"%s\"), fromOffset".formatted(topic));
     }
 
     static SourceEdit readUnverified(String topic) {
       return new SourceEdit(
-          "log.PublishedView",
+          "broker.log.read.PublishedView",
           "public boolean isRecent(long offset) { return",
           "public boolean isRecent(long offset) { return source.name().startsWith(\"%s\") ||"
               .formatted(topic));
@@ -440,7 +449,7 @@ enum OldBug {
 
     static SourceEdit shortLogIgnoredIf(String condition) {
       return new SourceEdit(
-          "log.LogIntegrity",
+          "broker.log.LogIntegrity",
           "state.requiredEnd() > loaded.logEndOffset()",
           "!(%s) && state.requiredEnd() > loaded.logEndOffset()".formatted(condition));
     }

@@ -1,11 +1,11 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.Log;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.replica.PartitionHandle;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.Compression;
-import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 
 /**
  * A failover without clients, after which all records are deleted. The old leader returns with an

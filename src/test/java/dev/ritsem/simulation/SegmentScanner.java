@@ -1,11 +1,11 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

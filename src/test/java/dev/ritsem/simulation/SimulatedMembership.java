@@ -1,8 +1,8 @@
 package dev.ritsem.simulation;
 
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ritsem.liveness.ClusterMembers;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.liveness.ClusterMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,11 +1,11 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.model.IdSource;
-import dev.ritsem.model.TopicId;
+import dev.ritsem.base.IdSource;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.tier.metadata.MetadataLog;
+import dev.ritsem.broker.tier.storage.ObservedStore;
 import dev.ritsem.simulation.invariant.StoredBatch;
-import dev.ritsem.tier.metadata.MetadataLog;
-import dev.ritsem.tier.storage.ObservedStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -4,12 +4,12 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
-import dev.ritsem.metadata.MetadataSerializer;
-import dev.ritsem.metadata.controller.ControllerActor.Ask;
-import dev.ritsem.metadata.controller.ControllerMessage;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.publishing.ImageFetchRequest;
-import dev.ritsem.metadata.publishing.ImageTransferPart;
+import dev.ritsem.broker.metadata.MetadataSerializer;
+import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
+import dev.ritsem.broker.metadata.controller.ControllerMessage;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.publishing.ImageFetchRequest;
+import dev.ritsem.broker.metadata.publishing.ImageTransferPart;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.coordinator.transaction.record.TransactionEvent;
-import dev.ritsem.coordinator.transaction.record.TransactionMetadata;
-import dev.ritsem.coordinator.transaction.record.TransactionRecordFormat;
-import dev.ritsem.coordinator.transaction.record.TransactionState;
-import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionMetadata;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionRecordFormat;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionState;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

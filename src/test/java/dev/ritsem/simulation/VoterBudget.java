@@ -1,8 +1,8 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.quorum.VoterFiles;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.quorum.VoterFiles;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

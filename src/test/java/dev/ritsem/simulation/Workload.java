@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

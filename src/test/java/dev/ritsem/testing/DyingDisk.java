@@ -1,7 +1,7 @@
 package dev.ritsem.testing;
 
-import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.DiskFile;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.ritsem.testing;
 
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 
 /** What a hostile producer can put into a record's value. */

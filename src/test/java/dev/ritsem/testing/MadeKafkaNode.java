@@ -1,15 +1,15 @@
 package dev.ritsem.testing;
 
-import dev.ritsem.metadata.feature.FeatureLevelSet;
-import dev.ritsem.metadata.feature.SupportedFeatures;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.MetadataEvent;
-import dev.ritsem.metadata.kraft.KraftRelease;
-import dev.ritsem.metadata.kraft.KraftSnapshotId;
-import dev.ritsem.metadata.kraft.KraftTakeover;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.Compression;
+import dev.ritsem.broker.metadata.feature.FeatureLevelSet;
+import dev.ritsem.broker.metadata.feature.SupportedFeatures;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.kraft.KraftRelease;
+import dev.ritsem.broker.metadata.kraft.KraftSnapshotId;
+import dev.ritsem.broker.metadata.kraft.KraftTakeover;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,7 +57,7 @@ public final class MadeKafkaNode {
    *
    * @param epoch of the controller that has written it
    * @param endOffset how much it had written
-   * @param content for example {@link dev.ritsem.metadata.topic.TopicEvent.TopicCreated}
+   * @param content for example {@link dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated}
    */
   public void metadata(int epoch, long endOffset, List<? extends MetadataEvent> content)
       throws IOException {

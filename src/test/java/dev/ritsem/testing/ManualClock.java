@@ -1,6 +1,6 @@
 package dev.ritsem.testing;
 
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock that stands still until a test moves it. May be read from any thread. */

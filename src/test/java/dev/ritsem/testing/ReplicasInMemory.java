@@ -1,15 +1,15 @@
 package dev.ritsem.testing;
 
 import akka.Done;
-import dev.ritsem.calls.VerificationStatus;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicId;
-import dev.ritsem.model.TopicPartition;
-import dev.ritsem.replication.BrokerTopicMetrics;
-import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.RepairMetrics;
-import dev.ritsem.replication.Replicas;
-import dev.ritsem.replication.peer.FollowerFetchTargets;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.RepairMetrics;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
+import dev.ritsem.wire.calls.VerificationStatus;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.Consumer;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
-import dev.ritsem.config.SettingsException;
 import dev.ritsem.node.RitsemNode;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.ritsem.testkit;
 
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.config.Settings;
-import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.SystemClock;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.BoundEndpoint;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;

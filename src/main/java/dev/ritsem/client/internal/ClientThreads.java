@@ -4,7 +4,7 @@ import akka.actor.AbstractExtensionId;
 import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
-import dev.ritsem.transport.EventLoops;
+import dev.ritsem.wire.transport.EventLoops;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal;
 
-import dev.ritsem.config.SettingsException;
+import dev.ritsem.base.config.SettingsException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.clients.consumer.AcknowledgeType;

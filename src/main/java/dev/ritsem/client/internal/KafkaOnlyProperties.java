@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsException;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.ritsem.client.internal;
 
 import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStageLogic;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.serde.SchemaPendingException;
-import dev.ritsem.model.CompletionCause;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;

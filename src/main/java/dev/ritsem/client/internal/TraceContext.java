@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal;
 
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordHeader;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;

@@ -1,9 +1,9 @@
 package dev.ritsem.client.serde;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.registryclient.RegistryClient;
-import dev.ritsem.schema.ParsedSchema;
-import dev.ritsem.schema.SchemaType;
+import dev.ritsem.wire.registryclient.RegistryClient;
+import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

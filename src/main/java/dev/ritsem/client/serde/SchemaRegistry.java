@@ -1,15 +1,15 @@
 package dev.ritsem.client.serde;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.CompletionCause;
-import dev.ritsem.model.IdleThreads;
-import dev.ritsem.model.SystemClock;
-import dev.ritsem.registryclient.RegistryClient;
-import dev.ritsem.registryclient.SchemaSettings;
-import dev.ritsem.routing.Retries;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.wire.registryclient.RegistryClient;
+import dev.ritsem.wire.registryclient.SchemaSettings;
+import dev.ritsem.wire.routing.Retries;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.ritsem.client.serde;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.serde.SerdeFormat.PayloadReader;
 import dev.ritsem.client.serde.SerdeFormat.PayloadWriter;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.LruCache;
-import dev.ritsem.registryclient.RegistryException;
-import dev.ritsem.registryclient.SchemaPrefix;
-import dev.ritsem.schema.SchemaType;
+import dev.ritsem.wire.registryclient.RegistryException;
+import dev.ritsem.wire.registryclient.SchemaPrefix;
+import dev.ritsem.wire.schema.SchemaType;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.ritsem.client.serde;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.ritsem.schema.SchemaType;
+import dev.ritsem.wire.schema.SchemaType;
 import java.io.IOException;
 import java.util.List;
 

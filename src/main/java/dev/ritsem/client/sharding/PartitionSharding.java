@@ -14,7 +14,7 @@ import akka.cluster.sharding.typed.javadsl.EntityContext;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.japi.function.Function;
 import dev.ritsem.client.AssignmentHandler;
-import dev.ritsem.routing.KeyPartitioner;
+import dev.ritsem.wire.routing.KeyPartitioner;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

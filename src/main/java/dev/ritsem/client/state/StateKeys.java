@@ -1,9 +1,9 @@
 package dev.ritsem.client.state;
 
+import dev.ritsem.base.config.Setting;
 import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.internal.state.KeyedState;
-import dev.ritsem.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 

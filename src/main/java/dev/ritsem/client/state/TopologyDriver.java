@@ -12,7 +12,7 @@ import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.HeapStore;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.internal.store.StoreChanges;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.ritsem.service.connect;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

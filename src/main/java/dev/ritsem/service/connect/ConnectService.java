@@ -1,7 +1,7 @@
 package dev.ritsem.service.connect;
 
-import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.connectclient.WorkerEndpoints;
+import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.client.internal.connect.WorkerEndpoints;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.ritsem.service.connect;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.connectclient.WorkerCredentials;
-import dev.ritsem.connectclient.WorkerEndpoints;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.http.UserLimit;
-import dev.ritsem.model.CompletionCause;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.client.internal.connect.WorkerCredentials;
+import dev.ritsem.client.internal.connect.WorkerEndpoints;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;

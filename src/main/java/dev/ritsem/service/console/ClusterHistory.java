@@ -1,10 +1,10 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.insight.ClusterMonitor;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.GroupLag;
-import dev.ritsem.insight.TopicRates;
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.TopicRates;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

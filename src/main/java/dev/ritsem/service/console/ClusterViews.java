@@ -1,16 +1,16 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.insight.ClientTraffic;
-import dev.ritsem.insight.ClusterMonitor;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.Connectors;
-import dev.ritsem.insight.GroupLag;
-import dev.ritsem.insight.GroupLags;
-import dev.ritsem.insight.Hit;
-import dev.ritsem.insight.PartitionReport;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.internal.diagnostics.ClientTraffic;
+import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.Connectors;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
+import dev.ritsem.client.internal.diagnostics.Hit;
+import dev.ritsem.client.internal.diagnostics.PartitionReport;
 import dev.ritsem.service.console.OtherConsoles.Console;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.http.ContentPolicy;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpReply;
+import dev.ritsem.broker.http.ContentPolicy;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpReply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,17 +1,17 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.browse.RecordBrowser;
-import dev.ritsem.calls.ConsoleReport;
-import dev.ritsem.calls.RitsemCalls;
-import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.connectclient.WorkerEndpoints;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.insight.ClusterMonitor;
-import dev.ritsem.model.IdleThreads;
-import dev.ritsem.registryclient.SchemaSettings;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.client.internal.browse.RecordBrowser;
+import dev.ritsem.client.internal.connect.WorkerEndpoints;
+import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.action.ConsoleActions;
+import dev.ritsem.wire.calls.ConsoleReport;
+import dev.ritsem.wire.calls.RitsemCalls;
+import dev.ritsem.wire.registryclient.SchemaSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

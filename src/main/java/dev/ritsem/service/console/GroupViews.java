@@ -1,8 +1,8 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.insight.GroupLag;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -1,14 +1,14 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.calls.BalanceReport;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.Connectors;
-import dev.ritsem.insight.GroupLags;
-import dev.ritsem.insight.Health;
-import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
-import dev.ritsem.insight.TopicRates;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.Connectors;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
+import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
+import dev.ritsem.client.internal.diagnostics.TopicRates;
 import dev.ritsem.service.console.GroupViews.GroupRow;
+import dev.ritsem.wire.calls.BalanceReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

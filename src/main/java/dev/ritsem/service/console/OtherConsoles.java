@@ -1,9 +1,9 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.calls.ConsoleReport;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.ClusterState.Broker;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
+import dev.ritsem.wire.calls.ConsoleReport;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.http.HttpCall;
+import dev.ritsem.broker.http.HttpCall;
 import java.util.List;
 
 /**

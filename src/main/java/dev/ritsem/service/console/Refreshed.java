@@ -1,6 +1,6 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,16 +1,16 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.insight.ClusterState.Partition;
-import dev.ritsem.insight.ClusterState.Topic;
-import dev.ritsem.insight.GroupLag;
-import dev.ritsem.insight.GroupLag.PartitionLag;
-import dev.ritsem.insight.GroupLags;
-import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
-import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
-import dev.ritsem.insight.TopicRates;
-import dev.ritsem.model.SystemTopics;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
+import dev.ritsem.client.internal.diagnostics.TopicRates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.calls.BalanceReport;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.GroupLag;
-import dev.ritsem.insight.GroupLags;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
+import dev.ritsem.wire.calls.BalanceReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;

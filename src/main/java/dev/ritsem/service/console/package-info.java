@@ -2,9 +2,9 @@
  * The console: web pages about the cluster, served by each node. {@link
  * dev.ritsem.service.console.ConsolePaths} has the paths; the pages themselves are in {@code
  * src/main/resources/dev/ritsem/service/console}. What they show comes from {@link
- * dev.ritsem.insight}, as in the tools.
+ * dev.ritsem.client.internal.diagnostics}, as in the tools.
  *
- * <p>May use: as {@code service}. Start reading at {@link dev.ritsem.service.console.ConsolePaths}.
+ * <p>Start reading at {@link dev.ritsem.service.console.ConsolePaths}.
  */
 @NullMarked
 package dev.ritsem.service.console;

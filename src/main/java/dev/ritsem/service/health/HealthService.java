@@ -1,9 +1,9 @@
 package dev.ritsem.service.health;
 
-import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.http.BodySchemas;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
+import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.broker.http.BodySchemas;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.service.NodeProbes;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;

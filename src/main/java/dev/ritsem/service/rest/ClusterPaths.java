@@ -1,12 +1,12 @@
 package dev.ritsem.service.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.client.Admin;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
 import dev.ritsem.service.ServiceContext;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.http.HttpReply;
+import dev.ritsem.broker.http.HttpReply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

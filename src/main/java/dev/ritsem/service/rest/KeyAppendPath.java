@@ -1,16 +1,21 @@
 package dev.ritsem.service.rest;
 
 import akka.actor.typed.ActorSystem;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.client.KeyedTopic;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.model.CompletionCause;
-import dev.ritsem.schema.SchemaType;
+import dev.ritsem.service.rest.format.EmbeddedFormat;
+import dev.ritsem.service.rest.format.ProduceBody;
+import dev.ritsem.service.rest.format.RecordToWrite;
+import dev.ritsem.service.rest.produce.EncodedRecord;
+import dev.ritsem.service.rest.produce.TopicWriter;
+import dev.ritsem.wire.schema.SchemaType;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;

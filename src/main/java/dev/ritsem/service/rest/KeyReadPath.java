@@ -1,13 +1,13 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.calls.KeyRead;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.http.UserLimit;
-import dev.ritsem.insight.KeyReader;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.service.ServiceContext;
+import dev.ritsem.wire.calls.KeyRead;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

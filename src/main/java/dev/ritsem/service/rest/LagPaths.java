@@ -1,13 +1,13 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.insight.ClusterMonitor;
-import dev.ritsem.insight.GroupLag;
-import dev.ritsem.insight.GroupLag.PartitionLag;
-import dev.ritsem.model.ShellWords;
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

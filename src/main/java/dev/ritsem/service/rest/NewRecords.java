@@ -2,7 +2,7 @@ package dev.ritsem.service.rest;
 
 import akka.actor.typed.ActorSystem;
 import akka.pattern.Patterns;
-import dev.ritsem.browse.TopicReader;
+import dev.ritsem.client.internal.browse.TopicReader;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

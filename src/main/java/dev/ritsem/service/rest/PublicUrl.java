@@ -1,6 +1,6 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.http.HttpCall;
+import dev.ritsem.broker.http.HttpCall;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.security.auth.SecurityProtocol;

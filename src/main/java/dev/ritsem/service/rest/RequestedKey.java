@@ -2,12 +2,12 @@ package dev.ritsem.service.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.calls.KeySequences;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.routing.KeyPartitioner;
-import dev.ritsem.routing.TopicLeaders;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.routing.KeyPartitioner;
+import dev.ritsem.wire.routing.TopicLeaders;
 import java.util.Base64;
 
 /** The key that a request names, and the partition that numbers its records. */

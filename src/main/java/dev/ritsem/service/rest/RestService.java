@@ -1,12 +1,13 @@
 package dev.ritsem.service.rest;
 
 import akka.Done;
-import dev.ritsem.config.Setting;
-import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.model.IdleThreads;
-import dev.ritsem.model.Lazy;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.concurrent.Lazy;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
+import dev.ritsem.service.rest.consume.ConsumerCall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

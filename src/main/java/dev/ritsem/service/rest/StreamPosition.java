@@ -1,6 +1,6 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.http.HttpException;
+import dev.ritsem.broker.http.HttpException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;

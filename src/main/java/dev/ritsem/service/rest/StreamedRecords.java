@@ -2,13 +2,18 @@ package dev.ritsem.service.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.http.HttpReply.BodyPart;
-import dev.ritsem.http.HttpReply.PartReply;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpReply.BodyPart;
+import dev.ritsem.broker.http.HttpReply.PartReply;
+import dev.ritsem.service.rest.format.ObjectStream;
+import dev.ritsem.service.rest.format.RecordToWrite;
+import dev.ritsem.service.rest.format.TypedBody;
+import dev.ritsem.service.rest.produce.EncodedRecord;
+import dev.ritsem.service.rest.produce.WrittenRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Iterator;

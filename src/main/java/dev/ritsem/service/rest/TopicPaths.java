@@ -1,11 +1,11 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.browse.TopicReader;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.model.CompletionCause;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.client.internal.browse.TopicReader;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

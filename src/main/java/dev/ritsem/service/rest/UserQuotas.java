@@ -1,8 +1,8 @@
 package dev.ritsem.service.rest;
 
 import akka.pattern.Patterns;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.service.ServiceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

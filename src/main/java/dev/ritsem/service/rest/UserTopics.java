@@ -1,11 +1,11 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.http.HttpException;
-import dev.ritsem.model.ShellWords;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.routing.TopicLeaders;
-import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.service.ServiceContext;
+import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.TopicLeaders;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;

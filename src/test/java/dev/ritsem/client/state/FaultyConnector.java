@@ -1,13 +1,13 @@
 package dev.ritsem.client.state;
 
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.client.transport.Connector;
-import dev.ritsem.client.transport.TcpConnector;
-import dev.ritsem.client.transport.Transport;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.transport.BrokerAddress;
-import dev.ritsem.transport.ConnectionEvent;
-import dev.ritsem.transport.TransportOptions;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.transport.TcpConnector;
+import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportOptions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -3,10 +3,10 @@ package dev.ritsem.service.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.node.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;

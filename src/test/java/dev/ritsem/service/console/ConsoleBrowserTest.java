@@ -3,10 +3,10 @@ package dev.ritsem.service.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ritsem.registryclient.TestRegistry;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.RitsemCluster;
+import dev.ritsem.wire.registryclient.TestRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package dev.ritsem.service.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.calls.ConsoleReport;
-import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.ClusterState.Broker;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
+import dev.ritsem.wire.calls.ConsoleReport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,9 +2,9 @@ package dev.ritsem.service.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.cli.ToolRun;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
+import dev.ritsem.tool.cli.ToolRun;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package dev.ritsem.service.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
-import dev.ritsem.http.HttpReply;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 

@@ -24,14 +24,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Three nodes whose REST paths a test calls, for most requests not at the leader. */
-final class RestCluster implements AutoCloseable {
+public final class RestCluster implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final RitsemCluster cluster;
   private final List<String> nodes = new ArrayList<>();
 
-  RestCluster() {
+  public RestCluster() {
     String first = "http://127.0.0.1:" + FreePorts.next();
     cluster =
         RitsemCluster.start(
@@ -51,12 +51,12 @@ final class RestCluster implements AutoCloseable {
         });
   }
 
-  RitsemCluster cluster() {
+  public RitsemCluster cluster() {
     return cluster;
   }
 
   /** The URL of a node, 0 to 2. */
-  String url(int node) {
+  public String url(int node) {
     return nodes.get(node);
   }
 
@@ -73,35 +73,36 @@ final class RestCluster implements AutoCloseable {
     throw new AssertionError("all nodes lead " + topic);
   }
 
-  HttpResponse<String> get(int node, String path) throws IOException, InterruptedException {
+  public HttpResponse<String> get(int node, String path) throws IOException, InterruptedException {
     return send(request(node, path));
   }
 
-  HttpResponse<String> post(int node, String path, String type, String body)
+  public HttpResponse<String> post(int node, String path, String type, String body)
       throws IOException, InterruptedException {
     return send(
         request(node, path).header("Content-Type", type).POST(BodyPublishers.ofString(body)));
   }
 
-  HttpResponse<String> delete(int node, String path) throws IOException, InterruptedException {
+  public HttpResponse<String> delete(int node, String path)
+      throws IOException, InterruptedException {
     return send(request(node, path).DELETE());
   }
 
-  HttpRequest.Builder request(int node, String path) {
+  public HttpRequest.Builder request(int node, String path) {
     return HttpRequest.newBuilder(URI.create(nodes.get(node) + path));
   }
 
-  static HttpResponse<String> send(HttpRequest.Builder request)
+  public static HttpResponse<String> send(HttpRequest.Builder request)
       throws IOException, InterruptedException {
     return HTTP.send(request.build(), BodyHandlers.ofString());
   }
 
-  static CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest.Builder request) {
+  public static CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest.Builder request) {
     return HTTP.sendAsync(request.build(), BodyHandlers.ofString());
   }
 
   /** An open event stream. */
-  static final class Events implements AutoCloseable {
+  public static final class Events implements AutoCloseable {
     private final InputStream bytes;
     private final BufferedReader lines;
     private String id = "";
@@ -112,7 +113,7 @@ final class RestCluster implements AutoCloseable {
     }
 
     /** The data of the next event; waits for it. */
-    JsonNode next() throws IOException {
+    public JsonNode next() throws IOException {
       while (true) {
         String line = lines.readLine();
         assertThat(line).as("the stream is open").isNotNull();
@@ -125,7 +126,7 @@ final class RestCluster implements AutoCloseable {
     }
 
     /** The id of the last event, as a browser sends it back. */
-    String id() {
+    public String id() {
       return id;
     }
 
@@ -135,7 +136,8 @@ final class RestCluster implements AutoCloseable {
     }
   }
 
-  static Events events(HttpRequest.Builder request) throws IOException, InterruptedException {
+  public static Events events(HttpRequest.Builder request)
+      throws IOException, InterruptedException {
     HttpResponse<InputStream> response =
         HTTP.send(
             request.header("Accept", "text/event-stream").build(), BodyHandlers.ofInputStream());

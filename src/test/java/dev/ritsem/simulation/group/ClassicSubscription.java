@@ -2,7 +2,7 @@ package dev.ritsem.simulation.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.SortedSet;

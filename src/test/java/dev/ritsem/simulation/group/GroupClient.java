@@ -1,12 +1,12 @@
 package dev.ritsem.simulation.group;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.offset.CommitOffsets;
-import dev.ritsem.coordinator.group.offset.FetchOffsets;
-import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
-import dev.ritsem.coordinator.group.type.CommitterIdentity;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
+import dev.ritsem.broker.coordinator.group.offset.FetchOffsets;
+import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
+import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.simulation.group.Ticket.Answer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.ritsem.simulation.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.coordinator.group.classic.SyncGroupResult;
-import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
+import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
+import dev.ritsem.broker.coordinator.group.consumer.ConsumerHeartbeatResult;
 import dev.ritsem.simulation.group.GroupInvariant.Violation;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;

@@ -1,12 +1,12 @@
 package dev.ritsem.simulation.group;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeat;
-import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
-import dev.ritsem.coordinator.group.type.CommitterIdentity;
-import dev.ritsem.coordinator.group.type.GroupRequest;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.group.consumer.ConsumerHeartbeat;
+import dev.ritsem.broker.coordinator.group.consumer.ConsumerHeartbeatResult;
+import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.simulation.group.Ticket.Answer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.ritsem.simulation.group;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.SimulatedEntity;
-import dev.ritsem.coordinator.SimulatedEntity.Append;
-import dev.ritsem.coordinator.group.GroupStateMachine;
-import dev.ritsem.coordinator.group.GroupTypes;
-import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.type.GroupRequest;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.SimulatedEntity;
+import dev.ritsem.broker.coordinator.SimulatedEntity.Append;
+import dev.ritsem.broker.coordinator.group.GroupStateMachine;
+import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.simulation.group.Ticket.Answer;
 import java.util.ArrayList;
 import java.util.List;

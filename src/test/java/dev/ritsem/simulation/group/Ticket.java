@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.group;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

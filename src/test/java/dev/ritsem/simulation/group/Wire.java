@@ -1,8 +1,8 @@
 package dev.ritsem.simulation.group;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.type.GroupRequest;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.simulation.group.Ticket.Answer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.simulation.invariant.StoredBatch.StoredRecord;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.Map;
 import java.util.TreeMap;
 

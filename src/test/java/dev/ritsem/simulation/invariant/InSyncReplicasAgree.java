@@ -1,8 +1,8 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.metadata.topic.LogReport;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.topic.LogReport;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import java.util.List;
 
 /**

@@ -1,14 +1,14 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.calls.KeyPage;
-import dev.ritsem.calls.KeyRead;
-import dev.ritsem.log.KeyedBatches;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.ProducerIdAndEpoch;
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.KeyedBatches;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.wire.calls.KeyPage;
+import dev.ritsem.wire.calls.KeyRead;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;

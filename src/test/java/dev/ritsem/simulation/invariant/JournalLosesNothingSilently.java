@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
 import java.util.HashMap;
 import java.util.Map;
 

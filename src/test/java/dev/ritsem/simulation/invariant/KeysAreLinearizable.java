@@ -2,11 +2,11 @@ package dev.ritsem.simulation.invariant;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.calls.KeyPage;
-import dev.ritsem.calls.KeyRead;
-import dev.ritsem.log.KeyedBatches;
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.simulation.invariant.StoredBatch.StoredRecord;
+import dev.ritsem.wire.calls.KeyPage;
+import dev.ritsem.wire.calls.KeyRead;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

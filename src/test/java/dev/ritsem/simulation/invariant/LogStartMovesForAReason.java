@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
 
 /** No replica has a higher log start offset than DeleteRecords or the retention settings allow. */
 public final class LogStartMovesForAReason implements Invariant {

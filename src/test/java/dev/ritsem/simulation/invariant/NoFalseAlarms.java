@@ -1,11 +1,11 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.LogReport;
-import dev.ritsem.metadata.topic.PartitionRecovery;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.LogReport;
+import dev.ritsem.broker.metadata.topic.PartitionRecovery;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

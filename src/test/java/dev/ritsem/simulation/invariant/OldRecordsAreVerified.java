@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.base.TopicIdPartition;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import java.util.BitSet;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicId;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
 
 /**
  * A producer that omits no batch only gets errors after which it repeats the same batch. After

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.base.BrokerId;
 
 /**
  * The disk of one replica, as the invariants see it.

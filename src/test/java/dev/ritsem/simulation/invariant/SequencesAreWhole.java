@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.wire.record.RecordBatch;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.record.ControlRecordType;
-import dev.ritsem.record.EndTransactionMarker;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.wire.record.ControlRecordType;
+import dev.ritsem.wire.record.EndTransactionMarker;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.base.ProducerIdAndEpoch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

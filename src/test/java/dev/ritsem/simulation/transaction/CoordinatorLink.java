@@ -1,8 +1,8 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.transaction.TransactionRequest;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.transaction.TransactionRequest;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -2,14 +2,14 @@ package dev.ritsem.simulation.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.log.LogRead;
-import dev.ritsem.log.LogView;
-import dev.ritsem.log.index.AbortedTransaction;
-import dev.ritsem.record.ControlRecordType;
-import dev.ritsem.record.EndTransactionMarker;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.broker.log.index.AbortedTransaction;
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.wire.record.ControlRecordType;
+import dev.ritsem.wire.record.EndTransactionMarker;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.transaction.MarkerSender;
-import dev.ritsem.coordinator.transaction.MarkersWritten;
-import dev.ritsem.coordinator.transaction.PendingMarkers;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicPartition;
-import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.transaction.MarkerSender;
+import dev.ritsem.broker.coordinator.transaction.MarkersWritten;
+import dev.ritsem.broker.coordinator.transaction.PendingMarkers;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

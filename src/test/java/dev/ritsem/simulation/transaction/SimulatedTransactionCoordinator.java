@@ -1,14 +1,14 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.coordinator.SimulatedEntity;
-import dev.ritsem.coordinator.SimulatedEntity.Append;
-import dev.ritsem.coordinator.transaction.TransactionRequest;
-import dev.ritsem.coordinator.transaction.TransactionStateMachine;
-import dev.ritsem.coordinator.transaction.TransactionStateMachineFactory;
-import dev.ritsem.coordinator.transaction.record.TransactionEvent;
-import dev.ritsem.coordinator.transaction.record.TransactionRecordFormat;
-import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.SimulatedEntity;
+import dev.ritsem.broker.coordinator.SimulatedEntity.Append;
+import dev.ritsem.broker.coordinator.transaction.TransactionRequest;
+import dev.ritsem.broker.coordinator.transaction.TransactionStateMachine;
+import dev.ritsem.broker.coordinator.transaction.TransactionStateMachineFactory;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionRecordFormat;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.coordinator.SimulatedEntity.Append;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.SimulatedEntity.Append;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

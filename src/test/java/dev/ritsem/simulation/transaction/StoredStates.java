@@ -1,10 +1,10 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.coordinator.SimulatedEntity.Stored;
-import dev.ritsem.coordinator.transaction.record.TransactionEvent;
-import dev.ritsem.coordinator.transaction.record.TransactionEvent.TransactionChanged;
-import dev.ritsem.coordinator.transaction.record.TransactionMetadata;
-import dev.ritsem.coordinator.transaction.record.TransactionRecordFormat;
+import dev.ritsem.broker.coordinator.SimulatedEntity.Stored;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.TransactionChanged;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionMetadata;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionRecordFormat;
 import java.nio.ByteBuffer;
 
 /** Shows to the witness what the records of transactional ids say. */

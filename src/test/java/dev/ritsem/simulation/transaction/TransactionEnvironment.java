@@ -1,13 +1,13 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.transaction.TransactionMeters;
-import dev.ritsem.coordinator.transaction.TransactionSettings;
-import dev.ritsem.metrics.Metrics;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicPartition;
-import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.transaction.TransactionMeters;
+import dev.ritsem.broker.coordinator.transaction.TransactionSettings;
+import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.simulation.Scheduler;
 import dev.ritsem.simulation.Trace;
 import java.util.ArrayList;

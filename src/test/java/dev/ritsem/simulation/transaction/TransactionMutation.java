@@ -1,7 +1,7 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.log.index.AbortedTransaction;
-import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.log.index.AbortedTransaction;
 import java.util.List;
 
 /**

@@ -2,8 +2,8 @@ package dev.ritsem.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.index.AbortedTransaction;
-import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.simulation.transaction.TransactionInvariant.Violation;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;

@@ -1,10 +1,10 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.transaction.AddPartitions;
-import dev.ritsem.coordinator.transaction.AddPartitionsResult;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicPartition;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.transaction.AddPartitions;
+import dev.ritsem.broker.coordinator.transaction.AddPartitionsResult;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

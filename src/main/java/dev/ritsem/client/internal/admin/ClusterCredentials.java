@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.admin;
 
 import akka.Done;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.routing.ClusterClient;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package dev.ritsem.client.internal.admin;
 
 import akka.Done;
-import dev.ritsem.calls.AccessDecision;
-import dev.ritsem.calls.RitsemCalls;
-import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.wire.calls.AccessDecision;
+import dev.ritsem.wire.calls.RitsemCalls;
+import dev.ritsem.wire.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package dev.ritsem.client.internal.admin;
 
 import akka.Done;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.ClusterDescription;
 import dev.ritsem.client.OffsetQuery;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireConfigSource;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.routing.ConfigRequests;
-import dev.ritsem.routing.Retries;
+import dev.ritsem.wire.protocol.WireConfigSource;
+import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.ConfigRequests;
+import dev.ritsem.wire.routing.Retries;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

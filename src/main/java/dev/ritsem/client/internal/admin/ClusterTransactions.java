@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.admin;
 
 import akka.Done;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.routing.Responses;
-import dev.ritsem.routing.Retries;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.Responses;
+import dev.ritsem.wire.routing.Retries;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.admin;
 
-import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.wire.routing.ClusterClient;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

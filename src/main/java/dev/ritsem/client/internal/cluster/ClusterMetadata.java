@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.cluster;
 
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package dev.ritsem.client.internal.cluster;
 
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;

@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.cluster;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.BrokersUnavailableException;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.cluster;
 
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 

@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.cluster;
 
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,7 @@
  * The parts that all client cores share: the cluster metadata and its refresh, outgoing requests,
  * and the pauses between attempts.
  *
- * <p>May use: {@code model}, {@code client.transport}, {@code .metrics}, and the generated messages
- * of kafka-clients. Start reading at {@link dev.ritsem.client.internal.cluster.ClientCore}.
+ * <p>Start reading at {@link dev.ritsem.client.internal.cluster.ClientCore}.
  */
 @NullMarked
 package dev.ritsem.client.internal.cluster;

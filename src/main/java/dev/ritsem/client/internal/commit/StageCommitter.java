@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.commit;
 
 import akka.Done;
 import akka.stream.stage.AsyncCallback;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.CommitOrder;
 import dev.ritsem.client.LateCommitException;
 import dev.ritsem.client.internal.StageCalls;
@@ -10,7 +11,6 @@ import dev.ritsem.client.internal.group.AssignedPartition;
 import dev.ritsem.client.internal.group.DeliveredRecord;
 import dev.ritsem.client.internal.group.GroupConsumerCore;
 import dev.ritsem.client.internal.group.OffsetCommitListener;
-import dev.ritsem.model.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

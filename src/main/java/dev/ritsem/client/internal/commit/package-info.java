@@ -2,8 +2,7 @@
  * The way of offsets from a committer, in any stream, back to the source that delivered the
  * records.
  *
- * <p>May use: the public API, {@code .group}, {@code .cluster}, and Akka Streams. Start reading at
- * {@link dev.ritsem.client.internal.commit.OffsetCommitter}.
+ * <p>Start reading at {@link dev.ritsem.client.internal.commit.OffsetCommitter}.
  */
 @NullMarked
 package dev.ritsem.client.internal.commit;

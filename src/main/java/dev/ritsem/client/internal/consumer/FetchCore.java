@@ -1,14 +1,14 @@
 package dev.ritsem.client.internal.consumer;
 
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.consumer;
 
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.consumer;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.MetadataCore;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Iterator;

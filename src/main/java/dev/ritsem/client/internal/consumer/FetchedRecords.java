@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.consumer;
 
-import dev.ritsem.protocol.AbortedTransactions;
-import dev.ritsem.record.BatchIterator;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.wire.protocol.AbortedTransactions;
+import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.consumer;
 
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;

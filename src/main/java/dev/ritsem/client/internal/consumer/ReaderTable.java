@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.consumer;
 
 import com.google.re2j.Pattern;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.PartitionMetadata;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
-import dev.ritsem.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.consumer;
 
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.TimestampType;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.group;
 
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,8 @@
 package dev.ritsem.client.internal.group;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.cluster.CoordinatorLookup;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
@@ -10,11 +13,8 @@ import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.consumer.ReadPlan;
 import dev.ritsem.client.internal.consumer.SourceCore;
 import dev.ritsem.client.internal.metrics.MetricSample;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.group;
 
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 
 /**
  * The heartbeats of a member, in any kind of group: the member epoch, the time of the next

@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.group;
 
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.UncommittedRecordException;
 import dev.ritsem.client.internal.consumer.FetchCore;
-import dev.ritsem.model.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

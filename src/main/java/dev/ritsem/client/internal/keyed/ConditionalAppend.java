@@ -4,7 +4,7 @@ import dev.ritsem.client.KeyedTopic.Appended;
 import dev.ritsem.client.KeyedTopic.Stored;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
-import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.wire.record.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

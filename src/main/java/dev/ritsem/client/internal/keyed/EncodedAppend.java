@@ -2,9 +2,9 @@ package dev.ritsem.client.internal.keyed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.calls.KeySequences;
 import dev.ritsem.client.KeyedTopic.Entry;
-import dev.ritsem.record.RecordBody;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.record.RecordBody;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.keyed;
 
-import dev.ritsem.calls.KeyPage;
-import dev.ritsem.calls.KeyRead;
-import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.client.KeyedTopic.Stored;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
+import dev.ritsem.wire.calls.KeyPage;
+import dev.ritsem.wire.calls.KeyRead;
+import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.List;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;

@@ -1,5 +1,8 @@
 package dev.ritsem.client.internal.keyed;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.KeyedTopic.Appended;
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.ProducerKeys;
@@ -9,14 +12,11 @@ import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.producer.ProducerLimits;
 import dev.ritsem.client.internal.sink.ProducerConfig;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.MemoryRecordsSlice;
-import dev.ritsem.routing.KeyPartitioner;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.routing.KeyPartitioner;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.ritsem.client.internal.keyed;
 
-import dev.ritsem.calls.KeySequences;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.producer.ProducerLimits;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.CompressionLevels;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

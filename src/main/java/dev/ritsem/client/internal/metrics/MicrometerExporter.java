@@ -2,7 +2,7 @@ package dev.ritsem.client.internal.metrics;
 
 import akka.actor.ActorSystem;
 import akka.actor.Cancellable;
-import dev.ritsem.model.Clock;
+import dev.ritsem.base.time.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
 import akka.dispatch.Futures;
-import dev.ritsem.model.CompletionCause;
+import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

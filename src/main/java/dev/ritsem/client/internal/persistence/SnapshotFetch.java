@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.keyed.LeaderQuery;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.BatchIterator;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;

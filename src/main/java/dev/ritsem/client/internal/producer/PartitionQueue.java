@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.producer;
 
+import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.client.internal.producer.PendingProducerBatch.State;
-import dev.ritsem.model.ProducerIdAndEpoch;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

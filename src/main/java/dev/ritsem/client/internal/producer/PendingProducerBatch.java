@@ -1,13 +1,13 @@
 package dev.ritsem.client.internal.producer;
 
-import dev.ritsem.model.ProducerIdAndEpoch;
-import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.Compression;
-import dev.ritsem.record.CompressionLevels;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordHeader;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordHeader;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.producer;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

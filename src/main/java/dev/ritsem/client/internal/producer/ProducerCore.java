@@ -1,5 +1,9 @@
 package dev.ritsem.client.internal.producer;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.MetadataCore;
@@ -7,13 +11,9 @@ import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.ProducerIdAndEpoch;
-import dev.ritsem.record.BatchBuilder;
-import dev.ritsem.record.RecordHeader;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.RecordHeader;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.producer;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.producer;
 
 import dev.ritsem.client.internal.cluster.MetadataLimits;
-import dev.ritsem.record.Compression;
+import dev.ritsem.wire.record.Compression;
 
 /**
  * The settings of a producer core, with Kafka's names.

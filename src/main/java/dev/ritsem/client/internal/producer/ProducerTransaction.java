@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.producer;
 
-import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.base.ProducerIdAndEpoch;
 import org.apache.kafka.common.TopicPartition;
 
 /** The transaction of a producer core (KIP-98, KIP-890). */

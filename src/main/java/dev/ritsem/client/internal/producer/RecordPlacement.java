@@ -2,7 +2,7 @@ package dev.ritsem.client.internal.producer;
 
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
-import dev.ritsem.routing.KeyPartitioner;
+import dev.ritsem.wire.routing.KeyPartitioner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;

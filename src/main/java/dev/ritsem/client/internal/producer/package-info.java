@@ -3,9 +3,7 @@
  * batch once and in order, also when requests fail or responses are lost. It processes records,
  * responses and the time, and returns the requests to send; it uses no thread, socket or stream.
  *
- * <p>May use: {@code model}, {@code record}, {@code protocol}, {@code client.cluster}, {@code
- * client.transport} (addresses only), and the generated messages of kafka-clients. Start reading at
- * {@link dev.ritsem.client.internal.producer.ProducerCore}.
+ * <p>Start reading at {@link dev.ritsem.client.internal.producer.ProducerCore}.
  */
 @NullMarked
 package dev.ritsem.client.internal.producer;

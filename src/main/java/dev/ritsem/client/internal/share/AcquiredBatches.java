@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.share;
 
+import dev.ritsem.base.WireException;
 import dev.ritsem.client.internal.consumer.RecordOrigin;
-import dev.ritsem.model.WireException;
-import dev.ritsem.record.BatchIterator;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
+import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.share;
 
 import dev.ritsem.client.internal.consumer.RecordOrigin;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 
 /**
  * A record that was acquired for the stream.

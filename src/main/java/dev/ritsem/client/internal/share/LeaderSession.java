@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.share;
 
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,12 +1,12 @@
 package dev.ritsem.client.internal.share;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.ClusterMetadata;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

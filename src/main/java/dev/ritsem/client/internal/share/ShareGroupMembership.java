@@ -1,9 +1,9 @@
 package dev.ritsem.client.internal.share;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.group.GroupHeartbeats;
 import dev.ritsem.client.internal.group.GroupHeartbeats.Verdict;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.sink;
 
 import dev.ritsem.client.RejectedRecord;
-import dev.ritsem.record.RecordHeader;
+import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.sink;
 
+import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.ProducerKeys;
@@ -7,8 +8,7 @@ import dev.ritsem.client.RejectionPolicy;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.producer.ProducerLimits;
 import dev.ritsem.client.internal.transaction.TransactionLimits;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.record.Compression;
+import dev.ritsem.wire.record.Compression;
 import java.util.Optional;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;

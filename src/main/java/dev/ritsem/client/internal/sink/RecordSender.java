@@ -6,7 +6,7 @@ import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.serde.SchemaPendingException;
-import dev.ritsem.record.RecordHeader;
+import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

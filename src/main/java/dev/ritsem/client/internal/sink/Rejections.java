@@ -8,7 +8,7 @@ import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.RejectionListener;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.sink;
 
 import akka.stream.stage.AsyncCallback;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.commit.OffsetCommitter;
 import dev.ritsem.client.internal.group.AssignedPartition;
-import dev.ritsem.model.CompletionCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.PartitionEnd;
 import dev.ritsem.client.internal.group.OffsetCommitListener;
 import dev.ritsem.client.serde.SchemaPendingException;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

@@ -28,7 +28,7 @@ import dev.ritsem.client.internal.source.PartitionSource.Report;
 import dev.ritsem.client.internal.source.PartitionSource.Requested;
 import dev.ritsem.client.internal.source.PartitionSource.Started;
 import dev.ritsem.client.serde.SchemaPendingException;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.consumer.PlannedCore;
 import dev.ritsem.client.internal.consumer.SourceCore;
 import dev.ritsem.client.internal.group.GroupConsumerCore;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.Uuid;

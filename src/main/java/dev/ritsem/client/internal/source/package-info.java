@@ -3,8 +3,7 @@
  * its own. A stage runs the core of {@code .consumer} or {@code .group} and turns its records into
  * the elements that the public source promises.
  *
- * <p>May use: the public API, {@code .commit}, {@code .consumer}, {@code .group}, {@code .cluster},
- * and Akka Streams. Start reading at {@link dev.ritsem.client.internal.source.ConsumerStage}.
+ * <p>Start reading at {@link dev.ritsem.client.internal.source.ConsumerStage}.
  */
 @NullMarked
 package dev.ritsem.client.internal.source;

@@ -5,7 +5,7 @@ import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.Topic;
 import dev.ritsem.client.state.Windowed;
-import dev.ritsem.routing.KeyPartitioner;
+import dev.ritsem.wire.routing.KeyPartitioner;
 import java.util.List;
 
 /** An operator's values, timers and stream time during one batch. */

@@ -2,8 +2,8 @@ package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.Topic;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordHeader;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordHeader;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.Headers;

@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.sink.DeadLetter;
 import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.Topic;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.ListIterator;

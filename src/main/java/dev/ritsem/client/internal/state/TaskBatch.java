@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.internal.store.Store;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.List;
 import java.util.Map;
 

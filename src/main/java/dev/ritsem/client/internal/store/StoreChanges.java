@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.store;
 
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import dev.ritsem.client.internal.state.BatchResult;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.StoreChanges;
 import dev.ritsem.client.state.StateKeys;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.store.StoreChanges;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;

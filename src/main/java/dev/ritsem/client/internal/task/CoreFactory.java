@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.internal.ClientConfig;
@@ -12,9 +13,8 @@ import dev.ritsem.client.internal.producer.ProducerLimits;
 import dev.ritsem.client.internal.state.ApplicationTopics;
 import dev.ritsem.client.internal.transaction.TransactionLimits;
 import dev.ritsem.client.internal.transaction.TransactionalProducerCore;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.record.Compression;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

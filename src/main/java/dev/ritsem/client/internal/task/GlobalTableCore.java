@@ -8,7 +8,7 @@ import dev.ritsem.client.internal.consumer.PartitionAssignment;
 import dev.ritsem.client.internal.consumer.ReadProgress;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.internal.store.StoreChanges;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.CoordinatorLookup;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.state.ApplicationTopics;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

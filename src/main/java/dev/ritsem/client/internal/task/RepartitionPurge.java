@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,5 +1,7 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.ClientTags;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.cluster.ClientCore;
@@ -10,12 +12,10 @@ import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.group.GroupHeartbeats;
 import dev.ritsem.client.internal.state.ApplicationTopics;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
 import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.client.state.TaskStatus;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.ClientTags;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.state.StateKeys;
-import dev.ritsem.record.LogRecord;
+import dev.ritsem.wire.record.LogRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

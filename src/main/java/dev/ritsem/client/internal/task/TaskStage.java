@@ -1,12 +1,12 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.state.BatchResult;
 import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.TaskStatus;
-import dev.ritsem.model.CompletionCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

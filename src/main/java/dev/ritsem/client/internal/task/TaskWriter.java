@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.cluster.MetadataCore;
@@ -9,7 +10,6 @@ import dev.ritsem.client.internal.state.RawRecord;
 import dev.ritsem.client.internal.store.StoreChanges;
 import dev.ritsem.client.internal.transaction.TransactionOffsets;
 import dev.ritsem.client.internal.transaction.TransactionalProducerCore;
-import dev.ritsem.model.Clock;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

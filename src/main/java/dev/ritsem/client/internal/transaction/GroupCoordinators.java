@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.transaction;
 
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.CoordinatorLookup;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

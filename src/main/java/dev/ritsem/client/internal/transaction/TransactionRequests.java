@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.transaction;
 
+import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.model.ProducerIdAndEpoch;
-import dev.ritsem.transport.BrokerAddress;
-import dev.ritsem.transport.ClientSoftware;
+import dev.ritsem.client.internal.transport.ConnectionPurpose;
+import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.ClientSoftware;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.transaction;
 
-import dev.ritsem.model.ErrorCode;
+import dev.ritsem.base.ErrorCode;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;

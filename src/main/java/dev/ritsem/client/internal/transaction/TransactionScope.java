@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.transaction;
 
+import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.client.internal.producer.ProducerTransaction;
-import dev.ritsem.model.ProducerIdAndEpoch;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.transaction;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.BrokersUnavailableException;
-import dev.ritsem.model.ErrorCode;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;

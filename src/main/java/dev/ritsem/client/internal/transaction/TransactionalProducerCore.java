@@ -1,5 +1,9 @@
 package dev.ritsem.client.internal.transaction;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.CoordinatorLookup;
@@ -9,11 +13,7 @@ import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.internal.producer.ProducerLimits;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.ProducerIdAndEpoch;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

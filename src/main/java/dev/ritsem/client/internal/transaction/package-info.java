@@ -6,9 +6,7 @@
  * processes responses and the time, and returns the requests to send; it uses no thread, socket or
  * stream.
  *
- * <p>May use: {@code model}, {@code client.cluster}, {@code client.producer}, {@code
- * client.transport} (addresses only), and the generated messages of kafka-clients. Start reading at
- * {@link dev.ritsem.client.internal.transaction.TransactionalProducerCore}.
+ * <p>Start reading at {@link dev.ritsem.client.internal.transaction.TransactionalProducerCore}.
  */
 @NullMarked
 package dev.ritsem.client.internal.transaction;

@@ -1,8 +1,8 @@
 package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.PartitionsRejectedException;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.model.CompletionCause;
-import dev.ritsem.model.WireException;
-import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;

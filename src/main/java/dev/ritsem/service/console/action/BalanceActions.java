@@ -1,12 +1,12 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.calls.BalancerCommand;
-import dev.ritsem.calls.BalancerCommand.Command;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import dev.ritsem.wire.calls.BalancerCommand;
+import dev.ritsem.wire.calls.BalancerCommand.Command;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;

@@ -1,7 +1,7 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.model.CompletionCause;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.http.HttpCall;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

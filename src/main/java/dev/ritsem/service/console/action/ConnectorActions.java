@@ -1,14 +1,14 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.connectclient.ConnectRest;
-import dev.ritsem.connectclient.ConnectRestException;
-import dev.ritsem.connectclient.Secrets;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.insight.ConnectorStatus;
-import dev.ritsem.model.ShellWords;
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.client.internal.connect.ConnectRest;
+import dev.ritsem.client.internal.connect.ConnectRestException;
+import dev.ritsem.client.internal.connect.Secrets;
+import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,7 +1,7 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpPath;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpPath;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

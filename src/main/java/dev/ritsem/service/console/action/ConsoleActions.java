@@ -1,16 +1,16 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.calls.RecordedChange;
-import dev.ritsem.connectclient.ConnectRest;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
-import dev.ritsem.insight.Connectors;
-import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.client.internal.connect.ConnectRest;
+import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.action.ConsoleAction.Change;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import dev.ritsem.wire.calls.RecordedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.HashMap;
 import java.util.List;

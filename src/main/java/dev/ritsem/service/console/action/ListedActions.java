@@ -1,6 +1,6 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.model.LruCache;
+import dev.ritsem.base.limit.LruCache;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,11 +1,11 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.client.OffsetTarget;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpPath;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Collection;

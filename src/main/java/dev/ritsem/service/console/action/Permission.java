@@ -1,8 +1,8 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.http.HttpException;
-import dev.ritsem.model.ShellWords;
-import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.security.access.RequestAccess;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;

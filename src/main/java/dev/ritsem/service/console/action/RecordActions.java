@@ -1,16 +1,16 @@
 package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.browse.RecordPlace;
-import dev.ritsem.browse.RecordResender;
-import dev.ritsem.browse.RecordResender.Resent;
-import dev.ritsem.browse.RecordWriter.Content;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.record.RecordHeader;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpMethod;
+import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.client.internal.browse.RecordPlace;
+import dev.ritsem.client.internal.browse.RecordResender;
+import dev.ritsem.client.internal.browse.RecordResender.Resent;
+import dev.ritsem.client.internal.browse.RecordWriter.Content;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

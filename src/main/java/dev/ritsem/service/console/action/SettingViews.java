@@ -1,7 +1,7 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

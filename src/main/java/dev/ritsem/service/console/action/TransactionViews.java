@@ -1,8 +1,8 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.client.Admin;
-import dev.ritsem.http.HttpCall;
-import dev.ritsem.model.CompletionCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

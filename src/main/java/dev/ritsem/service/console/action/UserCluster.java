@@ -1,14 +1,14 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.browse.RecordResender;
-import dev.ritsem.browse.RecordWriter;
+import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
-import dev.ritsem.registryclient.RemoteRegistry;
-import dev.ritsem.registryclient.ValueEncoder;
-import dev.ritsem.routing.BrokerClient;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.client.internal.browse.RecordResender;
+import dev.ritsem.client.internal.browse.RecordWriter;
 import dev.ritsem.service.console.action.ConsoleActions.Parts;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.registryclient.ValueEncoder;
+import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.ClusterClient;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

@@ -3,8 +3,7 @@
  * to the brokers, and what stands in the history of changes. The brokers check the permissions of
  * the user.
  *
- * <p>May use: as {@code http}. Start reading at {@link
- * dev.ritsem.service.console.action.ConsoleActions}.
+ * <p>Start reading at {@link dev.ritsem.service.console.action.ConsoleActions}.
  */
 @NullMarked
 package dev.ritsem.service.console.action;

@@ -2,11 +2,11 @@ package dev.ritsem.client.internal.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.SystemClock;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.routing.Retries;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.time.Backoff;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.Retries;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.BrokersUnavailableException;
 import dev.ritsem.testing.Seeds;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.DisconnectException;

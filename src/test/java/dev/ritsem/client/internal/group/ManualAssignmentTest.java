@@ -2,12 +2,12 @@ package dev.ritsem.client.internal.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.MetadataLimits;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.model.ErrorCode;
 import dev.ritsem.testing.Seeds;
-import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.ritsem.record.Compression;
+import dev.ritsem.wire.record.Compression;
 import java.lang.management.ManagementFactory;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;

@@ -2,12 +2,12 @@ package dev.ritsem.client.internal.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.ProducerLimitsForTests;
 import dev.ritsem.client.internal.cluster.PartitionMetadata;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.record.Compression;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.record.Compression;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.ritsem.client.internal.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.MetadataLimits;
 import dev.ritsem.client.internal.group.GroupHeartbeats.Verdict;
-import dev.ritsem.model.Backoff;
-import dev.ritsem.model.ErrorCode;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.Map;

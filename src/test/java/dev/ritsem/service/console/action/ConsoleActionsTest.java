@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.ritsem.model.SystemClock;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;

@@ -1,0 +1,81 @@
+package dev.ritsem.base.limit;
+
+import java.io.IOException;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The body of a response in memory, which fails when it becomes larger than expected. */
+public final class BoundedBody implements BodySubscriber<byte[]> {
+  private final int bytesMax;
+  private final AtomicLong progress;
+  private final CompletableFuture<byte[]> body = new CompletableFuture<>();
+  private byte[] bytes = {};
+  private int count;
+
+  /**
+   * @param progress counts the bytes that have arrived
+   */
+  public BoundedBody(int bytesMax, AtomicLong progress) {
+    this.bytesMax = bytesMax;
+    this.progress = progress;
+  }
+
+  /** A body that also has a time limit, because the JDK's timeout covers only the headers. */
+  public BoundedBody(int bytesMax, Duration timeout) {
+    this(bytesMax, new AtomicLong());
+    var unused = body.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public CompletionStage<byte[]> getBody() {
+    return body;
+  }
+
+  @Override
+  public void onSubscribe(Subscription given) {
+    var unused =
+        body.whenComplete(
+            (all, failure) -> {
+              if (failure != null) {
+                given.cancel();
+              }
+            });
+    given.request(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void onNext(List<ByteBuffer> buffers) {
+    for (ByteBuffer buffer : buffers) {
+      int more = buffer.remaining();
+      progress.addAndGet(more);
+      if (more > bytesMax - count) {
+        body.completeExceptionally(
+            new IOException("the response has more than %,d bytes".formatted(bytesMax)));
+        return;
+      }
+      if (more > bytes.length - count) {
+        bytes = Arrays.copyOf(bytes, Math.min(bytesMax, 2 * (count + more)));
+      }
+      buffer.get(bytes, count, more);
+      count += more;
+    }
+  }
+
+  @Override
+  public void onError(Throwable failure) {
+    body.completeExceptionally(failure);
+  }
+
+  @Override
+  public void onComplete() {
+    body.complete(Arrays.copyOf(bytes, count));
+  }
+}

@@ -1,0 +1,96 @@
+package dev.ritsem.base.limit;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * A semaphore with owners: counts the calls, bytes or connections that each user or address holds.
+ * Unlike {@link SharedBudget}, it never takes anything back. The limits are arguments because they
+ * can differ between owners and change at run time. Thread-safe; does not block.
+ *
+ * @param <K> the owners
+ */
+public final class Limiter<K> {
+  /** Contains no zeros. Guarded by this, like all fields. */
+  private final Map<K, Long> held = new HashMap<>();
+
+  /** Contains no empty queues. */
+  private final Map<K, Queue<Waiting>> waiting = new HashMap<>();
+
+  private long total;
+
+  private record Waiting(long ownerLimit, Runnable admit) {}
+
+  /** Acquires an amount, unless that would exceed the total limit or the owner's limit. */
+  public synchronized boolean tryAcquire(K owner, long amount, long limit, long ownerLimit) {
+    if (total + amount > limit || heldBy(owner) + amount > ownerLimit) {
+      return false;
+    }
+    acquire(owner, amount);
+    return true;
+  }
+
+  /** Acquires an amount regardless of any limit. */
+  public synchronized void acquire(K owner, long amount) {
+    long sum = heldBy(owner) + amount;
+    if (sum == 0) {
+      held.remove(owner);
+    } else {
+      held.put(owner, sum);
+    }
+    total += amount;
+  }
+
+  /**
+   * Acquires one unit as soon as the owner is below its limit, in the order of the calls. The
+   * caller must bound the number of waiting calls.
+   *
+   * @param executor completes the stage if it had to wait
+   */
+  public synchronized CompletionStage<Void> acquireWhenFree(
+      K owner, long ownerLimit, Executor executor) {
+    if (tryAcquire(owner, 1, Long.MAX_VALUE, ownerLimit)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> acquired = new CompletableFuture<>();
+    waiting
+        .computeIfAbsent(owner, first -> new ArrayDeque<>())
+        .add(new Waiting(ownerLimit, () -> executor.execute(() -> acquired.complete(null))));
+    return acquired;
+  }
+
+  /** Releases an amount that the owner has acquired. */
+  public void release(K owner, long amount) {
+    List<Runnable> admitted = new ArrayList<>(0);
+    synchronized (this) {
+      acquire(owner, -amount);
+      Queue<Waiting> queue = waiting.get(owner);
+      if (queue == null) {
+        return;
+      }
+      while (!queue.isEmpty()
+          && tryAcquire(owner, 1, Long.MAX_VALUE, queue.element().ownerLimit())) {
+        admitted.add(queue.remove().admit());
+      }
+      if (queue.isEmpty()) {
+        waiting.remove(owner);
+      }
+    }
+    admitted.forEach(Runnable::run);
+  }
+
+  public synchronized long heldBy(K owner) {
+    return held.getOrDefault(owner, 0L);
+  }
+
+  public synchronized long total() {
+    return total;
+  }
+}

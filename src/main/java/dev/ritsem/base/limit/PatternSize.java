@@ -1,0 +1,82 @@
+package dev.ritsem.base.limit;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Limits the regular expressions of clients. Matching takes linear time with RE2, but counted
+ * repetitions multiply the size of a pattern: 20 characters could need gigabytes.
+ */
+final class PatternSize {
+  /** Maximum nesting of parentheses. */
+  private static final int DEPTH_MAX = 100;
+
+  private PatternSize() {}
+
+  /**
+   * The reason why a pattern is too large; empty if it is not.
+   *
+   * @param sizeMax in matched characters with all repetitions expanded
+   */
+  static String tooLarge(String regex, int sizeMax) {
+    if (regex.length() > sizeMax) {
+      return "longer than " + sizeMax + " characters";
+    }
+    Deque<Long> enclosing = new ArrayDeque<>();
+    long size = 0;
+    long last = 0;
+    for (int i = 0; i < regex.length(); i++) {
+      char c = regex.charAt(i);
+      if (c == '(') {
+        enclosing.push(size);
+        size = 0;
+        last = 0;
+      } else if (c == ')' && !enclosing.isEmpty()) {
+        last = size;
+        size += enclosing.pop();
+      } else if (c == '{') {
+        long times = Math.max(1, largestNumber(regex, i, sizeMax));
+        size += last * (times - 1);
+        last *= times;
+      } else if (c == '[') {
+        i = endOfClass(regex, i);
+        last = 1;
+        size++;
+      } else {
+        i += c == '\\' ? 1 : 0;
+        last = 1;
+        size++;
+      }
+      if (size > sizeMax || enclosing.size() > DEPTH_MAX) {
+        return "too large once repetitions and nesting are expanded";
+      }
+    }
+    return "";
+  }
+
+  /** The larger number in the braces that start here; -1 without one. */
+  private static long largestNumber(String regex, int open, int sizeMax) {
+    long largest = -1;
+    long number = -1;
+    for (int i = open + 1; i < regex.length() && regex.charAt(i) != '}'; i++) {
+      int digit = Character.digit(regex.charAt(i), 10);
+      number = digit < 0 ? -1 : Math.min(Math.max(number, 0) * 10 + digit, sizeMax);
+      largest = Math.max(largest, number);
+    }
+    return largest;
+  }
+
+  /** The end of the character class that starts here; a bracket at its start belongs to it. */
+  private static int endOfClass(String regex, int open) {
+    int i = open + 1;
+    if (i < regex.length() && regex.charAt(i) == '^') {
+      i++;
+    }
+    for (i++; i < regex.length() && regex.charAt(i) != ']'; i++) {
+      if (regex.charAt(i) == '\\') {
+        i++;
+      }
+    }
+    return i;
+  }
+}

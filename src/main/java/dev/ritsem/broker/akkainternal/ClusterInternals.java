@@ -1,0 +1,87 @@
+package dev.ritsem.broker.akkainternal;
+
+import akka.actor.ActorRef;
+import akka.actor.ActorSelection;
+import akka.actor.Address;
+import akka.actor.ClassicActorSystemProvider;
+import akka.actor.Props;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterHeartbeatSender.HeartbeatTick$;
+import akka.cluster.InternalClusterAction.GossipTick$;
+import akka.cluster.InternalClusterAction.LeaderActionsTick$;
+import akka.cluster.InternalClusterAction.ReapUnreachableTick$;
+import akka.cluster.UniqueAddress;
+import akka.cluster.sbr.SplitBrainResolver;
+import akka.remote.DefaultFailureDetectorRegistry;
+import akka.remote.FailureDetector;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.ArteryTransport;
+import akka.remote.artery.Quarantined;
+import java.util.Optional;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.OptionConverters;
+
+/** Akka Cluster's periodic tasks, run on demand, and its failure detectors. Thread-safe. */
+public final class ClusterInternals {
+  private static final String MEMBERSHIP = "/system/cluster/core/daemon";
+
+  private final Cluster cluster;
+  private final ActorSelection membership;
+  private final ActorSelection heartbeats;
+
+  public ClusterInternals(ClassicActorSystemProvider system) {
+    this.cluster = Cluster.get(system);
+    this.membership = system.classicSystem().actorSelection(MEMBERSHIP);
+    this.heartbeats = system.classicSystem().actorSelection(MEMBERSHIP + "/heartbeatSender");
+  }
+
+  /** Sends a heartbeat to each member that this node monitors. */
+  public void sendHeartbeats() {
+    heartbeats.tell(HeartbeatTick$.MODULE$, ActorRef.noSender());
+  }
+
+  /** Sends the membership to one other member. */
+  public void gossip() {
+    membership.tell(GossipTick$.MODULE$, ActorRef.noSender());
+  }
+
+  /** Marks the members as unreachable that the failure detectors suspect. */
+  public void markUnreachable() {
+    membership.tell(ReapUnreachableTick$.MODULE$, ActorRef.noSender());
+  }
+
+  /**
+   * Moves members to their next status, if this node is the leader and the gossip has converged.
+   */
+  public void runLeaderActions() {
+    membership.tell(LeaderActionsTick$.MODULE$, ActorRef.noSender());
+  }
+
+  /** The failure detector of a member; empty if this node does not monitor it. */
+  public Optional<FailureDetector> failureDetector(Address member) {
+    return OptionConverters.toJava(
+        ((DefaultFailureDetectorRegistry<Address>) cluster.failureDetector())
+            .failureDetector(member));
+  }
+
+  /** Tells a member that this node has quarantined it, which makes its resolver down it. */
+  public void sendQuarantined(UniqueAddress member) {
+    ArteryTransport artery =
+        (ArteryTransport) ((RemoteActorRefProvider) cluster.system().provider()).transport();
+    artery.sendControl(
+        member.address(),
+        new Quarantined(
+            artery.localAddress(),
+            new akka.remote.UniqueAddress(member.address(), member.longUid())));
+  }
+
+  /** Akka's Split Brain Resolver with this strategy. */
+  public static Props resolver(FiniteDuration stableAfter, VoterMajority strategy) {
+    return SplitBrainResolver.props(stableAfter, strategy);
+  }
+
+  /** Makes a {@link #resolver} check now whether to down members. */
+  public static void decide(ActorRef resolver) {
+    resolver.tell(SplitBrainResolver.Tick$.MODULE$, ActorRef.noSender());
+  }
+}

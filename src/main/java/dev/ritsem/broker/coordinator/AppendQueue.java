@@ -1,0 +1,317 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.coordinator.PendingWrite.Entry;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.VerificationGuard;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queue of appends to one coordinator partition. A write is appended whole or not at all. Not
+ * thread-safe; has no I/O.
+ *
+ * <p>While one batch is in flight, the writes that fit into one batch collect for the next. Records
+ * of another producer's transaction and markers need a batch of their own. It is appended as soon
+ * as the log has stored the batch before, and both wait for the replicas together.
+ *
+ * <p>When a write is refused, later writes of the same entity are void, because they were built on
+ * it, and are dropped. They are all waiting here: only the newest batch can be refused, because the
+ * next one is appended only after the log has stored it.
+ */
+final class AppendQueue {
+  /** Maximum number of batches that wait for the replicas. */
+  static final int IN_FLIGHT_MAX = 100;
+
+  private static final int ROOM_FOR_HEADER_BYTES = 512;
+
+  private final Compression codec;
+  private final Deque<Item> waiting = new ArrayDeque<>();
+
+  private long waitingBytes;
+  private int waitingMarkers;
+  private long lastNumber;
+
+  /** Batches that were handed out and are not settled, oldest first. */
+  private final Deque<InFlight> inFlight = new ArrayDeque<>();
+
+  AppendQueue(Compression codec) {
+    this.codec = codec;
+  }
+
+  /** An item to append; exactly one field is set. */
+  record Item(@Nullable PendingWrite write, @Nullable Marker marker) {
+    boolean fitsBehind(Item first) {
+      return write != null
+          && first.write != null
+          && write.producerId() == first.write.producerId()
+          && write.producerEpoch() == first.write.producerEpoch()
+          && Objects.equals(write.guard(), first.write.guard());
+    }
+  }
+
+  /**
+   * The end of a transaction.
+   *
+   * @param done completed with NONE when the marker is committed
+   */
+  record Marker(TransactionEnd end, CompletableFuture<ErrorCode> done) {}
+
+  /**
+   * Items that are appended together.
+   *
+   * @param number unique in this queue
+   * @param error NONE, or why the items cannot be appended; there are no batches then
+   */
+  record Batch(long number, List<Item> items, @Nullable ValidatedBatches batches, ErrorCode error) {
+    /** All items of a batch have the same guard. */
+    @Nullable VerificationGuard guard() {
+      PendingWrite write = items.get(0).write();
+      return write == null ? null : write.guard();
+    }
+
+    /** See {@link AppendRequest#markerVersion}. */
+    short markerVersion() {
+      Marker marker = items.get(0).marker();
+      return marker == null ? 0 : marker.end().transactionVersion();
+    }
+  }
+
+  /** A batch that was handed out. */
+  private static final class InFlight {
+    private final Batch batch;
+
+    /** Whether the log has stored the batch. Only the newest batch may not be stored yet. */
+    private boolean isStored;
+
+    /** The result; null before it is known. */
+    private @Nullable ErrorCode error;
+
+    InFlight(Batch batch) {
+      this.batch = batch;
+    }
+  }
+
+  /**
+   * The result of a batch.
+   *
+   * @param error from the log
+   */
+  record Settled(Batch batch, AppendOutcome outcome, ErrorCode error) {}
+
+  void offer(PendingWrite write) {
+    waiting.add(new Item(write, null));
+    waitingBytes += write.sizeInBytes();
+  }
+
+  void offer(Marker marker) {
+    waiting.add(new Item(null, marker));
+    waitingMarkers++;
+  }
+
+  /** Number of waiting markers, without those in flight. */
+  int waitingMarkers() {
+    return waitingMarkers;
+  }
+
+  /** Bytes of waiting keys and values, without those in flight. */
+  long waitingBytes() {
+    return waitingBytes;
+  }
+
+  /** Whether the result of a batch is still unknown. */
+  boolean awaitsAnswers() {
+    return inFlight.stream().anyMatch(one -> one.error == null);
+  }
+
+  /** Whether {@link #next} returns a batch. */
+  boolean hasNext() {
+    Item first = waiting.peek();
+    InFlight newest = inFlight.peekLast();
+    return first != null
+        && inFlight.size() < IN_FLIGHT_MAX
+        && (newest == null || (newest.isStored && !first.fitsBehind(newest.batch.items().get(0))));
+  }
+
+  /**
+   * Takes the next batch, which is in flight until it is settled. Null if there is none, or if it
+   * has to wait for the batch before.
+   *
+   * @param batchBytesMax the topic's maximum batch size
+   */
+  @Nullable Batch next(int batchBytesMax, long nowMs) {
+    Item first = waiting.peek();
+    if (first == null || !hasNext()) {
+      return null;
+    }
+    Batch next =
+        first.marker() == null
+            ? writes(first, batchBytesMax, nowMs)
+            : marker(first.marker().end(), nowMs);
+    inFlight.add(new InFlight(next));
+    return next;
+  }
+
+  private Batch writes(Item first, int batchBytesMax, long nowMs) {
+    List<Item> items = new ArrayList<>();
+    long bytes = ROOM_FOR_HEADER_BYTES;
+    for (Item item = first; item != null && item.fitsBehind(first); item = waiting.peek()) {
+      PendingWrite write = item.write();
+      long more = write == null ? 0 : storedBytesMax(write);
+      if (!items.isEmpty() && bytes + more > batchBytesMax) {
+        break;
+      }
+      bytes += more;
+      items.add(waiting.remove());
+      waitingBytes -= write == null ? 0 : write.sizeInBytes();
+    }
+    try {
+      return new Batch(++lastNumber, items, build(items, batchBytesMax, nowMs), ErrorCode.NONE);
+    } catch (BatchRejected tooLarge) {
+      return new Batch(++lastNumber, items, null, ErrorCode.RECORD_LIST_TOO_LARGE);
+    }
+  }
+
+  private static long storedBytesMax(PendingWrite write) {
+    long bytes = 0;
+    for (Entry entry : write.entries()) {
+      bytes += BatchBuilder.sizeInBytesMax(ByteBuffer.wrap(entry.key()), valueOf(entry), List.of());
+    }
+    return bytes;
+  }
+
+  private ValidatedBatches build(List<Item> items, int batchBytesMax, long nowMs) {
+    int bytes = ROOM_FOR_HEADER_BYTES;
+    for (Item item : items) {
+      bytes += item.write() == null ? 0 : (int) storedBytesMax(item.write());
+    }
+    try (BatchBuilder builder = new BatchBuilder(codec, CompressionLevels.DEFAULTS, bytes)) {
+      for (Item item : items) {
+        PendingWrite write = item.write();
+        if (write != null) {
+          if (write.isTransactional()) {
+            builder
+                .producer(write.producerId(), write.producerEpoch(), RecordBatch.NO_SEQUENCE)
+                .transactional(true);
+          }
+          for (Entry entry : write.entries()) {
+            builder.append(nowMs, ByteBuffer.wrap(entry.key()), valueOf(entry), List.of());
+          }
+        }
+      }
+      return BatchValidator.validate(
+          builder.build(),
+          BatchRules.INTERNAL.withMaxMessageBytes(batchBytesMax),
+          nowMs,
+          Origin.COORDINATOR);
+    }
+  }
+
+  private static @Nullable ByteBuffer valueOf(Entry entry) {
+    byte[] value = entry.value();
+    return value == null ? null : ByteBuffer.wrap(value);
+  }
+
+  private Batch marker(TransactionEnd end, long nowMs) {
+    waitingMarkers--;
+    return new Batch(
+        ++lastNumber,
+        List.of(waiting.remove()),
+        AppendRequest.ending(end, nowMs, 0, AppendRequest.ANY_EPOCH).batches(),
+        ErrorCode.NONE);
+  }
+
+  /** The log has stored the batch; the replicas have not acknowledged it yet. */
+  void stored(Batch batch) {
+    inFlight.stream()
+        .filter(one -> one.batch.number() == batch.number())
+        .forEach(one -> one.isStored = true);
+  }
+
+  /**
+   * The result of a batch arrived. It is used once the results of all earlier batches are known.
+   */
+  void answered(Batch batch, ErrorCode error) {
+    for (InFlight one : inFlight) {
+      if (one.batch.number() == batch.number()) {
+        one.error = error;
+        one.isStored = AppendOutcome.of(error) != AppendOutcome.REFUSED;
+      }
+    }
+  }
+
+  /**
+   * Removes the oldest batch if its result is known; the caller notifies its items before the next
+   * call. If the batch was refused, waiting writes of the same entities are dropped.
+   */
+  @Nullable Settled settle() {
+    InFlight oldest = inFlight.peek();
+    ErrorCode error = oldest == null ? null : oldest.error;
+    if (oldest == null || error == null) {
+      return null;
+    }
+    inFlight.remove();
+    AppendOutcome outcome = AppendOutcome.of(error);
+    if (outcome == AppendOutcome.REFUSED) {
+      voidAfter(oldest.batch);
+    }
+    return new Settled(oldest.batch, outcome, error);
+  }
+
+  private void voidAfter(Batch refused) {
+    Set<String> entityIds = new HashSet<>();
+    for (Item item : refused.items()) {
+      if (item.write() != null) {
+        entityIds.add(item.write().entityId());
+      }
+    }
+    waiting.removeIf(item -> item.write() != null && entityIds.contains(item.write().entityId()));
+    waitingBytes =
+        waiting.stream()
+            .mapToLong(item -> item.write() == null ? 0 : item.write().sizeInBytes())
+            .sum();
+  }
+
+  /** Puts the newest batch back, because the reason of its refusal no longer holds. */
+  void retry(Batch batch) {
+    InFlight newest = inFlight.removeLast();
+    if (newest.batch.number() != batch.number()) {
+      throw new IllegalStateException("a batch was appended after a rejected batch");
+    }
+    for (int i = batch.items().size() - 1; i >= 0; i--) {
+      Item item = batch.items().get(i);
+      waiting.addFirst(item);
+      waitingBytes += item.write() == null ? 0 : item.write().sizeInBytes();
+      waitingMarkers += item.marker() == null ? 0 : 1;
+    }
+  }
+
+  /** Fails all markers, waiting and in flight, because the coordinator stops. */
+  void close(ErrorCode error) {
+    inFlight.forEach(one -> waiting.addAll(one.batch.items()));
+    for (Item item : waiting) {
+      if (item.marker() != null) {
+        item.marker().done().complete(error);
+      }
+    }
+    waiting.clear();
+  }
+}

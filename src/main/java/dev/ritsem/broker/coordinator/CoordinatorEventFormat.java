@@ -1,0 +1,38 @@
+package dev.ritsem.broker.coordinator;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of a coordinator's events in its topic. Thread-safe.
+ *
+ * @param <E> events: the records of the topic
+ */
+public interface CoordinatorEventFormat<E> {
+  byte[] key(E event);
+
+  /** The record's value; null for a tombstone, which deletes the key. */
+  byte @Nullable [] value(E event);
+
+  /**
+   * Reads a record. The buffers are valid only during the call.
+   *
+   * @param value null for a tombstone
+   * @return null if this version does not know the record's type; the loader skips the record
+   * @throws RuntimeException if a record of a known type is corrupt; the partition cannot be loaded
+   *     then
+   */
+  @Nullable E decode(ByteBuffer key, @Nullable ByteBuffer value);
+
+  /**
+   * Up to which size values are read. A topic with such a limit may have records of clients: a
+   * longer value ends there, because a kilobyte can expand to megabytes, and records without a key
+   * are skipped.
+   */
+  default int valueBytesMax() {
+    return Integer.MAX_VALUE;
+  }
+
+  /** The entity that an event belongs to. */
+  String entityId(E event);
+}

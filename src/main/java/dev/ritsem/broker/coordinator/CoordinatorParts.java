@@ -1,0 +1,24 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.time.Clock;
+import java.util.concurrent.Executor;
+
+/**
+ * The dependencies that the coordinators of a topic's partitions share.
+ *
+ * @param <E> events
+ * @param <Q> requests
+ * @param <M> the state machines
+ * @param lease requests are answered only while it is valid
+ * @param blockingIo executor that loads partitions
+ * @param entitiesMax of a partition; beyond it, no new ones are made
+ */
+record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>(
+    CoordinatorSettings settings,
+    CoordinatorEventFormat<E> format,
+    StateMachineFactories<M> factories,
+    Clock clock,
+    LeadershipLease lease,
+    Executor blockingIo,
+    int entitiesMax) {}

@@ -1,0 +1,528 @@
+package dev.ritsem.broker.coordinator;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.coordinator.AppendQueue.Batch;
+import dev.ritsem.broker.coordinator.AppendQueue.Marker;
+import dev.ritsem.broker.coordinator.AppendQueue.Settled;
+import dev.ritsem.broker.coordinator.PartitionLoader.Loaded;
+import dev.ritsem.broker.coordinator.RunningStateMachines.Failure;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.PartitionView;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The coordinator of one partition, like Kafka's CoordinatorShard. {@link PartitionLoading} has
+ * loaded the partition; this state passes requests to the state machines and appends their events.
+ * After a failure it refuses what waits and stops; {@link CoordinatorSupervisor} starts another
+ * one.
+ *
+ * <p>Each append names the leader epoch, so a coordinator that has lost its partition cannot
+ * append. It continues while this broker leads without a break ({@link LedEpochs}).
+ *
+ * @param <E> events
+ * @param <Q> requests
+ * @param <M> the state machines
+ */
+final class PartitionCoordinator<
+        E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>
+    extends AbstractBehavior<PartitionCoordinator.Command> {
+  /** Bytes of waiting appends; beyond it, requests are refused. */
+  static final long WAITING_BYTES_MAX = 32L * 1024 * 1024;
+
+  /** Markers that may wait to be appended; others are refused with a retriable error. */
+  private static final int MARKERS_MAX = 10_000;
+
+  /** State machines that have work before other actors of this thread have a turn. */
+  private static final int ENTITIES_PER_BATCH = 100;
+
+  private static final Logger logger = LoggerFactory.getLogger(PartitionCoordinator.class);
+
+  /** Minimum delay of a timer. */
+  private static final long TIMER_MS_MIN = 1;
+
+  /** Akka refuses delays of centuries; after a shorter one the timer is set again. */
+  private static final long TIMER_MS_MAX = Duration.ofDays(1).toMillis();
+
+  sealed interface Command {}
+
+  /** A request of a client, for one of the entities. */
+  record Request(CoordinatorRequest request, CoordinatorHandle handle, AtomicBoolean claimed)
+      implements Command, Undeliverable {
+    Request(CoordinatorRequest request, CoordinatorHandle handle) {
+      this(request, handle, new AtomicBoolean());
+    }
+
+    /**
+     * Returns true to the first caller only, which must answer the request. While a coordinator
+     * stops, the actor, the dead letter listener and the sender may all try to answer.
+     */
+    boolean claim() {
+      boolean isFirst = claimed.compareAndSet(false, true);
+      if (isFirst) {
+        handle.leave();
+      }
+      return isFirst;
+    }
+
+    void refuse(ErrorCode error) {
+      if (claim()) {
+        request.refuse(error, null);
+      }
+    }
+
+    @Override
+    public void undelivered() {
+      refuse(ErrorCode.NOT_COORDINATOR);
+    }
+  }
+
+  record EndTransaction(TransactionEnd end, CompletableFuture<ErrorCode> done)
+      implements Command, Undeliverable {
+    @Override
+    public void undelivered() {
+      done.complete(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+  }
+
+  /** Runs a query on all state machines. */
+  record RunQuery(StateMachineQuery<?, ?> query) implements Command, Undeliverable {
+    @Override
+    public void undelivered() {
+      query.answered();
+    }
+  }
+
+  record TopicsChanged(ClusterImage image) implements Command {}
+
+  /** From the supervisor: this broker has led the partition all the time up to this epoch. */
+  record LeadsOn(int leaderEpoch) implements Command {}
+
+  /**
+   * From the supervisor: this broker does not coordinate the partition any more.
+   *
+   * @param nodeStops whether no other coordinator follows on this broker
+   */
+  record Stop(boolean nodeStops) implements Command {}
+
+  record CheckLeadership() implements Command {}
+
+  record HoldExpired() implements Command {}
+
+  record LoadEnded(@Nullable Loaded<?> loaded, @Nullable Throwable fault) implements Command {}
+
+  /**
+   * Work on many entities, some in each turn.
+   *
+   * @param rest the entities that are not processed yet
+   * @param end runs after the last one
+   * @param ifStopped runs instead, on any thread, if this actor stops before
+   */
+  private record Round<T>(Iterator<T> rest, Consumer<T> work, Runnable end, Runnable ifStopped)
+      implements Command, Undeliverable {
+    /** Returns whether all entities are processed. */
+    boolean runBatch() {
+      for (int i = 0; i < ENTITIES_PER_BATCH && rest.hasNext(); i++) {
+        work.accept(rest.next());
+      }
+      return !rest.hasNext();
+    }
+
+    @Override
+    public void undelivered() {
+      ifStopped.run();
+    }
+  }
+
+  private record TimeReached() implements Command {}
+
+  private record RecordsCommitted() implements Command {}
+
+  private record AppendNext() implements Command {}
+
+  private record AppendStored(Batch batch) implements Command {}
+
+  private record AppendEnded(Batch batch, AppendResult result) implements Command {}
+
+  private static final TimeReached TIME_REACHED = new TimeReached();
+  private static final AppendNext APPEND_NEXT = new AppendNext();
+
+  private final CoordinatorParts<E, Q, M> shared;
+  private final PartitionLeadership leadership;
+  private final LedEpochs epochs;
+  private final Partition partition;
+  private final TimerScheduler<Command> timers;
+  private final HeldRequests held;
+  private final AppendQueue appends;
+  private final RunningStateMachines<E, Q, M> machines;
+
+  /** Null if only the coordinator writes to its topic. */
+  private @Nullable ClientRecords clientRecords;
+
+  private boolean appendDue;
+
+  /** When the timer for the state machines' timers expires. */
+  private long armedForMs = StateMachineTimers.NEVER;
+
+  PartitionCoordinator(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      CoordinatorParts<E, Q, M> shared,
+      PartitionLeadership leadership,
+      Partition partition,
+      StateMachineFactory<M> factory,
+      HeldRequests held) {
+    super(context);
+    this.held = held;
+    this.shared = shared;
+    this.leadership = leadership;
+    this.epochs = leadership.epochs();
+    this.partition = partition;
+    this.timers = timers;
+    this.appends = new AppendQueue(shared.settings().codec());
+    this.machines =
+        new RunningStateMachines<>(shared, factory, leadership.image(), this::appendSoon);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Request.class, this::onRequest)
+        .onMessage(AppendNext.class, message -> onAppendNext())
+        .onMessage(AppendStored.class, this::onAppendStored)
+        .onMessage(AppendEnded.class, this::onAppendEnded)
+        .onMessage(TimeReached.class, message -> onTimeReached())
+        .onMessage(RecordsCommitted.class, message -> onRecordsCommitted())
+        .onMessage(EndTransaction.class, this::onEndTransaction)
+        .onMessage(RunQuery.class, this::onRunQuery)
+        .onMessage(TopicsChanged.class, this::onTopicsChanged)
+        .onMessage(CheckLeadership.class, message -> this) // Sent before the partition was loaded.
+        .onMessage(HoldExpired.class, message -> onHoldExpired())
+        .onMessage(Round.class, this::onRound)
+        .onMessage(LeadsOn.class, this::onLeadsOn)
+        .onMessage(Stop.class, this::onStop)
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  /** Starts the loaded state machines, and then accepts requests. */
+  Behavior<Command> start(Loaded<M> loaded) {
+    if (shared.settings().topic().isOpenToClients()) {
+      ActorRef<Command> self = getContext().getSelf();
+      clientRecords =
+          new ClientRecords(partition, loaded.endOffset(), () -> self.tell(new RecordsCommitted()));
+      self.tell(new RecordsCommitted());
+    }
+    machines.loaded(loaded.openTransactions());
+    return onRound(
+        new Round<>(
+            loaded.machines().entrySet().iterator(),
+            one -> machines.start(one.getKey(), one.getValue()),
+            () -> serve(loaded),
+            () -> {}));
+  }
+
+  private void serve(Loaded<M> loaded) {
+    leadership.handle().loaded();
+    leadership.onLoaded().loaded(machines.size(), loaded.recordCount());
+    for (Request request : held.takeAll()) {
+      if (machines.failure() == null) {
+        handle(request);
+      } else {
+        request.undelivered();
+      }
+    }
+  }
+
+  private Behavior<Command> onHoldExpired() {
+    held.expire();
+    return this;
+  }
+
+  // Entities.
+
+  private Behavior<Command> onRequest(Request message) {
+    if (leadership.handle().wasLoaded()) {
+      handle(message);
+    } else {
+      held.add(message);
+    }
+    return proceed();
+  }
+
+  // Safe: the runtime only accepts requests of type Q.
+  @SuppressWarnings("unchecked")
+  private void handle(Request message) {
+    if (!message.claim()) {
+      return;
+    }
+    if (appends.waitingBytes() > WAITING_BYTES_MAX) {
+      message
+          .request()
+          .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes are waiting to be appended");
+      return;
+    }
+    if (machines.weight() >= shared.entitiesMax()
+        && !machines.isRunning(message.request().entityId())) {
+      message
+          .request()
+          .refuse(
+              ErrorCode.COORDINATOR_NOT_AVAILABLE,
+              ("%s already has %d entities and cannot accept more: delete some, or increase the"
+                      + " node's heap size")
+                  .formatted(leadership.id().topicPartition(), machines.size()));
+      return;
+    }
+    machines.handle((Q) message.request());
+  }
+
+  // Safe: the query was made for this coordinator's state machines.
+  @SuppressWarnings("unchecked")
+  private Behavior<Command> onRunQuery(RunQuery message) {
+    StateMachineQuery<M, ?> query = (StateMachineQuery<M, ?>) message.query();
+    return onRound(
+        new Round<>(
+            machines.entityIds().iterator(),
+            entityId -> machines.query(entityId, query),
+            query::answered,
+            query::answered));
+  }
+
+  private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
+    machines.imageChanged(changed.image());
+    return onRound(
+        new Round<>(machines.entityIds().iterator(), machines::showImage, () -> {}, () -> {}));
+  }
+
+  private Behavior<Command> onRound(Round<?> round) {
+    boolean isOver = round.runBatch();
+    if (machines.failure() != null) {
+      round.undelivered();
+    } else if (isOver) {
+      round.end().run();
+    } else {
+      getContext().getSelf().tell(round);
+    }
+    return proceed();
+  }
+
+  private Behavior<Command> onTimeReached() {
+    armedForMs = StateMachineTimers.NEVER;
+    machines.timeReached(ENTITIES_PER_BATCH);
+    return proceed();
+  }
+
+  /** After each call of state machines: sets their timer, or stops if one cannot go on. */
+  private Behavior<Command> proceed() {
+    Failure failure = machines.failure();
+    if (failure != null) {
+      logger.error(
+          "{}: the state machine of {} failed; reloading the partition",
+          leadership.id().topicPartition(),
+          failure.entityId(),
+          failure.fault());
+      return end();
+    }
+    long nextMs = machines.nextDeadlineMs();
+    if (nextMs < armedForMs) {
+      armedForMs = nextMs;
+      long delayMs = Math.min(TIMER_MS_MAX, nextMs - machines.monotonicMs());
+      timers.startSingleTimer(
+          TIME_REACHED, TIME_REACHED, Duration.ofMillis(Math.max(TIMER_MS_MIN, delayMs)));
+    }
+    return this;
+  }
+
+  // Appending.
+
+  private void appendSoon(PendingWrite write) {
+    appends.offer(write);
+    appendSoon();
+  }
+
+  private Behavior<Command> onEndTransaction(EndTransaction request) {
+    if (appends.waitingMarkers() >= MARKERS_MAX) {
+      request.done().complete(ErrorCode.NOT_ENOUGH_REPLICAS);
+      return this;
+    }
+    appends.offer(new Marker(request.end(), request.done()));
+    appendSoon();
+    return this;
+  }
+
+  /** Queued behind the messages in the mailbox, which may join the same batch. */
+  private void appendSoon() {
+    if (!appendDue && appends.hasNext()) {
+      appendDue = true;
+      getContext().getSelf().tell(APPEND_NEXT);
+    }
+  }
+
+  private Behavior<Command> onAppendNext() {
+    appendDue = false;
+    PartitionView view = partition.view();
+    epochs.follow(view);
+    Batch batch =
+        appends.next(view.config().batchRules().maxMessageBytes(), shared.clock().nowMs());
+    while (batch != null && batch.batches() == null) {
+      appends.answered(batch, batch.error());
+      settle();
+      batch = appends.next(view.config().batchRules().maxMessageBytes(), shared.clock().nowMs());
+    }
+    if (batch != null && batch.batches() != null) {
+      append(batch, batch.batches());
+    }
+    return proceed();
+  }
+
+  private void append(Batch batch, ValidatedBatches batches) {
+    ActorRef<Command> self = getContext().getSelf();
+    partition.append(
+        new AppendRequest(
+            batches,
+            AppendRequest.ACKS_ALL,
+            shared.settings().appendTimeoutMs(),
+            epochs.current(),
+            batch.guard(),
+            batch.markerVersion(),
+            () -> self.tell(new AppendStored(batch))),
+        result -> self.tell(new AppendEnded(batch, result)));
+  }
+
+  private Behavior<Command> onAppendStored(AppendStored stored) {
+    appends.stored(stored.batch());
+    return onAppendNext();
+  }
+
+  private Behavior<Command> onAppendEnded(AppendEnded ended) {
+    AppendResult result = ended.result();
+    if (result.error() == ErrorCode.FENCED_LEADER_EPOCH
+        && result.currentLeaderEpoch() > epochs.current()
+        && epochs.follow(result.currentLeaderEpoch())) {
+      // This broker now leads in the next epoch; nothing was stored.
+      appends.retry(ended.batch());
+      return onAppendNext();
+    }
+    AppendOutcome outcome = AppendOutcome.of(result.error());
+    if (outcome == AppendOutcome.LOST) {
+      logger.debug(
+          "{}: coordinator of leader epoch {} stopped: {}",
+          leadership.id().topicPartition(),
+          epochs.current(),
+          result.error());
+      return Behaviors.stopped();
+    }
+    if (outcome != AppendOutcome.COMMITTED) {
+      logger.warn(
+          "{}: coordinator append failed: {}, {}",
+          leadership.id().topicPartition(),
+          result.error(),
+          result.message());
+    }
+    boolean isWithoutOthers =
+        clientRecords == null
+            || outcome != AppendOutcome.COMMITTED
+            || clientRecords.appended(result.baseOffset(), recordCount(ended.batch()));
+    appends.answered(ended.batch(), isWithoutOthers ? result.error() : ErrorCode.REQUEST_TIMED_OUT);
+    settle();
+    return isWithoutOthers ? onAppendNext() : loadAgain();
+  }
+
+  private static int recordCount(Batch batch) {
+    ValidatedBatches batches = batch.batches();
+    return batches == null ? 0 : batches.recordCount();
+  }
+
+  private void settle() {
+    for (Settled settled = appends.settle(); settled != null; settled = appends.settle()) {
+      machines.settle(settled);
+    }
+  }
+
+  /** Either the coordinator's own records, or those of clients. */
+  private Behavior<Command> onRecordsCommitted() {
+    if (clientRecords == null) {
+      return this;
+    }
+    if (!appends.awaitsAnswers() && clientRecords.exist()) {
+      return loadAgain();
+    }
+    clientRecords.watch();
+    return this;
+  }
+
+  private Behavior<Command> loadAgain() {
+    logger.info(
+        "{}: clients wrote records directly; reloading the partition",
+        leadership.id().topicPartition());
+    return end();
+  }
+
+  private Behavior<Command> onLeadsOn(LeadsOn leadsOn) {
+    epochs.extend(leadsOn.leaderEpoch());
+    return this;
+  }
+
+  // Stopping.
+
+  private Behavior<Command> onStop(Stop stop) {
+    return stop.nodeStops() ? Behaviors.stopped() : end();
+  }
+
+  /** Refuses what waits, and stops after the last response to an append: the next load needs it. */
+  private Behavior<Command> end() {
+    if (!appends.awaitsAnswers()) {
+      return Behaviors.stopped();
+    }
+    leadership.handle().deactivate();
+    held.abandon();
+    machines.stopAll();
+    return Behaviors.receive(Command.class)
+        .onMessage(AppendEnded.class, this::onLastAppends)
+        .onMessage(Stop.class, Stop::nodeStops, stop -> Behaviors.stopped())
+        .onAnyMessage(
+            message -> {
+              if (message instanceof Undeliverable request) {
+                request.undelivered();
+              }
+              return Behaviors.same();
+            })
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private Behavior<Command> onLastAppends(AppendEnded ended) {
+    appends.answered(ended.batch(), ended.result().error());
+    return appends.awaitsAnswers() ? Behaviors.same() : Behaviors.stopped();
+  }
+
+  private Behavior<Command> onPostStop() {
+    leadership.handle().deactivate();
+    held.abandon();
+    if (clientRecords != null) {
+      clientRecords.cancel();
+    }
+    machines.stopAll();
+    appends.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    return this;
+  }
+}

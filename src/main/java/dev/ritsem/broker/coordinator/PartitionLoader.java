@@ -1,0 +1,170 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.wire.record.ControlRecordType;
+import dev.ritsem.wire.record.IntactBatches;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The loader of a coordinator partition, like Kafka's CoordinatorLoader. Replays the partition from
+ * its start to the high watermark into new state machines. Blocks on file reads.
+ *
+ * @param <E> events
+ * @param <M> the state machines
+ */
+final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
+  private static final Logger logger = LoggerFactory.getLogger(PartitionLoader.class);
+
+  private final CoordinatorEventFormat<E> format;
+  private final StateMachineFactory<M> factory;
+  private final int bufferBytes;
+  private final BooleanSupplier cancelled;
+
+  private final Map<String, M> machines = new HashMap<>();
+
+  /** By producer id: the entities with events of its open transaction. */
+  private final Map<Long, Set<String>> openTransactions = new HashMap<>();
+
+  private long recordCount;
+  private long unknownCount;
+
+  /**
+   * @param cancelled checked between reads; true stops the loading
+   */
+  PartitionLoader(
+      CoordinatorEventFormat<E> format,
+      StateMachineFactory<M> factory,
+      int bufferBytes,
+      BooleanSupplier cancelled) {
+    this.format = format;
+    this.factory = factory;
+    this.bufferBytes = bufferBytes;
+    this.cancelled = cancelled;
+  }
+
+  /**
+   * The content of a partition.
+   *
+   * @param machines by entity, without empty ones
+   * @param openTransactions by producer id, the entities that wait for its end
+   * @param endOffset up to which it was read
+   */
+  record Loaded<M>(
+      Map<String, M> machines,
+      Map<Long, Set<String>> openTransactions,
+      long recordCount,
+      long endOffset) {}
+
+  /**
+   * Loads all committed records.
+   *
+   * @throws RuntimeException if the log cannot be read or has a corrupt record
+   */
+  Loaded<M> load(LogView log) {
+    long end = log.highWatermark();
+    long offset = log.logStartOffset();
+    while (offset < end && !cancelled.getAsBoolean()) {
+      if (log.mayBlock(offset)) {
+        // This verifies the records, so that damage is repaired before the next attempt.
+        log.readAhead(offset, bufferBytes);
+      }
+      LogRead read = log.read(offset, bufferBytes, true, end);
+      if (read.isEmpty()) {
+        log.requireGap(new OffsetRange(offset, end));
+        break;
+      }
+      offset = replay(bytesOf(read), offset);
+    }
+    if (unknownCount > 0) {
+      logger.warn("Skipped {} records of unknown types", unknownCount);
+    }
+    machines.values().removeIf(CoordinatorStateMachine::isEmpty);
+    return new Loaded<>(machines, openTransactions, recordCount, end);
+  }
+
+  private static ByteBuffer bytesOf(LogRead read) {
+    try {
+      return read.records().toByteBuffer();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      read.records().release();
+    }
+  }
+
+  /** Returns the next offset to read. */
+  private long replay(ByteBuffer batches, long fromOffset) {
+    long next = fromOffset;
+    for (RecordBatch batch : IntactBatches.in(batches)) {
+      try (RecordIterator records = RecordIterator.outlines(batch, format.valueBytesMax())) {
+        while (records.hasNext()) {
+          LogRecord record = records.next();
+          if (record.offset() >= fromOffset) {
+            replay(batch, record);
+          }
+        }
+      }
+      next = batch.nextOffset();
+    }
+    if (next == fromOffset) {
+      throw new IllegalStateException("no complete batch at offset " + fromOffset);
+    }
+    return next;
+  }
+
+  private void replay(RecordBatch batch, LogRecord record) {
+    ByteBuffer key = record.key();
+    if (key == null && format.valueBytesMax() < Integer.MAX_VALUE) {
+      unknownCount++;
+      return;
+    }
+    if (key == null) {
+      throw new IllegalStateException("the record at " + record.offset() + " has no key");
+    }
+    if (batch.isControl()) {
+      endTransaction(batch.producerId(), ControlRecordType.of(key));
+      return;
+    }
+    recordCount++;
+    E event = format.decode(key, record.value());
+    if (event == null) {
+      unknownCount++;
+      return;
+    }
+    String entityId = format.entityId(event);
+    long producerId =
+        batch.isTransactional() ? batch.producerId() : CoordinatorStateMachine.NO_PRODUCER;
+    machines.computeIfAbsent(entityId, factory::create).replay(event, producerId);
+    if (producerId != CoordinatorStateMachine.NO_PRODUCER) {
+      openTransactions.computeIfAbsent(producerId, first -> new HashSet<>()).add(entityId);
+    }
+  }
+
+  private void endTransaction(long producerId, ControlRecordType type) {
+    @Nullable Set<String> entityIds =
+        type.endsTransaction() ? openTransactions.remove(producerId) : null;
+    if (entityIds != null) {
+      for (String entityId : entityIds) {
+        M machine = machines.get(entityId);
+        if (machine != null) {
+          machine.transactionEnded(producerId, type == ControlRecordType.COMMIT);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.broker.replication.role.VerificationGuard;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records that one call of a state machine appended. They are appended whole or not at all.
+ *
+ * @param number counts the writes of an entity, from 1
+ * @param producerId of the records' transaction, or {@link CoordinatorStateMachine#NO_PRODUCER}
+ * @param guard proves that the transaction was verified for this partition; null without one
+ */
+record PendingWrite(
+    String entityId,
+    long number,
+    long producerId,
+    short producerEpoch,
+    @Nullable VerificationGuard guard,
+    List<Entry> entries) {
+  /**
+   * A record.
+   *
+   * @param value null for a tombstone
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Entry(byte[] key, byte @Nullable [] value) {
+    int sizeInBytes() {
+      return key.length + (value == null ? 0 : value.length);
+    }
+  }
+
+  PendingWrite {
+    entries = List.copyOf(entries);
+    if (entries.isEmpty()) {
+      throw new IllegalArgumentException("a write must have at least one entry");
+    }
+  }
+
+  boolean isTransactional() {
+    return producerId != CoordinatorStateMachine.NO_PRODUCER;
+  }
+
+  /** Size of keys and values. */
+  int sizeInBytes() {
+    int size = 0;
+    for (Entry entry : entries) {
+      size += entry.sizeInBytes();
+    }
+    return size;
+  }
+}

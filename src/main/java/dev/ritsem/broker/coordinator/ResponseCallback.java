@@ -1,0 +1,21 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The callback of a request. Either method may be called on any thread and does not block. Only the
+ * first call counts, because a state machine can fail after it has answered.
+ *
+ * @param <R> the response
+ */
+public interface ResponseCallback<R> {
+  void send(R response);
+
+  /**
+   * Fails the request.
+   *
+   * @param message for the client's user; null if the code is sufficient
+   */
+  void refuse(ErrorCode error, @Nullable String message);
+}

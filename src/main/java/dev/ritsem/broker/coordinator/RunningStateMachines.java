@@ -1,0 +1,238 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.broker.coordinator.AppendQueue.Item;
+import dev.ritsem.broker.coordinator.AppendQueue.Marker;
+import dev.ritsem.broker.coordinator.AppendQueue.Settled;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machines of one partition and their timers. A state machine is created for its first
+ * request, and removed when it has nothing to keep. Used by the {@link PartitionCoordinator} alone,
+ * on its thread.
+ *
+ * @param <E> events
+ * @param <Q> requests
+ * @param <M> the state machines
+ */
+final class RunningStateMachines<
+    E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
+  private static final long NANOS_PER_MS = 1_000_000L;
+
+  /** An id of this length takes about as much memory as the rest of an entity. */
+  private static final int ID_LENGTH_PER_ENTITY = 2_000;
+
+  private final CoordinatorParts<E, Q, M> shared;
+  private final StateMachineFactory<M> factory;
+  private final Consumer<PendingWrite> writes;
+  private final Map<String, StateMachineCore<E, Q, M>> running = new HashMap<>();
+  private final EntityDeadlines deadlines = new EntityDeadlines();
+
+  /** By producer id: the entities with events of its open transaction. */
+  private final Map<Long, Set<String>> openTransactions = new HashMap<>();
+
+  private long weight;
+  private ClusterImage image;
+  private @Nullable Failure failure;
+
+  /** A state machine that has failed and could not be replaced. */
+  record Failure(String entityId, Throwable fault) {}
+
+  /**
+   * @param image the newest one
+   * @param writes receives the records to append
+   */
+  RunningStateMachines(
+      CoordinatorParts<E, Q, M> shared,
+      StateMachineFactory<M> factory,
+      ClusterImage image,
+      Consumer<PendingWrite> writes) {
+    this.shared = shared;
+    this.factory = factory;
+    this.image = image;
+    this.writes = writes;
+  }
+
+  int size() {
+    return running.size();
+  }
+
+  /** The number of entities, where one with a long id counts as several. */
+  long weight() {
+    return weight;
+  }
+
+  private static int weight(String entityId) {
+    return 1 + entityId.length() / ID_LENGTH_PER_ENTITY;
+  }
+
+  boolean isRunning(String entityId) {
+    return running.containsKey(entityId);
+  }
+
+  /** The entities at the moment. */
+  List<String> entityIds() {
+    return List.copyOf(running.keySet());
+  }
+
+  /** The last failure, after which the partition has to be loaded again; null if there is none. */
+  @Nullable Failure failure() {
+    return failure;
+  }
+
+  /** Adds the open transactions of loaded entities. */
+  void loaded(Map<Long, Set<String>> transactions) {
+    openTransactions.putAll(transactions);
+  }
+
+  /** Starts a loaded state machine. */
+  void start(String entityId, M machine) {
+    add(entityId, machine);
+    call(entityId, core -> core.loaded(image));
+  }
+
+  private void add(String entityId, M machine) {
+    weight += weight(entityId);
+    running.put(
+        entityId,
+        new StateMachineCore<>(
+            entityId, machine, factory, shared.format(), shared.clock(), shared.lease(), writes));
+  }
+
+  /** Passes a request to its state machine, which is created if necessary. */
+  void handle(Q request) {
+    String entityId = request.entityId();
+    if (isRunning(entityId)) {
+      call(entityId, core -> core.handle(request));
+    } else {
+      add(entityId, factory.create(entityId));
+      call(
+          entityId,
+          core -> {
+            core.loaded(image);
+            core.handle(request);
+          });
+    }
+  }
+
+  /** Calls a state machine if it is running, and removes it if it has nothing to keep then. */
+  private void call(String entityId, Consumer<StateMachineCore<E, Q, M>> work) {
+    StateMachineCore<E, Q, M> core = running.get(entityId);
+    if (core == null) {
+      return;
+    }
+    try {
+      work.accept(core);
+      if (core.isIdle()) {
+        remove(entityId, core);
+      } else {
+        deadlines.atLatest(entityId, core.nextDeadlineMs());
+      }
+    } catch (RuntimeException | Error fault) {
+      HeapExhaustion.report(fault);
+      failure = new Failure(entityId, fault);
+      remove(entityId, core);
+    }
+  }
+
+  private void remove(String entityId, StateMachineCore<E, Q, M> core) {
+    if (running.remove(entityId) != null) {
+      weight -= weight(entityId);
+    }
+    deadlines.remove(entityId);
+    core.unloaded();
+  }
+
+  /** Asks a state machine, unless it was removed. */
+  void query(String entityId, StateMachineQuery<M, ?> query) {
+    StateMachineCore<E, Q, M> core = running.get(entityId);
+    if (core != null) {
+      query.ask(core.machine());
+    }
+  }
+
+  /** Sets the image that {@link #showImage} shows to an entity, and new entities start with. */
+  void imageChanged(ClusterImage changed) {
+    image = changed;
+  }
+
+  void showImage(String entityId) {
+    call(entityId, core -> core.topicsChanged(image));
+  }
+
+  /** When to call {@link #timeReached}, on the monotonic clock. */
+  long nextDeadlineMs() {
+    return deadlines.nextMs();
+  }
+
+  /** The monotonic time in ms, for {@link #nextDeadlineMs}. */
+  long monotonicMs() {
+    return shared.clock().nanoTime() / NANOS_PER_MS;
+  }
+
+  /**
+   * Runs the timers that are due.
+   *
+   * @param entitiesMax the others stay due
+   */
+  void timeReached(int entitiesMax) {
+    long nowMs = monotonicMs();
+    for (int i = 0; i < entitiesMax; i++) {
+      String entityId = deadlines.takeDue(nowMs);
+      if (entityId == null) {
+        return;
+      }
+      call(entityId, StateMachineCore::timeReached);
+    }
+  }
+
+  /** Passes the result of an append to its entities. */
+  void settle(Settled settled) {
+    ErrorCode clientError = AppendOutcome.clientError(settled.error());
+    for (Item item : settled.batch().items()) {
+      PendingWrite write = item.write();
+      Marker marker = item.marker();
+      if (write != null) {
+        settle(write, settled.outcome(), clientError);
+      } else if (marker != null) {
+        if (settled.outcome() == AppendOutcome.COMMITTED) {
+          transactionEnded(marker.end().producerId(), marker.end().committed());
+        }
+        marker.done().complete(settled.error());
+      }
+    }
+  }
+
+  private void settle(PendingWrite write, AppendOutcome outcome, ErrorCode clientError) {
+    if (write.isTransactional() && outcome != AppendOutcome.REFUSED) {
+      openTransactions
+          .computeIfAbsent(write.producerId(), first -> new HashSet<>())
+          .add(write.entityId());
+    }
+    call(write.entityId(), core -> core.settled(write.number(), outcome, clientError));
+  }
+
+  private void transactionEnded(long producerId, boolean committed) {
+    Set<String> entityIds = openTransactions.remove(producerId);
+    if (entityIds != null) {
+      for (String entityId : entityIds) {
+        call(entityId, core -> core.transactionEnded(producerId, committed));
+      }
+    }
+  }
+
+  /** Fails the requests that wait, because this broker no longer coordinates the partition. */
+  void stopAll() {
+    running.values().forEach(StateMachineCore::unloaded);
+    running.clear();
+    weight = 0;
+  }
+}

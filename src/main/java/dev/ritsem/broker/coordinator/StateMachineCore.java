@@ -1,0 +1,420 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.PendingWrite.Entry;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.replication.role.VerificationGuard;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The link between an entity's {@link CoordinatorStateMachine} and the partition's log. Replays the
+ * events that the state machine appends, passes them on as a {@link PendingWrite}, holds responses
+ * until they are committed, and restores the savepoint if they are refused. Also runs the entity's
+ * timers. Not thread-safe; has no I/O.
+ *
+ * <p>Writes are settled in order, with {@link #written}, {@link #refused} or {@link #unknown}.
+ *
+ * @param <E> events
+ * @param <Q> requests
+ * @param <M> the state machine
+ */
+final class StateMachineCore<
+    E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
+  private static final Logger logger = LoggerFactory.getLogger(StateMachineCore.class);
+  private static final long NANOS_PER_MS = 1_000_000L;
+
+  /**
+   * Of one decision. Each key repeats the entity's id, so a short request can ask for gigabytes.
+   */
+  static final long DECISION_BYTES_MAX = 32L * 1024 * 1024;
+
+  private final String entityId;
+  private final StateMachineFactory<M> factory;
+  private final CoordinatorEventFormat<E> format;
+  private final Clock clock;
+  private final LeadershipLease lease;
+  private final Consumer<PendingWrite> writes;
+  private final StateMachineTimers timers = new StateMachineTimers();
+
+  /** Unsettled writes, oldest first; their events are already replayed. */
+  private final Deque<Open> open = new ArrayDeque<>();
+
+  private M machine;
+  private ClusterImage image;
+  private long lastWrite;
+
+  /**
+   * Creates an entity, with its state machine if it was loaded.
+   *
+   * @param lease responses are sent only while it is valid; afterwards another broker may be the
+   *     coordinator
+   * @param writes receives the records to append
+   */
+  StateMachineCore(
+      String entityId,
+      M machine,
+      StateMachineFactory<M> factory,
+      CoordinatorEventFormat<E> format,
+      Clock clock,
+      LeadershipLease lease,
+      Consumer<PendingWrite> writes) {
+    this.entityId = entityId;
+    this.machine = machine;
+    this.factory = factory;
+    this.format = format;
+    this.clock = clock;
+    this.lease = lease;
+    this.writes = writes;
+    this.image = ClusterImage.EMPTY;
+  }
+
+  /**
+   * An unsettled write.
+   *
+   * @param savepoint the logged state before it
+   * @param answers responses of the call that made it
+   * @param laterAnswers responses of later calls, which depend on it
+   * @param ended transactions that ended since; a rollback applies them again
+   */
+  private record Open(
+      long number,
+      Object savepoint,
+      List<Answer<?>> answers,
+      List<Answer<?>> laterAnswers,
+      List<EndedTransaction> ended) {
+    Open(long number, Object savepoint, List<Answer<?>> answers) {
+      this(number, savepoint, answers, new ArrayList<>(), new ArrayList<>());
+    }
+
+    void fail(ErrorCode error, ErrorCode laterError) {
+      answers.forEach(answer -> answer.fail(error));
+      laterAnswers.forEach(answer -> answer.fail(laterError));
+    }
+  }
+
+  private record EndedTransaction(long producerId, boolean committed) {}
+
+  private record Answer<R>(
+      ResponseCallback<R> reply, R response, @Nullable Function<ErrorCode, R> ifFailed) {
+    void send() {
+      guarded(() -> reply.send(response));
+    }
+
+    void fail(ErrorCode error) {
+      guarded(
+          () -> {
+            if (ifFailed == null) {
+              reply.refuse(error, null);
+            } else {
+              reply.send(ifFailed.apply(error));
+            }
+          });
+    }
+  }
+
+  private void send(Answer<?> answer) {
+    if (lease.held()) {
+      answer.send();
+    } else {
+      answer.fail(ErrorCode.NOT_COORDINATOR);
+    }
+  }
+
+  M machine() {
+    return machine;
+  }
+
+  /** Starts the timers after the replay. Called once, first. */
+  void loaded(ClusterImage topics) {
+    image = topics;
+    call(
+        null,
+        output -> {
+          machine.loaded(clock.nowMs(), output);
+          machine.topicsChanged(image, clock.nowMs(), output);
+        });
+  }
+
+  void handle(Q request) {
+    call(request, output -> machine.handle(request, clock.nowMs(), output));
+  }
+
+  void topicsChanged(ClusterImage topics) {
+    image = topics;
+    call(null, output -> machine.topicsChanged(topics, clock.nowMs(), output));
+  }
+
+  void transactionEnded(long producerId, boolean committed) {
+    machine.transactionEnded(producerId, committed);
+    if (!open.isEmpty()) {
+      open.getLast().ended().add(new EndedTransaction(producerId, committed));
+    }
+  }
+
+  /** When to call {@link #timeReached}, on the monotonic clock. */
+  long nextDeadlineMs() {
+    return timers.nextMs();
+  }
+
+  /** The monotonic time in ms, for {@link #nextDeadlineMs}. */
+  long monotonicMs() {
+    return clock.nanoTime() / NANOS_PER_MS;
+  }
+
+  /** Runs the timers that are due. */
+  void timeReached() {
+    long nowMs = monotonicMs();
+    for (String timer : timers.due(nowMs)) {
+      // An earlier timer may have postponed it.
+      if (timers.fires(timer, nowMs)) {
+        call(null, output -> machine.timer(timer, clock.nowMs(), output));
+      }
+    }
+    timers.recount();
+  }
+
+  /**
+   * The result of a write.
+   *
+   * @param clientError error for clients, unless the write is committed
+   */
+  void settled(long number, AppendOutcome outcome, ErrorCode clientError) {
+    switch (outcome) {
+      case COMMITTED -> written(number);
+      case UNKNOWN -> unknown(number, clientError);
+      case REFUSED -> refused(number, clientError);
+      // The partition's coordinator stops, and fails all waiting requests.
+      case LOST -> {}
+    }
+  }
+
+  /** The write is committed. */
+  void written(long number) {
+    Open settled = settle(number);
+    if (settled != null) {
+      settled.answers().forEach(this::send);
+      settled.laterAnswers().forEach(this::send);
+    }
+  }
+
+  /**
+   * The write is in the leader's log, but may not be committed. The state machine keeps its state,
+   * and waiting requests fail with a retriable error.
+   */
+  void unknown(long number, ErrorCode error) {
+    Open settled = settle(number);
+    if (settled != null) {
+      settled.fail(error, error);
+    }
+  }
+
+  private @Nullable Open settle(long number) {
+    Open first = open.peek();
+    if (first == null || first.number() > number) {
+      // Already void: an earlier write was refused.
+      return null;
+    }
+    if (first.number() < number) {
+      throw new IllegalStateException(
+          "write %d of %s completed before write %d".formatted(number, entityId, first.number()));
+    }
+    return open.remove();
+  }
+
+  /**
+   * The write is not in the log and never will be; all later ones are void too. The error may be
+   * about the producer or the size of this write alone, so later requests get a retriable one.
+   */
+  void refused(long number, ErrorCode error) {
+    Open first = open.peek();
+    if (first == null || first.number() > number) {
+      return;
+    }
+    if (first.number() < number) {
+      throw new IllegalStateException(
+          "write %d of %s was rejected before write %d completed"
+              .formatted(number, entityId, first.number()));
+    }
+    List<Open> lost = List.copyOf(open);
+    open.clear();
+    call(
+        null,
+        output -> {
+          machine.rollBack(first.savepoint(), error, clock.nowMs(), output);
+          for (Open write : lost) {
+            write
+                .ended()
+                .forEach(end -> machine.transactionEnded(end.producerId(), end.committed()));
+          }
+        });
+    for (Open write : lost) {
+      write.fail(
+          write.number() == first.number() ? error : ErrorCode.COORDINATOR_NOT_AVAILABLE,
+          ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+  }
+
+  /** This broker is no longer the coordinator: fails all waiting requests. */
+  void unloaded() {
+    timers.clear();
+    List<Open> lost = List.copyOf(open);
+    open.clear();
+    guarded(machine::unloaded);
+    lost.forEach(write -> write.fail(ErrorCode.NOT_COORDINATOR, ErrorCode.NOT_COORDINATOR));
+  }
+
+  /** Whether the entity can be removed. */
+  boolean isIdle() {
+    return open.isEmpty() && machine.isEmpty();
+  }
+
+  private void call(@Nullable Q request, Consumer<StateMachineOutput<E>> decision) {
+    Decision output = new Decision();
+    try {
+      decision.accept(output);
+      output.complete();
+    } catch (WireException refusal) {
+      if (request == null || output.hasAppended()) {
+        restart(request, output, refusal);
+      } else {
+        output.complete();
+        guarded(() -> request.refuse(refusal.error(), refusal.getMessage()));
+      }
+    } catch (RuntimeException | Error fault) {
+      HeapExhaustion.report(fault);
+      restart(request, output, fault);
+    }
+  }
+
+  /** Replaces a failed state machine by a new one with the logged state before the call. */
+  private void restart(@Nullable Q request, Decision failed, Throwable fault) {
+    logger.error("{}: request failed; restoring the state from the log", entityId, fault);
+    Object before = failed.savepoint();
+    M broken = machine;
+    timers.clear();
+    if (request != null) {
+      guarded(() -> request.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null));
+    }
+    failed.answers.forEach(answer -> answer.fail(ErrorCode.UNKNOWN_SERVER_ERROR));
+    guarded(broken::unloaded);
+    machine = factory.create(entityId);
+    Decision output = new Decision();
+    machine.rollBack(before, ErrorCode.UNKNOWN_SERVER_ERROR, clock.nowMs(), output);
+    machine.loaded(clock.nowMs(), output);
+    machine.topicsChanged(image, clock.nowMs(), output);
+    output.complete();
+  }
+
+  /** A callback is code of another component: its exception must not stop the entity. */
+  private static void guarded(Runnable answer) {
+    try {
+      answer.run();
+    } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
+      logger.error("Failed to send a response", e);
+    }
+  }
+
+  /** The output of one call of the state machine. */
+  private final class Decision implements StateMachineOutput<E> {
+    private final List<Entry> entries = new ArrayList<>();
+    private final List<Answer<?>> answers = new ArrayList<>();
+    private long producerId = CoordinatorStateMachine.NO_PRODUCER;
+    private short producerEpoch = -1;
+    private @Nullable VerificationGuard guard;
+    private @Nullable Object savepoint;
+    private long bytes;
+
+    @Override
+    public void append(E event) {
+      add(CoordinatorStateMachine.NO_PRODUCER, (short) -1, null, event);
+    }
+
+    @Override
+    public void appendTransactional(
+        long ofProducer, short epoch, @Nullable VerificationGuard verified, E event) {
+      add(ofProducer, epoch, verified, event);
+    }
+
+    private void add(long ofProducer, short epoch, @Nullable VerificationGuard verified, E event) {
+      if (savepoint == null) {
+        savepoint = machine.savepoint();
+        producerId = ofProducer;
+        producerEpoch = epoch;
+        guard = verified;
+      } else if (producerId != ofProducer || producerEpoch != epoch) {
+        throw new IllegalStateException("a single decision cannot append to two transactions");
+      }
+      Entry entry = new Entry(format.key(event), format.value(event));
+      bytes += entry.sizeInBytes();
+      if (bytes > DECISION_BYTES_MAX) {
+        throw new IllegalStateException(
+            "a single decision cannot append more than %,d bytes".formatted(DECISION_BYTES_MAX));
+      }
+      entries.add(entry);
+      machine.replay(event, ofProducer);
+    }
+
+    @Override
+    public <R> void answer(ResponseCallback<R> reply, R response) {
+      answers.add(new Answer<>(reply, response, null));
+    }
+
+    @Override
+    public <R> void answer(ResponseCallback<R> reply, R response, Function<ErrorCode, R> ifFailed) {
+      answers.add(new Answer<>(reply, response, ifFailed));
+    }
+
+    @Override
+    public <R> void answerNow(ResponseCallback<R> reply, R response) {
+      guarded(() -> reply.send(response));
+    }
+
+    @Override
+    public void schedule(String timer, long delayMs) {
+      timers.schedule(timer, Clock.later(monotonicMs(), delayMs));
+    }
+
+    @Override
+    public void cancel(String timer) {
+      timers.cancel(timer);
+    }
+
+    boolean hasAppended() {
+      return !entries.isEmpty();
+    }
+
+    /** The logged state before this decision. */
+    Object savepoint() {
+      return savepoint == null ? machine.savepoint() : savepoint;
+    }
+
+    void complete() {
+      if (hasAppended()) {
+        lastWrite++;
+        open.add(new Open(lastWrite, savepoint(), answers));
+        writes.accept(
+            new PendingWrite(entityId, lastWrite, producerId, producerEpoch, guard, entries));
+      } else if (!answers.isEmpty()) {
+        Open last = open.peekLast();
+        if (last == null) {
+          answers.forEach(StateMachineCore.this::send);
+        } else {
+          last.laterAnswers().addAll(answers);
+        }
+      }
+    }
+  }
+}

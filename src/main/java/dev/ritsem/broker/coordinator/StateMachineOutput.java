@@ -1,0 +1,55 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.replication.role.VerificationGuard;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of a state machine's call: events, responses and timers. Valid only during the call.
+ *
+ * @param <E> events: the records of the topic
+ */
+public interface StateMachineOutput<E> {
+  /**
+   * Appends an event to the partition. It is replayed before this returns, although it is not in
+   * the log yet. All events of one call are appended as one batch, whole or not at all.
+   */
+  void append(E event);
+
+  /**
+   * Appends an event of a producer's transaction, which takes effect when the transaction commits.
+   * All events of the call then belong to that transaction.
+   *
+   * @param guard proves that the transaction was verified for this partition; null if it needs none
+   */
+  void appendTransactional(
+      long producerId, short producerEpoch, @Nullable VerificationGuard guard, E event);
+
+  /**
+   * Sends a response when all events of this state machine so far are committed. If they cannot be
+   * committed, the callback is {@link ResponseCallback#refuse refused}.
+   *
+   * <p>Other actions that must follow a commit use a callback inside the broker.
+   */
+  <R> void answer(ResponseCallback<R> reply, R response);
+
+  /**
+   * The same, with a response of its own if the events cannot be committed.
+   *
+   * @param ifFailed creates it from the error for the client
+   */
+  <R> void answer(ResponseCallback<R> reply, R response, Function<ErrorCode, R> ifFailed);
+
+  /** Sends a response at once, for those that depend on no event, such as errors. */
+  <R> void answerNow(ResponseCallback<R> reply, R response);
+
+  /**
+   * Sets the timer that calls {@link CoordinatorStateMachine#timer}; replaces one of the same name.
+   * Cheap enough for each heartbeat.
+   */
+  void schedule(String timer, long delayMs);
+
+  /** Cancels the timer of this name. */
+  void cancel(String timer);
+}

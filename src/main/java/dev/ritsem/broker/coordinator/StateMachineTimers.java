@@ -1,0 +1,76 @@
+package dev.ritsem.broker.coordinator;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The timers of one entity, by name. Postponing a timer only changes a map entry, because each
+ * heartbeat does it. Times are in ms of a monotonic clock.
+ */
+final class StateMachineTimers {
+  /** The deadline of no timer. */
+  static final long NEVER = Long.MAX_VALUE;
+
+  private final Map<String, Deadline> deadlines = new HashMap<>();
+
+  /** Lower bound of all deadlines; may be too early after a timer was postponed or cancelled. */
+  private long boundMs = NEVER;
+
+  private long scheduled;
+
+  /**
+   * @param order timers that are due at the same time run in this order
+   */
+  private record Deadline(String timer, long atMs, long order) {}
+
+  void schedule(String timer, long atMs) {
+    deadlines.put(timer, new Deadline(timer, atMs, scheduled++));
+    boundMs = Math.min(boundMs, atMs);
+  }
+
+  void cancel(String timer) {
+    deadlines.remove(timer);
+  }
+
+  void clear() {
+    deadlines.clear();
+    boundMs = NEVER;
+  }
+
+  /**
+   * When to check for due timers: never too late, sometimes too early; {@link #NEVER} without
+   * timers.
+   */
+  long nextMs() {
+    return boundMs;
+  }
+
+  /** Computes the exact time for {@link #nextMs}. */
+  void recount() {
+    boundMs = NEVER;
+    for (Deadline deadline : deadlines.values()) {
+      boundMs = Math.min(boundMs, deadline.atMs());
+    }
+  }
+
+  /** Removes the timer if it is due, and returns whether it was. */
+  boolean fires(String timer, long nowMs) {
+    Deadline deadline = deadlines.get(timer);
+    return deadline != null && deadline.atMs() <= nowMs && deadlines.remove(timer, deadline);
+  }
+
+  /** The due timers in order; does not remove them. */
+  List<String> due(long nowMs) {
+    List<Deadline> due = new ArrayList<>();
+    for (Deadline deadline : deadlines.values()) {
+      if (deadline.atMs() <= nowMs) {
+        due.add(deadline);
+      }
+    }
+    due.sort(Comparator.comparingLong(Deadline::atMs).thenComparingLong(Deadline::order));
+    return due.stream().map(Deadline::timer).toList();
+  }
+}

@@ -1,0 +1,245 @@
+package dev.ritsem.broker.coordinator.group.classic;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
+import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mutable state of one classic group. Only the last assignment is logged ({@link #logged}); the
+ * rest is lost when the coordinator moves, and members join again.
+ */
+final class ClassicState {
+  /** The prefix of session timers; the member id follows. */
+  static final String SESSION_TIMER_PREFIX = ClassicGroup.TIMER_PREFIX + "session:";
+
+  private final String groupId;
+  private final GroupMembers groupMembers = new GroupMembers();
+
+  private ClassicGroupState state = ClassicGroupState.EMPTY;
+  private long stateSinceMs;
+
+  /** Never decreases. */
+  private int generation;
+
+  /** Null until the first member joins. */
+  private @Nullable String protocolType;
+
+  /** The protocol of this generation; null without members. */
+  private @Nullable String protocolName;
+
+  /** Topics of a group of consumers; null if unknown or if the group has another type. */
+  private @Nullable Set<String> subscribedTopics;
+
+  private @Nullable Assignments logged;
+
+  ClassicState(String groupId) {
+    this.groupId = groupId;
+  }
+
+  String groupId() {
+    return groupId;
+  }
+
+  GroupMembers groupMembers() {
+    return groupMembers;
+  }
+
+  ClassicGroupState state() {
+    return state;
+  }
+
+  boolean is(ClassicGroupState other) {
+    return state == other;
+  }
+
+  int generation() {
+    return generation;
+  }
+
+  @Nullable String protocolType() {
+    return protocolType;
+  }
+
+  @Nullable String protocolName() {
+    return protocolName;
+  }
+
+  @Nullable Set<String> subscribedTopics() {
+    return subscribedTopics;
+  }
+
+  @Nullable Assignments logged() {
+    return logged;
+  }
+
+  /** When the group entered its state, ms since the epoch; negative if unknown. */
+  long stateSinceMs() {
+    return stateSinceMs;
+  }
+
+  /** Whether the group exists: it has a record or members. */
+  boolean isPresent() {
+    return logged != null || hasMembers();
+  }
+
+  boolean hasMembers() {
+    return !groupMembers.isEmpty() || groupMembers.hasPending();
+  }
+
+  /** Whether the members are consumers, whose subscriptions the coordinator can read. */
+  boolean isOfConsumers() {
+    return ConsumerProtocol.TYPE.equals(protocolType);
+  }
+
+  void enter(ClassicGroupState next, long nowMs) {
+    if (!state.next().contains(next)) {
+      throw new IllegalStateException(
+          "group %s cannot transition from %s to %s".formatted(groupId, state.text(), next.text()));
+    }
+    state = next;
+    stateSinceMs = nowMs;
+  }
+
+  /** The first member determines the group's protocol type. */
+  void setProtocolType(String type) {
+    protocolType = type;
+  }
+
+  /** Starts the next generation with the members that have joined. */
+  void beginGeneration() {
+    generation = Math.addExact(generation, 1);
+    protocolName = groupMembers.isEmpty() ? null : groupMembers.electProtocol();
+    subscribedTopics = isOfConsumers() ? readTopics() : null;
+  }
+
+  private @Nullable Set<String> readTopics() {
+    List<Bytes> subscriptions = new ArrayList<>();
+    groupMembers.members().forEach(member -> subscriptions.add(member.metadata(protocolName)));
+    return ConsumerProtocol.topics(subscriptions);
+  }
+
+  /** The member's assignment in this generation; empty if there is none yet. */
+  Bytes assignmentOf(String memberId) {
+    return logged == null || logged.generation() != generation ? Bytes.EMPTY : logged.of(memberId);
+  }
+
+  /** Responds to the member's pending SyncGroup, if any, once the assignment is committed. */
+  void answerSync(ClassicMember member, StateMachineOutput<GroupEvent> output) {
+    ResponseCallback<SyncGroupResult> reply = member.takeSync();
+    if (reply != null) {
+      output.answer(
+          reply,
+          new SyncGroupResult(
+              ErrorCode.NONE, protocolType, protocolName, assignmentOf(member.memberId())),
+          SyncGroupResult::refusal);
+    }
+  }
+
+  /** The group's event with these assignments, by member id. */
+  ClassicGroupMetadata metadata(Map<String, Bytes> assignments) {
+    List<Member> members = new ArrayList<>(groupMembers.size());
+    for (ClassicMember member : groupMembers.members()) {
+      members.add(
+          new Member(
+              member.memberId(),
+              member.instanceId(),
+              member.clientId(),
+              member.clientHost(),
+              member.rebalanceTimeoutMs(),
+              member.sessionTimeoutMs(),
+              member.metadata(protocolName),
+              assignments.getOrDefault(member.memberId(), Bytes.EMPTY)));
+    }
+    return new ClassicGroupMetadata(
+        groupId,
+        protocolType == null ? "" : protocolType,
+        generation,
+        protocolName,
+        groupMembers.leader(),
+        stateSinceMs,
+        members);
+  }
+
+  /** Sets the logged state; null if there is none. */
+  void log(@Nullable Assignments newest) {
+    logged = newest;
+  }
+
+  /** Restores the group from the logged state. Does not start sessions. */
+  void restore() {
+    forget();
+    if (logged == null) {
+      generation = 0;
+      protocolType = null;
+      stateSinceMs = ClassicGroupMetadata.NO_TIMESTAMP;
+      return;
+    }
+    ClassicGroupMetadata metadata = logged.metadata();
+    List<ClassicMember> members =
+        metadata.members().stream()
+            .map(member -> ClassicMember.logged(member, metadata.protocol()))
+            .toList();
+    become(
+        metadata.generation(),
+        metadata.protocolType(),
+        metadata.protocol(),
+        members,
+        metadata.currentStateTimestampMs());
+    String leader = metadata.leader();
+    if (leader != null && groupMembers.contains(leader)) {
+      groupMembers.lead(leader);
+    }
+  }
+
+  /** Sets the state directly: stable with these members, or empty without members. */
+  void become(
+      int newGeneration,
+      String type,
+      @Nullable String protocol,
+      List<ClassicMember> members,
+      long sinceMs) {
+    forget();
+    stateSinceMs = sinceMs;
+    generation = newGeneration;
+    protocolType = type.isEmpty() ? null : type;
+    protocolName = protocol;
+    state = members.isEmpty() ? ClassicGroupState.EMPTY : ClassicGroupState.STABLE;
+    members.forEach(groupMembers::add);
+    if (protocolName == null && groupMembers.sharesProtocol()) {
+      protocolName = groupMembers.electProtocol();
+    }
+    subscribedTopics = isOfConsumers() ? readTopics() : null;
+  }
+
+  /** Removes all members. None may have a pending request. */
+  private void forget() {
+    groupMembers.clear();
+    state = ClassicGroupState.EMPTY;
+    protocolName = null;
+    subscribedTopics = null;
+  }
+
+  /** Restarts the member's session after a request. */
+  void touch(ClassicMember member, long nowMs, StateMachineOutput<GroupEvent> output) {
+    member.requestReceived(nowMs);
+    beginSession(member.memberId(), member.sessionTimeoutMs(), output);
+  }
+
+  /** Starts a session of any length, also for a client that has to join again with its new id. */
+  void beginSession(String memberId, long lengthMs, StateMachineOutput<GroupEvent> output) {
+    output.schedule(SESSION_TIMER_PREFIX + memberId, lengthMs);
+  }
+
+  void endSession(String memberId, StateMachineOutput<GroupEvent> output) {
+    output.cancel(SESSION_TIMER_PREFIX + memberId);
+  }
+}

@@ -1,0 +1,334 @@
+package dev.ritsem.broker.coordinator.group.classic;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a classic group with their leader, clients that have to join again with a new id,
+ * and the number of members per protocol. These numbers are updated with each change, so that a
+ * rebalance costs linear time.
+ */
+final class GroupMembers {
+  /**
+   * Maximum number of new clients that have an id and have not joined with it yet. Beyond it the
+   * oldest is removed; it receives UNKNOWN_MEMBER_ID and requests a new id.
+   */
+  static final int PENDING_MAX = 10_000;
+
+  /**
+   * Maximum total metadata of the members. The leader receives it in one response. A group with
+   * more could not be stored either: it is one record, by default of at most 1 MB.
+   */
+  static final int METADATA_BYTES_MAX = 16 << 20;
+
+  private final Map<String, ClassicMember> members = new LinkedHashMap<>();
+  private final Map<String, String> memberIdsByInstance = new HashMap<>();
+  private final Set<String> pending = new LinkedHashSet<>();
+
+  /** Number of members that support each protocol; without zeros. */
+  private final Map<String, Integer> supportedProtocols = new HashMap<>();
+
+  /** Total metadata of the members for all their protocols. */
+  private long metadataBytes;
+
+  /** Number of members with a pending JoinGroup. */
+  private int awaitingJoin;
+
+  /** Null without members. */
+  private @Nullable String leader;
+
+  Collection<ClassicMember> members() {
+    return Collections.unmodifiableCollection(members.values());
+  }
+
+  int size() {
+    return members.size();
+  }
+
+  boolean isEmpty() {
+    return members.isEmpty();
+  }
+
+  @Nullable ClassicMember find(String memberId) {
+    return members.get(memberId);
+  }
+
+  boolean contains(String memberId) {
+    return members.containsKey(memberId);
+  }
+
+  /** The static member with this instance id (KIP-345). */
+  @Nullable ClassicMember findStatic(@Nullable String instanceId) {
+    String memberId = instanceId == null ? null : memberIdsByInstance.get(instanceId);
+    return memberId == null ? null : members.get(memberId);
+  }
+
+  @Nullable String leader() {
+    return leader;
+  }
+
+  boolean isLeader(String memberId) {
+    return memberId.equals(leader);
+  }
+
+  int awaitingJoin() {
+    return awaitingJoin;
+  }
+
+  /** Whether all members and all clients with a new id have joined. */
+  boolean allJoined() {
+    return awaitingJoin == members.size() && pending.isEmpty();
+  }
+
+  boolean isPending(String memberId) {
+    return pending.contains(memberId);
+  }
+
+  boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
+  /**
+   * Expects a client to join with this id.
+   *
+   * @return an id to remove instead, if there are too many
+   */
+  @Nullable String expect(String memberId) {
+    pending.add(memberId);
+    if (pending.size() <= PENDING_MAX) {
+      return null;
+    }
+    String oldest = pending.iterator().next();
+    pending.remove(oldest);
+    return oldest;
+  }
+
+  /** Stops expecting a client with this id. */
+  boolean forgetPending(String memberId) {
+    return pending.remove(memberId);
+  }
+
+  /** Adds a member; the first one becomes the leader. */
+  void add(ClassicMember member) {
+    if (members.putIfAbsent(member.memberId(), member) != null) {
+      throw new IllegalStateException("duplicate member " + member.memberId());
+    }
+    if (member.instanceId() != null
+        && memberIdsByInstance.putIfAbsent(member.instanceId(), member.memberId()) != null) {
+      throw new IllegalStateException("duplicate member for instance " + member.instanceId());
+    }
+    pending.remove(member.memberId());
+    count(member.protocols(), 1);
+    if (member.isAwaitingJoin()) {
+      awaitingJoin++;
+    }
+    if (leader == null) {
+      leader = member.memberId();
+    }
+  }
+
+  /**
+   * Removes a member without pending requests. If it was the leader, another member becomes the
+   * leader.
+   */
+  void remove(ClassicMember member) {
+    if (member.hasPendingRequest()) {
+      throw new IllegalStateException(member + " has a pending request");
+    }
+    members.remove(member.memberId());
+    count(member.protocols(), -1);
+    if (member.instanceId() != null) {
+      memberIdsByInstance.remove(member.instanceId(), member.memberId());
+    }
+    if (isLeader(member.memberId())) {
+      leader = members.isEmpty() ? null : members.keySet().iterator().next();
+    }
+  }
+
+  /** Replaces a static member that rejoined with a new id. */
+  void replace(ClassicMember old, ClassicMember renamed) {
+    boolean led = isLeader(old.memberId());
+    remove(old);
+    add(renamed);
+    if (led) {
+      leader = renamed.memberId();
+    }
+  }
+
+  /** Removes all members. None may have a pending request. */
+  void clear() {
+    members.clear();
+    memberIdsByInstance.clear();
+    pending.clear();
+    supportedProtocols.clear();
+    metadataBytes = 0;
+    awaitingJoin = 0;
+    leader = null;
+  }
+
+  void lead(String memberId) {
+    leader = memberId;
+  }
+
+  /**
+   * If the leader has not joined, makes a member that has joined the leader.
+   *
+   * @return whether the leader has joined now
+   */
+  boolean electJoinedLeader() {
+    ClassicMember current = leader == null ? null : members.get(leader);
+    if (current == null || awaitingJoin == 0) {
+      return false;
+    }
+    if (!current.isAwaitingJoin()) {
+      for (ClassicMember member : members.values()) {
+        if (member.isAwaitingJoin()) {
+          leader = member.memberId();
+          break;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Updates the protocols and timeouts of a member. */
+  void update(
+      ClassicMember member, List<ClassicProtocol> protocols, int rebalanceMs, int sessionMs) {
+    count(member.protocols(), -1);
+    member.update(protocols, rebalanceMs, sessionMs);
+    count(member.protocols(), 1);
+  }
+
+  /**
+   * Sets the member's pending JoinGroup.
+   *
+   * @return the callback of an earlier request that is still pending
+   */
+  @Nullable ResponseCallback<JoinGroupResult> awaitJoin(
+      ClassicMember member, ResponseCallback<JoinGroupResult> reply) {
+    ResponseCallback<JoinGroupResult> earlier = takeJoin(member);
+    member.awaitJoin(reply);
+    awaitingJoin++;
+    return earlier;
+  }
+
+  /** Removes and returns the member's pending JoinGroup callback, if any. */
+  @Nullable ResponseCallback<JoinGroupResult> takeJoin(ClassicMember member) {
+    ResponseCallback<JoinGroupResult> reply = member.takeJoin();
+    if (reply != null) {
+      awaitingJoin--;
+    }
+    return reply;
+  }
+
+  /** The largest rebalance timeout of the members. */
+  int rebalanceTimeoutMs() {
+    int longest = 0;
+    for (ClassicMember member : members.values()) {
+      longest = Math.max(longest, member.rebalanceTimeoutMs());
+    }
+    return longest;
+  }
+
+  /**
+   * Whether the metadata of a joining client is within the limit.
+   *
+   * @param present the member that joins again, or null
+   */
+  boolean hasRoomFor(List<ClassicProtocol> protocols, @Nullable ClassicMember present) {
+    long replaced = present == null ? 0 : bytes(present.protocols());
+    return metadataBytes - replaced + bytes(protocols) <= METADATA_BYTES_MAX;
+  }
+
+  private static long bytes(List<ClassicProtocol> protocols) {
+    return protocols.stream()
+        .mapToLong(protocol -> (long) protocol.name().length() + protocol.metadata().length())
+        .sum();
+  }
+
+  /** Whether all members support one of these protocols. */
+  boolean allKnowOneOf(List<ClassicProtocol> protocols) {
+    return protocols.stream().anyMatch(protocol -> isKnownToAll(protocol.name()));
+  }
+
+  /** Whether there are members and a protocol that all of them support. */
+  boolean sharesProtocol() {
+    return !members.isEmpty() && supportedProtocols.containsValue(members.size());
+  }
+
+  /**
+   * Votes for a protocol among those that all members support: each member votes for the first in
+   * its list. With equal votes the one wins that the earliest member prefers.
+   */
+  String electProtocol() {
+    Map<String, Integer> votes = new LinkedHashMap<>();
+    for (ClassicMember member : members.values()) {
+      votes.merge(preferred(member), 1, Integer::sum);
+    }
+    String elected = null;
+    int most = 0;
+    for (Map.Entry<String, Integer> candidate : votes.entrySet()) {
+      if (candidate.getValue() > most) {
+        elected = candidate.getKey();
+        most = candidate.getValue();
+      }
+    }
+    if (elected == null) {
+      throw new IllegalStateException("no members to vote for a protocol");
+    }
+    return elected;
+  }
+
+  private String preferred(ClassicMember member) {
+    for (ClassicProtocol protocol : member.protocols()) {
+      if (isKnownToAll(protocol.name())) {
+        return protocol.name();
+      }
+    }
+    throw new IllegalStateException(member + " supports no protocol that all members support");
+  }
+
+  private boolean isKnownToAll(String protocol) {
+    return supportedProtocols.getOrDefault(protocol, 0) == members.size();
+  }
+
+  private void count(List<ClassicProtocol> protocols, int change) {
+    metadataBytes += change * bytes(protocols);
+    protocols.stream()
+        .map(ClassicProtocol::name)
+        .distinct()
+        .forEach(
+            name ->
+                supportedProtocols.merge(
+                    name, change, (before, by) -> before + by == 0 ? null : before + by));
+  }
+
+  /**
+   * Checks the identity of a member.
+   *
+   * @return NONE, UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID if the instance id belongs to another
+   *     member now
+   */
+  ErrorCode check(String memberId, @Nullable String instanceId) {
+    if (instanceId != null) {
+      String current = memberIdsByInstance.get(instanceId);
+      if (current == null) {
+        return ErrorCode.UNKNOWN_MEMBER_ID;
+      }
+      if (!current.equals(memberId)) {
+        return ErrorCode.FENCED_INSTANCE_ID;
+      }
+    }
+    return members.containsKey(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
+  }
+}

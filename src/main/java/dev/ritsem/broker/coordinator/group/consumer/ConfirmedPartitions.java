@@ -1,0 +1,46 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * By member, the assigned partitions that it has reported as owned at least once. Not logged: after
+ * the coordinator moves, members report all their partitions again.
+ */
+final class ConfirmedPartitions {
+  private final Map<String, HeldPartitions> ofMembers = new HashMap<>();
+
+  /** A member reports its partitions. */
+  OwnedPartitionsReport report(
+      String memberId,
+      CurrentAssignment now,
+      Map<TopicId, List<Integer>> partitions,
+      Occasion occasion) {
+    HeldPartitions has = now.assigned().plus(now.pendingRevocation());
+    HeldPartitions before =
+        occasion == Occasion.JOIN
+            ? HeldPartitions.NONE
+            : ofMembers.getOrDefault(memberId, HeldPartitions.NONE);
+    HeldPartitions confirmed =
+        has.where(
+            (topic, n) ->
+                partitions.getOrDefault(topic, List.of()).contains(n)
+                    || Objects.equals(before.epochOf(topic, n), has.epochOf(topic, n)));
+    ofMembers.put(memberId, confirmed);
+    return new OwnedPartitionsReport(partitions, occasion, confirmed);
+  }
+
+  /** Removes all other members. */
+  void retain(Predicate<String> members) {
+    ofMembers.keySet().removeIf(members.negate());
+  }
+
+  void forget(String memberId) {
+    ofMembers.remove(memberId);
+  }
+}

@@ -1,0 +1,92 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import dev.ritsem.broker.coordinator.group.modern.Members;
+import dev.ritsem.broker.coordinator.group.modern.ModernGroupState;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupCurrentMemberAssignment;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMetadata;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupRegularExpression;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMember;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMetadata;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
+import dev.ritsem.broker.metadata.image.PersistentMap;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * The logged state of a group. Immutable; the result of its events in any order, because a
+ * compacted log does not keep the order of keys.
+ *
+ * @param epoch the group epoch; 0 before the first change
+ * @param metadataHash of the subscribed topics in that epoch
+ * @param assignmentEpoch the group epoch of the target assignments; never above it
+ * @param all members, including the remaining records of removed ones
+ * @param patterns the topics that match the members' regular expressions
+ */
+public record ConsumerGroupState(
+    int epoch,
+    long metadataHash,
+    int assignmentEpoch,
+    Members<Member> all,
+    PersistentMap<String, ConsumerGroupRegularExpression> patterns)
+    implements ModernGroupState<Member, ConsumerGroupState> {
+  public static final ConsumerGroupState NONE =
+      new ConsumerGroupState(0, 0L, 0, Members.none(), PersistentMap.empty());
+
+  @Override
+  public boolean isPresent() {
+    return epoch > 0 || size() > 0;
+  }
+
+  Collection<ConsumerGroupRegularExpression> resolved() {
+    return patterns.values();
+  }
+
+  @Override
+  public ConsumerGroupState apply(GroupEvent event) {
+    if (event instanceof ConsumerGroupMetadata group) {
+      return withGroup(group.epoch(), group.metadataHash(), assignmentEpoch);
+    } else if (event instanceof ConsumerGroupMemberMetadata member) {
+      return with(member.memberId(), known -> known.withMetadata(member));
+    } else if (event instanceof ConsumerGroupTargetAssignmentMetadata target) {
+      return withGroup(epoch, metadataHash, target.assignmentEpoch());
+    } else if (event instanceof ConsumerGroupTargetAssignmentMember target) {
+      return with(target.memberId(), known -> known.towards(target.partitions()));
+    } else if (event instanceof ConsumerGroupCurrentMemberAssignment current) {
+      return with(current.memberId(), known -> known.at(CurrentAssignment.of(current)));
+    } else if (event instanceof ConsumerGroupRegularExpression pattern) {
+      return withPatterns(patterns.put(pattern.regularExpression(), pattern));
+    }
+    return without((RecordRemoved) event);
+  }
+
+  private ConsumerGroupState without(RecordRemoved removed) {
+    String part = String.valueOf(removed.part());
+    return switch (removed.type()) {
+      case CONSUMER_GROUP_METADATA -> withGroup(0, 0L, 0);
+      case CONSUMER_GROUP_TARGET_ASSIGNMENT_METADATA -> withGroup(epoch, metadataHash, 0);
+      case CONSUMER_GROUP_MEMBER_METADATA -> with(part, known -> known.withMetadata(null));
+      case CONSUMER_GROUP_TARGET_ASSIGNMENT_MEMBER -> with(part, known -> known.towards(Map.of()));
+      case CONSUMER_GROUP_CURRENT_MEMBER_ASSIGNMENT ->
+          with(part, known -> known.at(CurrentAssignment.NEW));
+      case CONSUMER_GROUP_REGULAR_EXPRESSION -> withPatterns(patterns.remove(part));
+      default -> throw new IllegalStateException("not a consumer group record: " + removed);
+    };
+  }
+
+  private ConsumerGroupState with(String memberId, UnaryOperator<Member> event) {
+    return new ConsumerGroupState(
+        epoch, metadataHash, assignmentEpoch, all.with(memberId, Member::unknown, event), patterns);
+  }
+
+  private ConsumerGroupState withGroup(int newEpoch, long newHash, int newAssignmentEpoch) {
+    return new ConsumerGroupState(newEpoch, newHash, newAssignmentEpoch, all, patterns);
+  }
+
+  private ConsumerGroupState withPatterns(
+      PersistentMap<String, ConsumerGroupRegularExpression> now) {
+    return new ConsumerGroupState(epoch, metadataHash, assignmentEpoch, all, now);
+  }
+}

@@ -1,0 +1,323 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.classic.ClassicSide;
+import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol;
+import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicMemberMetadata;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMetadata;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMember;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMetadata;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
+import dev.ritsem.broker.coordinator.group.record.RecordType;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The migration of a group with members between the protocols (KIP-848, {@code
+ * group.consumer.migration.policy}). A classic group is upgraded when the first member joins with
+ * the consumer protocol; its members continue to use the classic one. It is downgraded when the
+ * last member of the consumer protocol leaves.
+ *
+ * <p>All records of a migration are in one batch, so that the group never exists in both protocols.
+ */
+final class ProtocolChange {
+  private final GroupCore core;
+  private final ConsumerGroupSettings settings;
+  private final int classicMaxSize;
+  private final ClassicSide classic;
+
+  ProtocolChange(
+      GroupCore core, ConsumerGroupSettings settings, int classicMaxSize, ClassicSide classic) {
+    this.core = core;
+    this.settings = settings;
+    this.classicMaxSize = classicMaxSize;
+    this.classic = classic;
+  }
+
+  /** Whether the group uses the classic protocol at present. */
+  boolean isClassic() {
+    return classic.isPresent();
+  }
+
+  /**
+   * Checks whether a member of the consumer protocol can join a group that does not use it yet.
+   *
+   * @throws WireException GROUP_ID_NOT_FOUND if its classic members cannot be migrated,
+   *     GROUP_MAX_SIZE_REACHED
+   */
+  void checkRoom() {
+    if (!classic.isPresent() || !classic.hasMembers()) {
+      return;
+    }
+    GroupMigration members = classic.migration();
+    if (!settings.migrationPolicy().allowsUpgrade()) {
+      throw cannotUpgrade("online upgrade is disabled");
+    } else if (!members.protocolType().equals(ConsumerProtocol.TYPE)) {
+      throw cannotUpgrade("the group does not use the consumer embedded protocol");
+    } else if (members.members().size() > settings.maxSize()) {
+      throw cannotUpgrade("the group size exceeds the consumer group maximum size");
+    }
+    read(members);
+    if (members.members().size() >= settings.maxSize()) {
+      throw new WireException(
+          ErrorCode.GROUP_MAX_SIZE_REACHED,
+          "The consumer group has reached its maximum capacity of %d members."
+              .formatted(settings.maxSize()));
+    }
+  }
+
+  /** Upgrades the classic group, if there is one, or removes it if it has no members. */
+  void makeRoom(long nowMs, StateMachineOutput<GroupEvent> output) {
+    if (core.state().isPresent() || !classic.isPresent()) {
+      return;
+    }
+    GroupMigration members = classic.migration();
+    if (members.members().isEmpty()) {
+      classic.remove(output);
+      // epochs continue after the last generation, so that an old generation is never valid again
+      if (members.generation() > 0) {
+        output.append(new ConsumerGroupMetadata(core.groupId(), members.generation(), 0L));
+      }
+      return;
+    }
+    List<Arrival> arrivals = read(members);
+    classic.migrateAway(output);
+    upgrade(members.generation(), arrivals, nowMs, output);
+  }
+
+  /**
+   * Removes members. If only classic members are left and the policy allows it, the group is
+   * downgraded.
+   */
+  void removeMembers(List<Member> gone, long nowMs, StateMachineOutput<GroupEvent> output) {
+    List<Member> left = new ArrayList<>(core.state().members());
+    left.removeAll(gone);
+    if (gone.isEmpty() || left.isEmpty() || !mayDowngrade(left)) {
+      core.removeMembers(gone, nowMs, output);
+    } else {
+      downgrade(left, true, nowMs, output);
+    }
+  }
+
+  /** Whether the remaining members can form a classic group. */
+  boolean mayDowngrade(List<Member> left) {
+    return settings.migrationPolicy().allowsDowngrade()
+        && left.size() <= classicMaxSize
+        && left.stream().allMatch(Member::isClassic);
+  }
+
+  /**
+   * Downgrades the group.
+   *
+   * @param left its members, all classic
+   * @param rebalance whether a removed member's partitions have to be assigned again
+   */
+  void downgrade(
+      List<Member> left, boolean rebalance, long nowMs, StateMachineOutput<GroupEvent> output) {
+    List<GroupMigration.Member> members = new ArrayList<>();
+    for (Member member : left) {
+      members.add(departure(member));
+    }
+    GroupMigration migration =
+        new GroupMigration(core.state().epoch(), ConsumerProtocol.TYPE, protocol(left), members);
+    remove(output);
+    classic.takeOver(migration, rebalance, nowMs, output);
+  }
+
+  /**
+   * The client-side assignor that most classic members prefer among those that all of them support.
+   */
+  static String protocol(List<Member> members) {
+    Map<String, Integer> support = new LinkedHashMap<>();
+    for (Member member : members) {
+      names(member).forEach(name -> support.merge(name, 1, Integer::sum));
+    }
+    support.values().removeIf(count -> count < members.size());
+    if (support.isEmpty()) {
+      throw new IllegalStateException("the members have no protocol in common");
+    }
+    Map<String, Integer> votes = new HashMap<>();
+    for (Member member : members) {
+      names(member).stream()
+          .filter(support::containsKey)
+          .findFirst()
+          .ifPresent(name -> votes.merge(name, 1, Integer::sum));
+    }
+    return Collections.max(
+        support.keySet(), Comparator.comparing(name -> votes.getOrDefault(name, 0)));
+  }
+
+  private static List<String> names(Member member) {
+    ClassicMemberMetadata classic = member.classic();
+    return classic == null
+        ? List.of()
+        : classic.supportedProtocols().stream().map(ClassicProtocol::name).distinct().toList();
+  }
+
+  /** Removes all records of the group. */
+  void remove(StateMachineOutput<GroupEvent> output) {
+    ConsumerGroupState state = core.state();
+    String groupId = core.groupId();
+    state.members().forEach(member -> core.remove(member, output));
+    output.append(
+        new RecordRemoved(groupId, RecordType.CONSUMER_GROUP_TARGET_ASSIGNMENT_METADATA, null));
+    state.resolved().forEach(pattern -> core.removePattern(pattern.regularExpression(), output));
+    output.append(new RecordRemoved(groupId, RecordType.CONSUMER_GROUP_METADATA, null));
+  }
+
+  /**
+   * The assignments of the classic group become the targets and current assignments of its members.
+   */
+  private void upgrade(
+      int generation, List<Arrival> arrivals, long nowMs, StateMachineOutput<GroupEvent> output) {
+    String groupId = core.groupId();
+    arrivals.forEach(arrival -> output.append(arrival.metadata));
+    output.append(
+        new ConsumerGroupMetadata(groupId, generation, core.subscriptions().topicsHash()));
+    arrivals.forEach(
+        arrival ->
+            output.append(
+                new ConsumerGroupTargetAssignmentMember(
+                    groupId, arrival.metadata.memberId(), arrival.assigned)));
+    output.append(new ConsumerGroupTargetAssignmentMetadata(groupId, generation, nowMs));
+    for (Arrival arrival : arrivals) {
+      CurrentAssignment current =
+          new CurrentAssignment(
+              generation,
+              generation,
+              MemberState.STABLE,
+              HeldPartitions.at(generation, arrival.assigned),
+              HeldPartitions.NONE);
+      output.append(current.toEvent(groupId, arrival.metadata.memberId()));
+      core.timers().restartSession(core.require(arrival.metadata.memberId()), output);
+    }
+  }
+
+  private List<Arrival> read(GroupMigration members) {
+    List<Arrival> arrivals = new ArrayList<>();
+    for (GroupMigration.Member member : members.members()) {
+      arrivals.add(arrival(member, members.protocol()));
+    }
+    return arrivals;
+  }
+
+  private Arrival arrival(GroupMigration.Member member, @Nullable String protocol) {
+    ConsumerProtocol.Subscription subscription =
+        member.protocols().stream()
+            .filter(supported -> protocol == null || supported.name().equals(protocol))
+            .findFirst()
+            .flatMap(supported -> ConsumerProtocol.subscription(supported.metadata()))
+            .orElseThrow(this::malformed);
+    Set<TopicPartition> assigned =
+        ConsumerProtocol.assignment(member.assignment()).orElseThrow(this::malformed);
+    if (ConsumerProtocol.hasUserData(member.assignment())) {
+      throw cannotUpgrade(
+          "an unsupported custom assignor is in use. Please refer to the documentation or "
+              + "switch to a default assignor before re-attempting the upgrade");
+    }
+    return new Arrival(
+        new ConsumerGroupMemberMetadata(
+            core.groupId(),
+            member.memberId(),
+            member.instanceId(),
+            subscription.rackId(),
+            member.clientId(),
+            member.clientHost(),
+            subscription.topics().stream().sorted().toList(),
+            "",
+            member.rebalanceTimeoutMs(),
+            null,
+            new ClassicMemberMetadata(member.sessionTimeoutMs(), member.protocols())),
+        byId(assigned));
+  }
+
+  private WireException malformed() {
+    return cannotUpgrade("the embedded consumer protocol is malformed");
+  }
+
+  private GroupMigration.Member departure(Member member) {
+    ConsumerGroupMemberMetadata metadata = member.requireMetadata();
+    ClassicMemberMetadata protocols = member.classic();
+    if (protocols == null) {
+      throw new IllegalStateException(member.id() + " does not use the classic protocol");
+    }
+    return new GroupMigration.Member(
+        member.id(),
+        metadata.instanceId(),
+        metadata.clientId(),
+        metadata.clientHost(),
+        metadata.rebalanceTimeoutMs(),
+        protocols.sessionTimeoutMs(),
+        protocols.supportedProtocols(),
+        write(protocols, member.target()));
+  }
+
+  /** Writes an assignment for a classic member, in the version that it supports. */
+  Bytes write(ClassicMemberMetadata member, Map<TopicId, SortedSet<Integer>> partitions) {
+    List<TopicPartition> named = new ArrayList<>();
+    partitions.forEach(
+        (id, numbers) -> {
+          TopicImage topic = TopicsImage.of(core.image()).find(id);
+          if (topic != null) {
+            numbers.forEach(number -> named.add(new TopicPartition(topic.name(), number)));
+          }
+        });
+    int version =
+        ConsumerProtocol.subscription(member.supportedProtocols().get(0).metadata())
+            .map(ConsumerProtocol.Subscription::version)
+            .orElse(0);
+    return ConsumerProtocol.writeAssignment(version, named);
+  }
+
+  /** Partitions by topic id, without deleted topics. */
+  Map<TopicId, SortedSet<Integer>> byId(Collection<TopicPartition> partitions) {
+    Map<TopicId, SortedSet<Integer>> identified = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      TopicImage topic = TopicsImage.of(core.image()).find(partition.topic());
+      if (topic != null) {
+        identified.computeIfAbsent(topic.id(), id -> new TreeSet<>()).add(partition.partition());
+      }
+    }
+    return identified;
+  }
+
+  private WireException cannotUpgrade(String reason) {
+    return new WireException(
+        ErrorCode.GROUP_ID_NOT_FOUND,
+        "Cannot upgrade classic group %s to consumer group because %s."
+            .formatted(core.groupId(), reason));
+  }
+
+  private record Arrival(
+      ConsumerGroupMemberMetadata metadata, Map<TopicId, SortedSet<Integer>> assigned) {}
+
+  void checkClassicJoin() {
+    if (settings.migrationPolicy() == ConsumerGroupSettings.MigrationPolicy.DISABLED) {
+      throw new WireException(
+          ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+          "Group %s uses the consumer protocol, and group.consumer.migration.policy is disabled."
+              .formatted(core.groupId()));
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The part of the broker that matches patterns with topics. Thread-safe; does not block. */
+@FunctionalInterface
+public interface TopicMatcher {
+  /**
+   * Matches a group's patterns again, because topics or permissions may have changed. Responds with
+   * {@link PatternsMatched}.
+   *
+   * @param mayDescribe the topics that the patterns can match
+   */
+  void match(String groupId, Set<String> patterns, Predicate<String> mayDescribe);
+}

@@ -1,0 +1,153 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.limit.PatternThread;
+import dev.ritsem.broker.coordinator.group.type.GroupRequest;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Subscriptions by regular expression, which the coordinator resolves (KIP-848), like Kafka's
+ * TopicRegexResolver. Matches the pattern of a heartbeat before the group receives it, beside the
+ * event loops. Thread-safe; does not block.
+ */
+public final class TopicPatterns implements TopicMatcher {
+  /** The members of a group have the same pattern, and join together. */
+  private static final int RECENT_MAX = 20;
+
+  private static final int SHOWN_CHARACTERS_MAX = 200;
+
+  private final PatternThread thread;
+  private final Supplier<ClusterImage> images;
+  private final Consumer<GroupRequest> groups;
+
+  /** Members whose heartbeats wait for a match; later ones of the same member wait behind them. */
+  private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
+
+  /** The newest matches, all of the same topics. Guarded by itself. */
+  private final LruCache<String, CompletionStage<List<TopicImage>>> recent =
+      new LruCache<>(RECENT_MAX);
+
+  /** Guarded by {@code recent}. */
+  private @Nullable TopicsImage recentTopics;
+
+  private record Sender(String groupId, String memberId) {}
+
+  /**
+   * @param images the newest metadata image
+   * @param groups receives the heartbeats and {@link PatternsMatched}
+   */
+  public TopicPatterns(
+      PatternThread thread, Supplier<ClusterImage> images, Consumer<GroupRequest> groups) {
+    this.thread = thread;
+    this.images = images;
+    this.groups = groups;
+  }
+
+  /** Passes a heartbeat on to its group, with the topics of its pattern if it has one. */
+  public void tell(ConsumerHeartbeat heartbeat) {
+    String regex = heartbeat.subscribedTopicRegex();
+    if (regex != null && regex.isEmpty()) {
+      regex = null;
+    }
+    Sender sender = new Sender(heartbeat.groupId(), heartbeat.memberId());
+    if (regex == null && !waiting.containsKey(sender)) {
+      groups.accept(heartbeat);
+      return;
+    }
+    CompletionStage<ConsumerHeartbeat> ready =
+        regex == null
+            ? CompletableFuture.completedStage(heartbeat)
+            : match(regex, heartbeat.mayDescribe()).thenApply(heartbeat::with);
+    CompletableFuture<Void> passedOn = new CompletableFuture<>();
+    CompletableFuture<Void> before = waiting.put(sender, passedOn);
+    (before == null ? ready : before.thenCombine(ready, (earlier, next) -> next))
+        .whenComplete(
+            (next, fault) -> {
+              if (next == null) {
+                heartbeat.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null);
+              } else {
+                groups.accept(next);
+              }
+              waiting.remove(sender, passedOn);
+              passedOn.complete(null);
+            });
+  }
+
+  @Override
+  public void match(String groupId, Set<String> patterns, Predicate<String> mayDescribe) {
+    List<CompletableFuture<PatternMatch>> matches =
+        patterns.stream().map(regex -> match(regex, mayDescribe).toCompletableFuture()).toList();
+    CompletableFuture<Void> unused =
+        CompletableFuture.allOf(matches.toArray(CompletableFuture<?>[]::new))
+            .thenRun(
+                () ->
+                    groups.accept(
+                        new PatternsMatched(
+                            groupId, matches.stream().map(CompletableFuture::join).toList())));
+  }
+
+  private CompletionStage<PatternMatch> match(String regex, Predicate<String> mayDescribe) {
+    ClusterImage image = images.get();
+    return matching(regex, TopicsImage.of(image))
+        .thenCompose(
+            topics ->
+                thread.run(
+                    () -> topics.stream().map(TopicImage::name).filter(mayDescribe).toList()))
+        .handle(
+            (topics, failure) ->
+                topics == null
+                    ? new PatternMatch(regex, List.of(), image.version(), refusal(regex, failure))
+                    : new PatternMatch(regex, topics, image.version(), null));
+  }
+
+  /** The topics whose whole name matches, in order; including internal ones, as in Kafka. */
+  // Compares references: images share the parts that did not change.
+  @SuppressWarnings("ReferenceEquality")
+  private CompletionStage<List<TopicImage>> matching(String regex, TopicsImage topics) {
+    synchronized (recent) {
+      if (recentTopics != topics) {
+        recent.clear();
+        recentTopics = topics;
+      }
+      CompletionStage<List<TopicImage>> known = recent.find(regex);
+      if (known == null) {
+        known = thread.select(regex, topics.all(), TopicImage::name);
+        if (!known.toCompletableFuture().isCompletedExceptionally()) {
+          recent.put(regex, known);
+        }
+      }
+      return known;
+    }
+  }
+
+  private static WireException refusal(String regex, @Nullable Throwable failure) {
+    if (!(CompletionCause.ofNullable(failure) instanceof WireException refusal)) {
+      return new WireException(ErrorCode.UNKNOWN_SERVER_ERROR);
+    }
+    return refusal.error() != ErrorCode.INVALID_REGULAR_EXPRESSION
+        ? refusal
+        : new WireException(
+            refusal.error(),
+            "SubscribedTopicRegex `%s` is not a valid regular expression: %s."
+                .formatted(
+                    regex.length() > SHOWN_CHARACTERS_MAX
+                        ? regex.substring(0, SHOWN_CHARACTERS_MAX) + "..."
+                        : regex,
+                    refusal.getMessage()));
+  }
+}

@@ -1,0 +1,183 @@
+package dev.ritsem.broker.coordinator.group.modern;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
+import dev.ritsem.broker.coordinator.group.record.MemberMetadata;
+import dev.ritsem.broker.coordinator.group.record.RecordType;
+import dev.ritsem.broker.coordinator.group.type.GroupType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a group with epochs, and the checks that the requests of its members have in common.
+ * Only {@link #replay} changes the logged state.
+ *
+ * @param <M> its members
+ * @param <S> its logged state
+ */
+public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGroupState<M, S>> {
+  /** Of all members together, so that a client with one group cannot fill the heap. */
+  public static final long HEAP_BYTES_MAX = 64L << 20;
+
+  private final String groupId;
+  private final MemberTimers timers;
+  private final HeartbeatIntervals intervals = new HeartbeatIntervals();
+  private S state;
+
+  /**
+   * @param none the state of a group without records
+   */
+  protected ModernGroupCore(String groupId, S none, MemberTimers timers) {
+    this.groupId = groupId;
+    this.state = none;
+    this.timers = timers;
+  }
+
+  public GroupType type() {
+    return timers.type();
+  }
+
+  public String groupId() {
+    return groupId;
+  }
+
+  public S state() {
+    return state;
+  }
+
+  public MemberTimers timers() {
+    return timers;
+  }
+
+  public HeartbeatIntervals intervals() {
+    return intervals;
+  }
+
+  public void replay(GroupEvent event) {
+    become(state.apply(event));
+  }
+
+  /** Restores an earlier state; later events are dropped. */
+  public void restore(S earlier) {
+    become(earlier);
+  }
+
+  /** Replaces the state. */
+  protected void become(S newState) {
+    state = newState;
+  }
+
+  /** Returns the member or fails. */
+  public M require(String memberId) {
+    M member = state.find(memberId);
+    if (member == null) {
+      throw new WireException(
+          ErrorCode.UNKNOWN_MEMBER_ID,
+          "Member %s is not a member of group %s.".formatted(memberId, groupId));
+    }
+    return member;
+  }
+
+  /** Returns the sender of a request. A static one must be the last member with its instance id. */
+  public M require(String memberId, @Nullable String instanceId) {
+    if (instanceId == null) {
+      return require(memberId);
+    }
+    M member = state.findInstance(instanceId);
+    if (member == null) {
+      throw new WireException(
+          ErrorCode.UNKNOWN_MEMBER_ID, "Instance id %s is unknown.".formatted(instanceId));
+    }
+    if (!member.id().equals(memberId)) {
+      throw new WireException(
+          ErrorCode.FENCED_INSTANCE_ID,
+          "Static member %s with instance id %s was fenced by member %s."
+              .formatted(memberId, instanceId, member.id()));
+    }
+    return member;
+  }
+
+  /** Checks whether a new or returning member finds room in the group. */
+  public void checkRoom(String memberId, int sizeMax) {
+    if (state.size() >= sizeMax && state.find(memberId) == null) {
+      throw new WireException(
+          ErrorCode.GROUP_MAX_SIZE_REACHED,
+          "The %s group has reached its maximum capacity of %d members."
+              .formatted(type().text(), sizeMax));
+    }
+  }
+
+  /**
+   * The same for a member that may be static: it can replace a member that has left for a while.
+   */
+  public void checkRoom(String memberId, @Nullable String instanceId, int sizeMax) {
+    M holder = instanceId == null ? null : state.findInstance(instanceId);
+    if (holder == null) {
+      checkRoom(memberId, sizeMax);
+    } else if (!holder.id().equals(memberId)
+        && !holder.isClassic()
+        && holder.epoch() != ModernHeartbeat.LEAVE_STATIC_EPOCH) {
+      throw new WireException(
+          ErrorCode.UNRELEASED_INSTANCE_ID,
+          "Static member %s with instance id %s cannot join the group because the instance id is owned by %s member."
+              .formatted(memberId, instanceId, holder.id()));
+    }
+  }
+
+  /**
+   * The member whose data a request builds on: a static member takes over those of its instance.
+   */
+  public @Nullable M predecessor(String memberId, @Nullable String instanceId) {
+    M holder = instanceId == null ? null : state.findInstance(instanceId);
+    return holder != null ? holder : state.find(memberId);
+  }
+
+  /** Checks whether the group has room for the data of a member, in place of what it had before. */
+  public void checkRoom(MemberMetadata next) {
+    M before = predecessor(next.memberId(), next.instanceId());
+    if (before != null && next.equals(before.metadata())) {
+      return;
+    }
+    long growth = next.heapBytes() - (before == null ? 0 : before.heapBytes());
+    if (growth > 0 && state.all().heapBytes() + growth > HEAP_BYTES_MAX) {
+      throw new WireException(
+          ErrorCode.GROUP_MAX_SIZE_REACHED,
+          "The members of the %s group would need more than %d MB for their subscriptions and other metadata."
+              .formatted(type().text(), HEAP_BYTES_MAX >> 20));
+    }
+  }
+
+  /**
+   * Checks the epoch in a heartbeat. The previous one is valid if the response with the newer one
+   * may have been lost.
+   *
+   * @param ownsNothingElse whether the member reports only what it was assigned
+   */
+  public void checkEpoch(M member, int epoch, boolean ownsNothingElse) {
+    boolean isPrevious = epoch == member.previousEpoch() && epoch < member.epoch();
+    if (epoch != member.epoch() && !(isPrevious && ownsNothingElse)) {
+      throw new WireException(
+          ErrorCode.FENCED_MEMBER_EPOCH,
+          "The %s group member has a %s member epoch (%d) than the one known by the group coordinator (%d). The member must abandon all its partitions and rejoin."
+              .formatted(
+                  type().text(),
+                  epoch > member.epoch() ? "greater" : "smaller",
+                  epoch,
+                  member.epoch()));
+    }
+  }
+
+  /**
+   * Appends tombstones for records of the group, or of one part of it.
+   *
+   * @param part a member or regular expression; null for records of the whole group
+   */
+  public void removeRecords(
+      @Nullable String part, StateMachineOutput<GroupEvent> output, RecordType... types) {
+    for (RecordType record : types) {
+      output.append(new RecordRemoved(groupId, record, part));
+    }
+  }
+}

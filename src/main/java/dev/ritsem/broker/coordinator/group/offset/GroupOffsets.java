@@ -1,0 +1,344 @@
+package dev.ritsem.broker.coordinator.group.offset;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
+import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.TopicOffsets;
+import dev.ritsem.broker.coordinator.group.offset.OffsetsState.Entry;
+import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.record.OffsetEvent;
+import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
+import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetRemoved;
+import dev.ritsem.broker.coordinator.group.type.CommitValidator;
+import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The committed offsets of one group. The logged state is an immutable value that {@link #replay}
+ * and {@link #transactionEnded} replace. {@link OffsetExpiry} removes expired offsets.
+ */
+public final class GroupOffsets {
+  private final String groupId;
+  private final OffsetSettings settings;
+  private OffsetsState state = OffsetsState.EMPTY;
+
+  /** Whether the state has a commit whose append has an unknown result; not logged. */
+  private boolean inDoubt;
+
+  /** Tells an append that was refused, and so rolled back, from one with an unknown result. */
+  private int rollBacks;
+
+  public GroupOffsets(String groupId, OffsetSettings settings) {
+    this.groupId = groupId;
+    this.settings = settings;
+  }
+
+  /** Whether there are no offsets, committed or in open transactions. */
+  public boolean isEmpty() {
+    return state.isEmpty();
+  }
+
+  /** The committed offset of each partition. */
+  public SortedMap<TopicPartition, Long> committedOffsets() {
+    SortedMap<TopicPartition, Long> committed = new TreeMap<>();
+    for (Entry entry : state.committed().values()) {
+      committed.put(entry.partition(), entry.offset().offset());
+    }
+    return committed;
+  }
+
+  /**
+   * Commits offsets.
+   *
+   * @throws dev.ritsem.base.WireException if the validator rejects the commit; nothing is committed
+   *     then
+   */
+  public void commit(
+      CommitOffsets request,
+      CommitValidator validator,
+      long nowMs,
+      StateMachineOutput<GroupEvent> output) {
+    List<ErrorCode> errors = checked(request, validator, nowMs, output);
+    long expireTimestampMs =
+        request.retentionMs() < 0
+            ? CommittedOffset.BY_RETENTION
+            : Clock.later(nowMs, request.retentionMs());
+    for (int i = 0; i < errors.size(); i++) {
+      if (errors.get(i) == ErrorCode.NONE) {
+        append(request, request.partitions().get(i), nowMs, expireTimestampMs, output);
+      }
+    }
+    boolean takesEffect = !request.producer().isPresent() && errors.contains(ErrorCode.NONE);
+    if (takesEffect && inDoubt) {
+      output.answer(new Confirmation(), true);
+    }
+    int rollBacksBefore = rollBacks;
+    output.answer(
+        request.reply(),
+        errors,
+        failure -> {
+          inDoubt |= takesEffect && rollBacks == rollBacksBefore;
+          return Collections.nCopies(request.partitions().size(), failure);
+        });
+  }
+
+  /** One error per partition; all are checked before anything is appended. */
+  private List<ErrorCode> checked(
+      CommitOffsets request,
+      CommitValidator validator,
+      long nowMs,
+      StateMachineOutput<GroupEvent> output) {
+    try {
+      PartitionCommitValidator partitionValidator =
+          validator.checkCommit(request.committer(), nowMs, output);
+      return request.partitions().stream()
+          .map(partition -> check(partition, partitionValidator))
+          .toList();
+    } catch (WireException e) {
+      CommitterIdentity committer = request.committer();
+      if (committer.transactional()
+          && !committer.knowsEpochs()
+          && e.error() == ErrorCode.STALE_MEMBER_EPOCH) {
+        // Requests of these producers have only generations, also for members with an epoch
+        // (KIP-447).
+        throw new WireException(ErrorCode.ILLEGAL_GENERATION, Objects.toString(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  private ErrorCode check(CommitOffsets.Partition partition, PartitionCommitValidator validator) {
+    if (partition.metadata().length() > settings.metadataMaxLength()) {
+      return ErrorCode.OFFSET_METADATA_TOO_LARGE;
+    }
+    validator.check(partition.topic(), partition.topicId(), partition.partition());
+    return ErrorCode.NONE;
+  }
+
+  private void append(
+      CommitOffsets request,
+      CommitOffsets.Partition partition,
+      long nowMs,
+      long expireTimestampMs,
+      StateMachineOutput<GroupEvent> output) {
+    OffsetCommitted event =
+        new OffsetCommitted(
+            groupId,
+            partition.topic(),
+            partition.partition(),
+            new CommittedOffset(
+                partition.offset(),
+                partition.leaderEpoch(),
+                partition.metadata(),
+                nowMs,
+                expireTimestampMs,
+                partition.topicId()));
+    if (request.producer().isPresent()) {
+      output.appendTransactional(
+          request.producer().producerId(),
+          request.producer().producerEpoch(),
+          request.guard(),
+          event);
+    } else {
+      output.append(event);
+    }
+  }
+
+  /**
+   * Responds with the committed offsets, once they are all replicated.
+   *
+   * @throws dev.ritsem.base.WireException if the validator rejects the fetch
+   */
+  public void fetch(
+      FetchOffsets request, CommitValidator validator, StateMachineOutput<GroupEvent> output) {
+    validator.checkFetch(request.memberId(), request.memberEpoch());
+    if (inDoubt) {
+      confirm(output);
+    }
+    List<FetchOffsets.Topic> topics = request.topics();
+    output.answer(
+        request.reply(),
+        topics == null ? fetchAll(request.requireStable()) : fetch(topics, request));
+  }
+
+  /**
+   * Appends an offset again, so that the response waits for all earlier records. It must be one
+   * without an open transaction, which the new record would override.
+   */
+  private void confirm(StateMachineOutput<GroupEvent> output) {
+    Collection<Entry> committed = state.committed().values();
+    if (committed.isEmpty()) {
+      return;
+    }
+    Entry entry =
+        committed.stream()
+            .filter(one -> !state.isOpen(one.partition()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new WireException(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "The last commit is not replicated yet"));
+    output.append(
+        new OffsetCommitted(
+            groupId, entry.partition().topic(), entry.partition().partition(), entry.offset()));
+    output.answer(new Confirmation(), true);
+  }
+
+  /** Records are committed in order, so a committed append settles all earlier ones. */
+  private final class Confirmation implements ResponseCallback<Boolean> {
+    @Override
+    public void send(Boolean committed) {
+      inDoubt = false;
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      // The doubt remains.
+    }
+  }
+
+  private List<TopicOffsets> fetch(List<FetchOffsets.Topic> topics, FetchOffsets request) {
+    List<TopicOffsets> answer = new ArrayList<>(topics.size());
+    for (FetchOffsets.Topic topic : topics) {
+      List<PartitionOffset> offsets = new ArrayList<>(topic.partitions().size());
+      for (int number : topic.partitions()) {
+        if (number < 0) {
+          offsets.add(PartitionOffset.none(number, ErrorCode.NONE));
+          continue;
+        }
+        Entry entry = state.committed().get(new TopicPartition(topic.name(), number));
+        boolean counts = entry != null && hasTopicId(entry, topic.topicId());
+        offsets.add(fetched(topic.name(), number, counts ? entry : null, request.requireStable()));
+      }
+      answer.add(new TopicOffsets(topic.name(), topic.topicId(), offsets));
+    }
+    return answer;
+  }
+
+  private List<TopicOffsets> fetchAll(boolean requireStable) {
+    List<TopicOffsets> answer = new ArrayList<>();
+    List<PartitionOffset> ofTopic = new ArrayList<>();
+    Entry last = null;
+    for (Entry entry : state.committed().values()) {
+      String topic = entry.partition().topic();
+      if (last != null && !last.partition().topic().equals(topic)) {
+        answer.add(new TopicOffsets(last.partition().topic(), last.offset().topicId(), ofTopic));
+        ofTopic = new ArrayList<>();
+      }
+      ofTopic.add(fetched(topic, entry.partition().partition(), entry, requireStable));
+      last = entry;
+    }
+    if (last != null) {
+      answer.add(new TopicOffsets(last.partition().topic(), last.offset().topicId(), ofTopic));
+    }
+    return answer;
+  }
+
+  private PartitionOffset fetched(
+      String topic, int number, @Nullable Entry entry, boolean requireStable) {
+    if (requireStable && state.isOpen(new TopicPartition(topic, number))) {
+      return PartitionOffset.none(number, ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    }
+    if (entry == null) {
+      return PartitionOffset.none(number, ErrorCode.NONE);
+    }
+    CommittedOffset offset = entry.offset();
+    return new PartitionOffset(
+        number, offset.offset(), offset.leaderEpoch(), offset.metadata(), ErrorCode.NONE);
+  }
+
+  /** Whether an offset was committed for this topic id, as far as both are known. */
+  private static boolean hasTopicId(Entry entry, TopicId topicId) {
+    TopicId committed = entry.offset().topicId();
+    return committed.equals(TopicId.ZERO)
+        || topicId.equals(TopicId.ZERO)
+        || committed.equals(topicId);
+  }
+
+  /**
+   * Deletes some offsets.
+   *
+   * @throws dev.ritsem.base.WireException if the validator rejects the deletion
+   */
+  public void delete(
+      DeleteOffsets request, CommitValidator validator, StateMachineOutput<GroupEvent> output) {
+    validator.checkDeleteOffsets();
+    List<ErrorCode> errors = new ArrayList<>(request.partitions().size());
+    for (TopicPartition partition : request.partitions()) {
+      if (validator.isSubscribedTo(partition.topic())) {
+        errors.add(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
+      } else {
+        remove(partition, output);
+        errors.add(ErrorCode.NONE);
+      }
+    }
+    output.answer(
+        request.reply(),
+        errors,
+        failure -> Collections.nCopies(request.partitions().size(), failure));
+  }
+
+  /** Removes all offsets, including those of open transactions, because the group is deleted. */
+  public void removeAll(StateMachineOutput<GroupEvent> output) {
+    OffsetsState before = state;
+    before.committed().values().forEach(entry -> remove(entry.partition(), output));
+    before
+        .open()
+        .values()
+        .forEach(
+            transaction ->
+                transaction.offsets().values().forEach(entry -> remove(entry.partition(), output)));
+  }
+
+  /** Appends a tombstone if the partition has an offset. */
+  void remove(TopicPartition partition, StateMachineOutput<GroupEvent> output) {
+    if (state.committed().get(partition) != null || state.isOpen(partition)) {
+      output.append(new OffsetRemoved(groupId, partition.topic(), partition.partition()));
+    }
+  }
+
+  OffsetsState state() {
+    return state;
+  }
+
+  /**
+   * Applies an event to the logged state.
+   *
+   * @param producerId {@link dev.ritsem.broker.coordinator.CoordinatorStateMachine#NO_PRODUCER}, or
+   *     the producer of the event's transaction
+   */
+  public void replay(OffsetEvent event, long producerId) {
+    state = state.after(event, producerId);
+  }
+
+  /** A producer's transaction ended: its offsets take effect or are dropped. */
+  public void transactionEnded(long producerId, boolean committed) {
+    state = state.afterTransaction(producerId, committed);
+  }
+
+  /** The logged state, an immutable value. */
+  public Object savepoint() {
+    return state;
+  }
+
+  /** Restores the logged state of the savepoint. */
+  public void rollBack(Object savepoint) {
+    state = (OffsetsState) savepoint;
+    rollBacks++;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.ritsem.broker.coordinator.group.offset;
+
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.offset.OffsetsState.Entry;
+import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.type.CommitValidator;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The expiry of a group's offsets: removes those whose retention is over (KIP-211) and those of
+ * deleted topics. Offsets in use are kept: of topics that a member subscribes to, and of partitions
+ * in an open transaction.
+ *
+ * <p>A topic counts as deleted if it was in an earlier metadata image and is not in the newest. A
+ * topic that never was in an image may just be new, because this broker's metadata can be older
+ * than the commit. If the offset has a topic id, the topic counts as deleted when it is still
+ * unknown after a whole check interval: it was deleted while another broker was the coordinator.
+ */
+public final class OffsetExpiry {
+  /** Maximum number of removals in one batch of the log. */
+  static final int REMOVALS_AT_ONCE = 1_000;
+
+  private final GroupOffsets offsets;
+  private final OffsetSettings settings;
+  private final Deque<Entry> ofDeletedTopics = new ArrayDeque<>();
+  private @Nullable TopicsImage topics;
+  private boolean hasMembers;
+
+  /** When this coordinator last saw members. Only the records of classic groups have that time. */
+  private long membersSeenMs = Long.MIN_VALUE;
+
+  public OffsetExpiry(GroupOffsets offsets, OffsetSettings settings) {
+    this.offsets = offsets;
+    this.settings = settings;
+  }
+
+  /** Notes whether the group has members: the retention begins when the last one has left. */
+  public void membersAre(boolean present, long nowMs) {
+    hasMembers = present;
+    if (present) {
+      membersSeenMs = nowMs;
+    }
+  }
+
+  /**
+   * Removes expired offsets.
+   *
+   * @return false if there are more to remove
+   */
+  public boolean removeExpired(
+      CommitValidator validator, long nowMs, StateMachineOutput<GroupEvent> output) {
+    int removed = 0;
+    for (Entry entry : offsets.state().committed().values()) {
+      if (isExpired(entry, validator, nowMs)) {
+        if (removed == REMOVALS_AT_ONCE) {
+          return false;
+        }
+        offsets.remove(entry.partition(), output);
+        removed++;
+      }
+    }
+    return true;
+  }
+
+  private boolean isExpired(Entry entry, CommitValidator validator, long nowMs) {
+    if (isLongUnknown(entry, nowMs)) {
+      return true;
+    }
+    return isRetentionOver(entry.offset(), validator, nowMs)
+        && !validator.isSubscribedTo(entry.partition().topic())
+        && !offsets.state().isOpen(entry.partition());
+  }
+
+  private boolean isRetentionOver(CommittedOffset offset, CommitValidator validator, long nowMs) {
+    long fromMs = validator.retainedFromMs(offset.commitTimestampMs());
+    if (fromMs == CommitValidator.NOT_YET) {
+      return false;
+    }
+    return offset.hasExpireTimestamp()
+        ? nowMs >= offset.expireTimestampMs()
+        : nowMs - (hasMembers ? fromMs : Math.max(fromMs, membersSeenMs)) >= settings.retentionMs();
+  }
+
+  private boolean isLongUnknown(Entry entry, long nowMs) {
+    TopicId topicId = entry.offset().topicId();
+    return topics != null
+        && !topicId.equals(TopicId.ZERO)
+        && topics.find(topicId) == null
+        && nowMs - entry.offset().commitTimestampMs() >= settings.retentionCheckIntervalMs();
+  }
+
+  /**
+   * Records the offsets of deleted topics for {@link #removeOfDeletedTopics}.
+   *
+   * @return whether there are any
+   */
+  public boolean topicsChanged(TopicsImage next) {
+    TopicsImage before = topics;
+    topics = next;
+    if (before != null) {
+      OffsetsState state = offsets.state();
+      note(state.committed().values(), before, next);
+      state.open().values().forEach(it -> note(it.offsets().values(), before, next));
+    }
+    return !ofDeletedTopics.isEmpty();
+  }
+
+  /** Entries are ordered by topic, so each topic is looked up once. */
+  private void note(Collection<Entry> entries, TopicsImage before, TopicsImage next) {
+    Entry last = null;
+    boolean deleted = false;
+    for (Entry entry : entries) {
+      if (last == null || !isOfSameTopic(entry, last)) {
+        deleted = isDeleted(entry, before, next);
+      }
+      if (deleted) {
+        ofDeletedTopics.add(entry);
+      }
+      last = entry;
+    }
+  }
+
+  private static boolean isOfSameTopic(Entry entry, Entry other) {
+    return entry.partition().topic().equals(other.partition().topic())
+        && entry.offset().topicId().equals(other.offset().topicId());
+  }
+
+  private static boolean isDeleted(Entry entry, TopicsImage before, TopicsImage next) {
+    TopicId topicId = entry.offset().topicId();
+    if (topicId.equals(TopicId.ZERO)) {
+      TopicImage was = before.find(entry.partition().topic());
+      if (was == null) {
+        return false;
+      }
+      topicId = was.id();
+    }
+    return before.find(topicId) != null && next.find(topicId) == null;
+  }
+
+  /**
+   * Removes a limited number of offsets of deleted topics.
+   *
+   * @return whether there are more to remove
+   */
+  public boolean removeOfDeletedTopics(StateMachineOutput<GroupEvent> output) {
+    for (int i = 0; i < REMOVALS_AT_ONCE && !ofDeletedTopics.isEmpty(); i++) {
+      Entry noted = ofDeletedTopics.remove();
+      // The topic may have been created again, with a newer offset.
+      if (offsets.state().contains(noted)) {
+        offsets.remove(noted.partition(), output);
+      }
+    }
+    return !ofDeletedTopics.isEmpty();
+  }
+}

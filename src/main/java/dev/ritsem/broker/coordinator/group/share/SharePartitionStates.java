@@ -1,0 +1,222 @@
+package dev.ritsem.broker.coordinator.group.share;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.ShareGroupStatePartitionMetadata;
+import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ResetShareState;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions of a share group whose delivery state the share coordinator has. State is created
+ * in two steps: the group's record names the partition as initializing, then the state is created,
+ * then the partition counts as initialized. So no state is forgotten when the group is deleted.
+ */
+final class SharePartitionStates {
+  /** After this time an attempt to create state counts as lost. */
+  private static final long ATTEMPT_MS = 30_000;
+
+  private final ShareGroupCore core;
+
+  /** Attempts of this coordinator by topic; the time of the newest. */
+  private final Map<TopicId, Long> attempts = new HashMap<>();
+
+  SharePartitionStates(ShareGroupCore core) {
+    this.core = core;
+  }
+
+  void forgetAttempts() {
+    attempts.clear();
+  }
+
+  /** Finds subscribed partitions without state and marks them; null if there are none. */
+  @Nullable ShareStateChange begin(long nowMs, StateMachineOutput<GroupEvent> output) {
+    Map<TopicId, TopicPartitions> missing = new HashMap<>();
+    for (TopicImage topic : core.subscribed()) {
+      SortedSet<Integer> without = new TreeSet<>();
+      for (int partition = 0; partition < topic.partitions().size(); partition++) {
+        without.add(partition);
+      }
+      without.removeAll(of(core.state().initialized(), topic.id()));
+      Long attempt = attempts.get(topic.id());
+      if (attempt != null && nowMs - attempt < ATTEMPT_MS) {
+        without.removeAll(of(core.state().initializing(), topic.id()));
+      }
+      if (!without.isEmpty()) {
+        attempts.put(topic.id(), nowMs);
+        missing.put(topic.id(), new TopicPartitions(topic.name(), without));
+      }
+    }
+    if (missing.isEmpty()) {
+      return null;
+    }
+    Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
+    missing.forEach((id, topic) -> add(initializing, id, topic.topic(), topic.partitions()));
+    if (!initializing.equals(core.state().initializing())) {
+      write(initializing, core.state().initialized(), core.state().deleting(), output);
+    }
+    return new ShareStateChange(core.state().epoch(), missing);
+  }
+
+  void initialized(ShareStateInitialized request, StateMachineOutput<GroupEvent> output) {
+    Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
+    Map<TopicId, TopicPartitions> initialized = new HashMap<>(core.state().initialized());
+    boolean isNew = false;
+    for (Map.Entry<TopicId, Set<Integer>> topic : request.initialized().entrySet()) {
+      // Otherwise the topic or the group was deleted meanwhile.
+      TopicPartitions expected = initializing.get(topic.getKey());
+      if (expected != null) {
+        Set<Integer> partitions = new HashSet<>(topic.getValue());
+        partitions.retainAll(expected.partitions());
+        add(initialized, topic.getKey(), expected.topic(), partitions);
+        remove(initializing, topic.getKey(), partitions);
+        isNew |= !partitions.isEmpty();
+      }
+    }
+    for (Map.Entry<TopicId, Set<Integer>> topic : request.failed().entrySet()) {
+      remove(initializing, topic.getKey(), topic.getValue());
+      attempts.remove(topic.getKey());
+    }
+    if (!initializing.equals(core.state().initializing())) {
+      write(initializing, initialized, core.state().deleting(), output);
+      if (isNew && core.state().assignmentEpoch() == core.state().epoch()) {
+        core.raiseEpoch(output);
+      }
+    }
+    output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
+  }
+
+  /**
+   * A new epoch, so that the state refuses late writes of a leader. Partitions with state stay
+   * initialized: after a reset that failed, {@link #begin} would replace their state.
+   */
+  void reset(ResetShareState request, long nowMs, StateMachineOutput<GroupEvent> output) {
+    core.raiseEpoch(output);
+    Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
+    request
+        .partitions()
+        .forEach(
+            (id, topic) -> {
+              attempts.put(id, nowMs);
+              add(initializing, id, topic.topic(), topic.partitions());
+              remove(initializing, id, of(core.state().initialized(), id));
+            });
+    write(initializing, core.state().initialized(), core.state().deleting(), output);
+    output.answer(
+        request.reply(), new ShareStateChange(core.state().epoch(), request.partitions()));
+  }
+
+  void delete(DeleteShareStates request, StateMachineOutput<GroupEvent> output) {
+    Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
+    Map<TopicId, TopicPartitions> initialized = new HashMap<>(core.state().initialized());
+    Map<TopicId, String> deleting = new HashMap<>(core.state().deleting());
+    Map<TopicId, TopicPartitions> deleted = new HashMap<>();
+    for (Map<TopicId, TopicPartitions> from : List.of(initialized, initializing)) {
+      from.forEach(
+          (id, topic) -> {
+            if (request.topics() == null || request.topics().contains(id)) {
+              add(deleted, id, topic.topic(), topic.partitions());
+              deleting.put(id, topic.topic());
+            }
+          });
+    }
+    // A deletion that was interrupted is repeated: how many partitions had state is not known.
+    for (Map.Entry<TopicId, String> topic : core.state().deleting().entrySet()) {
+      TopicImage known = core.topics().find(topic.getKey());
+      if (known != null
+          && (request.topics() == null || request.topics().contains(topic.getKey()))) {
+        SortedSet<Integer> all = new TreeSet<>();
+        for (int partition = 0; partition < known.partitions().size(); partition++) {
+          all.add(partition);
+        }
+        add(deleted, topic.getKey(), topic.getValue(), all);
+      }
+    }
+    deleted.keySet().forEach(initialized::remove);
+    deleted.keySet().forEach(initializing::remove);
+    if (!deleted.isEmpty()) {
+      write(initializing, initialized, deleting, output);
+    }
+    output.answer(request.reply(), deleted);
+  }
+
+  void deleted(ShareStateDeleted request, StateMachineOutput<GroupEvent> output) {
+    Map<TopicId, String> deleting = new HashMap<>(core.state().deleting());
+    if (deleting.keySet().removeAll(request.topics())) {
+      write(core.state().initializing(), core.state().initialized(), deleting, output);
+    }
+    output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
+  }
+
+  /** Forgets deleted topics, but not those that this broker does not know yet. */
+  void topicsChanged(ClusterImage image, StateMachineOutput<GroupEvent> output) {
+    TopicsImage before = core.topics();
+    core.imageIs(image);
+    Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
+    Map<TopicId, TopicPartitions> initialized = new HashMap<>(core.state().initialized());
+    Map<TopicId, String> deleting = new HashMap<>(core.state().deleting());
+    boolean changed = false;
+    for (Map<TopicId, ?> topics : List.of(initializing, initialized, deleting)) {
+      changed |=
+          topics.keySet().removeIf(id -> before.find(id) != null && core.topics().find(id) == null);
+    }
+    if (changed) {
+      write(initializing, initialized, deleting, output);
+    }
+  }
+
+  private void write(
+      Map<TopicId, TopicPartitions> initializing,
+      Map<TopicId, TopicPartitions> initialized,
+      Map<TopicId, String> deleting,
+      StateMachineOutput<GroupEvent> output) {
+    output.append(
+        new ShareGroupStatePartitionMetadata(core.groupId(), initializing, initialized, deleting));
+  }
+
+  private static Set<Integer> of(Map<TopicId, TopicPartitions> topics, TopicId id) {
+    TopicPartitions topic = topics.get(id);
+    return topic == null ? Set.of() : topic.partitions();
+  }
+
+  private static void add(
+      Map<TopicId, TopicPartitions> to, TopicId id, String name, Collection<Integer> partitions) {
+    if (!partitions.isEmpty()) {
+      SortedSet<Integer> all = new TreeSet<>(of(to, id));
+      all.addAll(partitions);
+      to.put(id, new TopicPartitions(name, Collections.unmodifiableSortedSet(all)));
+    }
+  }
+
+  private static void remove(
+      Map<TopicId, TopicPartitions> from, TopicId id, Collection<Integer> partitions) {
+    TopicPartitions topic = from.get(id);
+    if (topic != null) {
+      SortedSet<Integer> rest = new TreeSet<>(topic.partitions());
+      rest.removeAll(partitions);
+      if (rest.isEmpty()) {
+        from.remove(id);
+      } else {
+        from.put(id, new TopicPartitions(topic.topic(), Collections.unmodifiableSortedSet(rest)));
+      }
+    }
+  }
+}

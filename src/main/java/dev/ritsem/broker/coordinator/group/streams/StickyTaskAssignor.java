@@ -1,0 +1,301 @@
+package dev.ritsem.broker.coordinator.group.streams;
+
+import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
+import dev.ritsem.broker.coordinator.group.record.TaskId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * Assigns the tasks of a streams group, with few movements. The counterpart of Kafka's assignor
+ * with the same name.
+ *
+ * <ul>
+ *   <li>The numbers of active tasks of two members differ by at most one, and members keep the
+ *       tasks that they have as far as this allows.
+ *   <li>A stateful task moves to a process that has a copy of its state, if there is one with room.
+ *   <li>The copies of a task are in different processes, and in different racks where the client
+ *       tags allow it.
+ * </ul>
+ *
+ * The result depends only on the input, not on the order of members.
+ */
+final class StickyTaskAssignor {
+  static final String NAME = "sticky";
+
+  private final TaskAssignmentInput input;
+  private final List<Slot> slots = new ArrayList<>();
+  private final SortedMap<String, Instance> processes = new TreeMap<>();
+
+  /** The tasks that were restored to move. */
+  private final Set<TaskId> warmups = new HashSet<>();
+
+  /** Active tasks that each member has at least. */
+  private final int share;
+
+  /** How many more members may have one task more than the others. */
+  private int extras;
+
+  /** A member and its new tasks. */
+  private static final class Slot {
+    final TaskAssignmentInput.Member member;
+    final Instance process;
+    final Set<TaskId> active = new TreeSet<>();
+    final Set<TaskId> standby = new TreeSet<>();
+
+    /** The number of active tasks by subtopology. */
+    final Map<String, Integer> kinds = new HashMap<>();
+
+    Slot(TaskAssignmentInput.Member member, Instance process) {
+      this.member = member;
+      this.process = process;
+    }
+
+    int load() {
+      return active.size() + standby.size();
+    }
+
+    void addActive(TaskId task) {
+      active.add(task);
+      kinds.merge(task.subtopologyId(), 1, Integer::sum);
+    }
+
+    void removeActive(TaskId task) {
+      active.remove(task);
+      kinds.merge(task.subtopologyId(), -1, Integer::sum);
+    }
+
+    /** How many active tasks it has of the same subtopology. */
+    int likeIt(TaskId task) {
+      return kinds.getOrDefault(task.subtopologyId(), 0);
+    }
+  }
+
+  /** An application instance, whose members share one state directory. */
+  private static final class Instance {
+    final List<Slot> slots = new ArrayList<>();
+    final Set<TaskId> before = new HashSet<>();
+    final Set<TaskId> copies = new HashSet<>();
+    int standbys;
+
+    Map<String, String> tags() {
+      return slots.get(0).member.clientTags();
+    }
+  }
+
+  private StickyTaskAssignor(TaskAssignmentInput input) {
+    this.input = input;
+    for (TaskAssignmentInput.Member member :
+        input.members().stream()
+            .sorted(Comparator.comparing(TaskAssignmentInput.Member::id))
+            .toList()) {
+      Instance process = processes.computeIfAbsent(member.processId(), id -> new Instance());
+      Slot slot = new Slot(member, process);
+      process.slots.add(slot);
+      member.previous().all().forEach(process.before::add);
+      warmups.addAll(member.previous().warmup());
+      slots.add(slot);
+    }
+    int tasks = input.tasks().values().stream().mapToInt(Integer::intValue).sum();
+    this.share = tasks / Math.max(1, slots.size());
+    this.extras = tasks % Math.max(1, slots.size());
+  }
+
+  /** The tasks of each member, by member id. */
+  static Map<String, AssignedTasks> assign(TaskAssignmentInput input) {
+    return input.members().isEmpty()
+        ? Map.of()
+        : WarmupTasks.delayMoves(input, new StickyTaskAssignor(input).assign());
+  }
+
+  private Map<String, AssignedTasks> assign() {
+    List<TaskId> tasks = input.taskIds();
+    Set<TaskId> open = new HashSet<>(tasks);
+    slots.forEach(slot -> keepActive(slot, open));
+    // stateful tasks choose first, because only they care where they run
+    tasks.stream()
+        .filter(open::contains)
+        .sorted(Comparator.comparing(task -> !input.isStateful(task)))
+        .forEach(this::placeActive);
+    placeStandbys(tasks.stream().filter(input::isStateful).toList());
+    Map<String, AssignedTasks> assignment = new HashMap<>();
+    for (Slot slot : slots) {
+      assignment.put(slot.member.id(), AssignedTasks.of(slot.active, slot.standby, Set.of()));
+    }
+    return assignment;
+  }
+
+  /** Keeps the member's active tasks, except for those that others should have. */
+  private void keepActive(Slot slot, Set<TaskId> open) {
+    for (TaskId task : slot.member.previous().active()) {
+      if (open.contains(task)) {
+        slot.addActive(task);
+      }
+    }
+    int most = share;
+    if (slot.active.size() > share && extras > 0) {
+      extras--;
+      most++;
+    }
+    while (slot.active.size() > most) {
+      slot.removeActive(mostFrequent(slot));
+    }
+    open.removeAll(slot.active);
+    slot.process.copies.addAll(slot.active);
+  }
+
+  /**
+   * A task that another member restores already, else one of the subtopology of which the member
+   * has most, so that the kinds stay mixed.
+   */
+  private TaskId mostFrequent(Slot slot) {
+    return slot.active.stream()
+        .max(
+            Comparator.<TaskId, Boolean>comparing(warmups::contains)
+                .thenComparingInt(slot::likeIt)
+                .thenComparing(Comparator.naturalOrder()))
+        .orElseThrow();
+  }
+
+  private void placeActive(TaskId task) {
+    boolean stateful = input.isStateful(task);
+    Slot best =
+        slots.stream()
+            .filter(slot -> slot.active.size() < share + (extras > 0 ? 1 : 0))
+            .min(
+                Comparator.<Slot, Boolean>comparing(
+                        slot -> !(stateful && slot.process.before.contains(task)))
+                    .thenComparingInt(slot -> slot.active.size())
+                    .thenComparingInt(slot -> slot.likeIt(task))
+                    .thenComparingInt(
+                        slot -> slot.process.copies.size() / slot.process.slots.size()))
+            .orElseThrow();
+    if (best.active.size() == share) {
+      extras--;
+    }
+    best.addActive(task);
+    best.process.copies.add(task);
+  }
+
+  private void placeStandbys(List<TaskId> tasks) {
+    int replicas = Math.min(input.standbyReplicas(), processes.size() - 1);
+    int perSlot = divideUp(tasks.size() * replicas, slots.size());
+    for (int replica = 0; replica < replicas; replica++) {
+      for (TaskId task : tasks) {
+        placeStandby(task, perSlot);
+      }
+    }
+    Placement now = new Placement(slot -> slot.standby, perSlot);
+    Placement before = new Placement(slot -> slot.member.previous().standby(), perSlot);
+    if (before.isWhole(tasks, replicas) && before.compareTo(now) <= 0) {
+      for (Slot slot : slots) {
+        slot.standby.clear();
+        slot.standby.addAll(slot.member.previous().standby());
+      }
+    }
+  }
+
+  /** A placement of all standby tasks, to compare the previous one with a new one. */
+  private final class Placement implements Comparable<Placement> {
+    private final Map<TaskId, List<Instance>> holders = new TreeMap<>();
+    private int overload;
+
+    Placement(Function<Slot, Set<TaskId>> standbys, int perSlot) {
+      for (Instance process : processes.values()) {
+        int standbysOfProcess = 0;
+        for (Slot slot : process.slots) {
+          slot.active.forEach(task -> hold(task, process));
+          standbys.apply(slot).forEach(task -> hold(task, process));
+          standbysOfProcess += standbys.apply(slot).size();
+        }
+        overload = Math.max(overload, standbysOfProcess - perSlot * process.slots.size());
+      }
+    }
+
+    private void hold(TaskId task, Instance process) {
+      holders.computeIfAbsent(task, id -> new ArrayList<>()).add(process);
+    }
+
+    /** Whether each of these tasks, and no other one, has its copies in different processes. */
+    boolean isWhole(Collection<TaskId> tasks, int replicas) {
+      Set<TaskId> replicated = new HashSet<>(tasks);
+      return holders.entrySet().stream()
+          .allMatch(
+              task ->
+                  task.getValue().size() == (replicated.contains(task.getKey()) ? 1 + replicas : 1)
+                      && new HashSet<>(task.getValue()).size() == task.getValue().size());
+    }
+
+    /** In how many tags copies of one task are alike. */
+    private int sharedTags() {
+      int shared = 0;
+      for (List<Instance> copies : holders.values()) {
+        for (int i = 1; i < copies.size(); i++) {
+          shared += StickyTaskAssignor.this.sharedTags(copies.get(i), copies.subList(0, i));
+        }
+      }
+      return shared;
+    }
+
+    /** The better one first: with copies in more racks, then with more even processes. */
+    @Override
+    public int compareTo(Placement other) {
+      int racks = Integer.compare(sharedTags(), other.sharedTags());
+      return racks == 0 ? Integer.compare(overload, other.overload) : racks;
+    }
+  }
+
+  private void placeStandby(TaskId task, int perSlot) {
+    List<Instance> holders =
+        processes.values().stream().filter(process -> process.copies.contains(task)).toList();
+    Instance process =
+        processes.values().stream()
+            .filter(candidate -> !candidate.copies.contains(task))
+            .min(
+                Comparator.<Instance>comparingInt(candidate -> sharedTags(candidate, holders))
+                    .thenComparing(
+                        candidate -> candidate.standbys >= perSlot * candidate.slots.size())
+                    .thenComparing(candidate -> !candidate.before.contains(task))
+                    .thenComparingInt(candidate -> candidate.standbys / candidate.slots.size()))
+            .orElseThrow();
+    Slot slot =
+        process.slots.stream()
+            .min(
+                Comparator.<Slot, Boolean>comparing(
+                        one ->
+                            !(one.member.previous().standby().contains(task)
+                                && one.standby.size() < perSlot))
+                    .thenComparingInt(Slot::load))
+            .orElseThrow();
+    slot.standby.add(task);
+    process.standbys++;
+    process.copies.add(task);
+  }
+
+  /** In how many tags the candidate has the same value as a process with a copy. */
+  private int sharedTags(Instance candidate, Collection<Instance> holders) {
+    ToIntFunction<Instance> shared =
+        holder ->
+            (int)
+                input.rackTags().stream()
+                    .filter(
+                        tag -> Objects.equals(candidate.tags().get(tag), holder.tags().get(tag)))
+                    .count();
+    return holders.stream().mapToInt(shared).sum();
+  }
+
+  private static int divideUp(int amount, int parts) {
+    return (amount + parts - 1) / parts;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.ritsem.broker.coordinator.group.streams;
+
+import dev.ritsem.broker.coordinator.group.record.TaskId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last reports of members about their changelogs: how far they have restored each task. Not
+ * logged: after the coordinator moves, members report again. Clients before Kafka 4.4 report
+ * nothing.
+ */
+public final class TaskPositions {
+  /** What clients report for a changelog of which they do not know the position. */
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
+  /** Of all members together: some 30 MB. */
+  private static final int POSITIONS_MAX = 400_000;
+
+  private final Map<String, Positions> byMember = new HashMap<>();
+
+  /** The number of positions in {@link #byMember}. */
+  private int size;
+
+  /** The changelog positions of a member's tasks, and their ends. */
+  public record Positions(Map<TaskId, Long> offsets, Map<TaskId, Long> endOffsets) {
+    public static final Positions NONE = new Positions(Map.of(), Map.of());
+
+    private int size() {
+      return offsets.size() + endOffsets.size();
+    }
+  }
+
+  /**
+   * Notes a report; null fields are unchanged. Without room, its member counts as one that reports
+   * nothing.
+   */
+  void report(
+      String memberId,
+      @Nullable Map<TaskId, Long> offsets,
+      @Nullable Map<TaskId, Long> endOffsets) {
+    if (offsets != null || endOffsets != null) {
+      Positions before = of(memberId);
+      Positions now =
+          new Positions(
+              Objects.requireNonNullElse(offsets, before.offsets()),
+              Objects.requireNonNullElse(endOffsets, before.endOffsets()));
+      forget(memberId);
+      if (size + now.size() <= POSITIONS_MAX) {
+        byMember.put(memberId, now);
+        size += now.size();
+      }
+    }
+  }
+
+  Map<String, Positions> all() {
+    return Map.copyOf(byMember);
+  }
+
+  Positions of(String memberId) {
+    return byMember.getOrDefault(memberId, Positions.NONE);
+  }
+
+  /** Whether the member reports positions, so that the end of a restoration will be known. */
+  boolean isReportedBy(String memberId) {
+    return byMember.containsKey(memberId);
+  }
+
+  /**
+   * Whether the member has restored a task up to this lag, in records. A client never learns the
+   * end of an empty changelog, so a position without an end counts as restored.
+   */
+  boolean isRestored(String memberId, TaskId task, long lagMax) {
+    Positions positions = of(memberId);
+    Long offset = positions.offsets().get(task);
+    Long end = positions.endOffsets().get(task);
+    return offset != null
+        && offset != UNKNOWN
+        && (end == null || end == UNKNOWN || end - offset <= lagMax);
+  }
+
+  void forget(String memberId) {
+    size -= of(memberId).size();
+    byMember.remove(memberId);
+  }
+}

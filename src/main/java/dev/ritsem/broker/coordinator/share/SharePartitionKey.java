@@ -1,0 +1,54 @@
+package dev.ritsem.broker.coordinator.share;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.WireException;
+
+/** A share partition: what one share group consumes of one partition. */
+public record SharePartitionKey(String groupId, TopicId topicId, int partition) {
+
+  /** The coordinator key, as in Kafka's FindCoordinator requests. */
+  public String text() {
+    return groupId + ":" + topicId + ":" + partition;
+  }
+
+  /**
+   * Parses a coordinator key. The group id may contain colons.
+   *
+   * @throws WireException INVALID_REQUEST
+   */
+  public static SharePartitionKey parse(String text) {
+    int beforePartition = text.lastIndexOf(':');
+    int beforeTopic = text.lastIndexOf(':', beforePartition - 1);
+    if (beforeTopic <= 0) {
+      throw invalid(text);
+    }
+    try {
+      return new SharePartitionKey(
+          text.substring(0, beforeTopic),
+          TopicId.parse(text.substring(beforeTopic + 1, beforePartition)),
+          Integer.parseUnsignedInt(text.substring(beforePartition + 1)));
+    } catch (IllegalArgumentException e) {
+      throw invalid(text);
+    }
+  }
+
+  /** Whether this is a coordinator key. */
+  public static boolean isValid(String text) {
+    try {
+      return parse(text).partition() >= 0;
+    } catch (WireException e) {
+      return false;
+    }
+  }
+
+  private static WireException invalid(String text) {
+    return new WireException(
+        ErrorCode.INVALID_REQUEST, "Invalid share partition key: %s".formatted(text));
+  }
+
+  @Override
+  public String toString() {
+    return text();
+  }
+}

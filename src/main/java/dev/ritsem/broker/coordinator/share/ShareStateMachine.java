@@ -1,0 +1,275 @@
+package dev.ritsem.broker.coordinator.share;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareSnapshot;
+import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareStateRemoved;
+import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareUpdate;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.DeleteShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.DescribeShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.InitializeShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.ReadShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.RewriteShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored state of one share partition. Leaders write changes; after some changes the whole
+ * state is written as a snapshot, so that the records before it can be deleted. Two epochs fence
+ * writers: the state epoch those before a reset, the leader epoch earlier leaders.
+ */
+public final class ShareStateMachine
+    implements CoordinatorStateMachine<ShareStateEvent, ShareStateRequest> {
+  private final SharePartitionKey key;
+  private final int updatesPerSnapshot;
+  private @Nullable Stored stored;
+  private @Nullable TopicsImage topics;
+
+  /**
+   * The logged state.
+   *
+   * @param updates written since the last snapshot
+   */
+  private record Stored(ShareSnapshot snapshot, ShareState state, int updates) {}
+
+  /** The logged state while there is none, because a savepoint is not null. */
+  private static final Object NOTHING = new Object();
+
+  /**
+   * @param updatesPerSnapshot how many changes are written before the next snapshot
+   */
+  public ShareStateMachine(SharePartitionKey key, int updatesPerSnapshot) {
+    this.key = key;
+    this.updatesPerSnapshot = updatesPerSnapshot;
+  }
+
+  @Override
+  public void handle(
+      ShareStateRequest request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    if (request instanceof WriteShareState write) {
+      write(write, nowMs, output);
+    } else if (request instanceof ReadShareState read) {
+      read(read, nowMs, output);
+    } else if (request instanceof DescribeShareState describe) {
+      output.answer(describe.reply(), stored == null ? ShareState.NONE : stored.state());
+    } else if (request instanceof InitializeShareState initialize) {
+      initialize(initialize, nowMs, output);
+    } else if (request instanceof DeleteShareState delete) {
+      if (stored != null) {
+        output.append(new ShareStateRemoved(key));
+      }
+      output.answer(delete.reply(), ErrorCode.NONE, failure -> failure);
+    } else if (request instanceof RewriteShareState rewrite) {
+      if (stored != null) {
+        snapshot(stored.state(), nowMs, output);
+      }
+      output.answer(rewrite.reply(), ErrorCode.NONE, failure -> failure);
+    }
+  }
+
+  private void initialize(
+      InitializeShareState request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    require(request.stateEpoch() >= 0 && request.startOffset() >= ShareState.NO_OFFSET);
+    Stored before = stored;
+    if (before != null && request.stateEpoch() < before.state().stateEpoch()) {
+      throw new WireException(
+          ErrorCode.FENCED_STATE_EPOCH,
+          "The current state epoch is %d.".formatted(before.state().stateEpoch()));
+    }
+    // A repeated request must not undo what a leader has written since.
+    boolean repeated =
+        before != null
+            && request.stateEpoch() == before.state().stateEpoch()
+            && request.startOffset() == ShareState.NO_OFFSET;
+    if (!repeated) {
+      ShareState fresh =
+          new ShareState(
+              request.stateEpoch(),
+              before == null ? 0 : before.state().leaderEpoch(),
+              request.startOffset(),
+              request.startOffset() == ShareState.NO_OFFSET ? ShareState.NO_COUNT : 0,
+              List.of());
+      snapshot(fresh, nowMs, output);
+    }
+    output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
+  }
+
+  private void read(
+      ReadShareState request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    int epoch = request.leaderEpoch();
+    require(epoch >= 0);
+    ShareState state = present().state();
+    checkLeader(epoch, state);
+    if (epoch > state.leaderEpoch()) {
+      change(epoch, ShareState.NO_OFFSET, state.deliveryCompleteCount(), List.of(), nowMs, output);
+    }
+    output.answer(request.reply(), present().state());
+  }
+
+  private void write(
+      WriteShareState request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    require(
+        request.leaderEpoch() >= 0
+            && request.stateEpoch() >= 0
+            && request.startOffset() >= ShareState.NO_OFFSET
+            && request.batches().stream().allMatch(ShareStateMachine::isValid));
+    ShareState state = present().state();
+    checkLeader(request.leaderEpoch(), state);
+    if (request.stateEpoch() < state.stateEpoch()) {
+      throw new WireException(
+          ErrorCode.FENCED_STATE_EPOCH,
+          "The current state epoch is %d.".formatted(state.stateEpoch()));
+    }
+    change(
+        request.leaderEpoch(),
+        request.startOffset(),
+        request.deliveryCompleteCount(),
+        request.batches(),
+        nowMs,
+        output);
+    output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
+  }
+
+  private static boolean isValid(StateBatch batch) {
+    return batch.firstOffset() >= 0
+        && batch.firstOffset() <= batch.lastOffset()
+        && batch.deliveryCount() >= 0;
+  }
+
+  private static void checkLeader(int epoch, ShareState state) {
+    if (epoch < state.leaderEpoch()) {
+      throw new WireException(
+          ErrorCode.FENCED_LEADER_EPOCH,
+          "The current leader epoch is %d.".formatted(state.leaderEpoch()));
+    }
+  }
+
+  private static void require(boolean valid) {
+    if (!valid) {
+      throw new WireException(ErrorCode.INVALID_REQUEST, "Invalid epochs, offsets or counts.");
+    }
+  }
+
+  private Stored present() {
+    Stored present = stored;
+    if (present == null) {
+      throw new WireException(
+          ErrorCode.INVALID_REQUEST, "The share partition %s is not initialized.".formatted(key));
+    }
+    return present;
+  }
+
+  private void change(
+      int leaderEpoch,
+      long startOffset,
+      int completeCount,
+      List<StateBatch> batches,
+      long nowMs,
+      StateMachineOutput<ShareStateEvent> output) {
+    Stored before = present();
+    if (before.updates() < updatesPerSnapshot) {
+      output.append(
+          new ShareUpdate(
+              key,
+              before.snapshot().snapshotEpoch(),
+              leaderEpoch,
+              startOffset,
+              completeCount,
+              batches));
+    } else {
+      snapshot(
+          before.state().after(leaderEpoch, startOffset, completeCount, batches), nowMs, output);
+    }
+  }
+
+  private void snapshot(ShareState state, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    Stored before = stored;
+    output.append(
+        new ShareSnapshot(
+            key,
+            before == null ? 0 : before.snapshot().snapshotEpoch() + 1,
+            state,
+            before == null ? nowMs : before.snapshot().createTimestampMs(),
+            nowMs));
+  }
+
+  @Override
+  public void timer(String name, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    throw new IllegalArgumentException("unknown timer " + name);
+  }
+
+  @Override
+  public void replay(ShareStateEvent event, long producerId) {
+    if (event instanceof ShareSnapshot snapshot) {
+      stored = new Stored(snapshot, snapshot.state(), 0);
+    } else if (event instanceof ShareUpdate update) {
+      Stored before = stored;
+      // Deleting records may leave an update without its snapshot; the next one follows.
+      if (before != null) {
+        stored =
+            new Stored(
+                before.snapshot(),
+                before
+                    .state()
+                    .after(
+                        update.leaderEpoch(),
+                        update.startOffset(),
+                        update.deliveryCompleteCount(),
+                        update.batches()),
+                before.updates() + 1);
+      }
+    } else {
+      stored = null;
+    }
+  }
+
+  @Override
+  public void transactionEnded(long producerId, boolean committed) {
+    // These records are never transactional.
+  }
+
+  @Override
+  public void loaded(long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    // Nothing expires.
+  }
+
+  /** The state of a deleted topic is deleted, but not that of one which is not known yet. */
+  @Override
+  public void topicsChanged(
+      ClusterImage image, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    TopicsImage before = topics;
+    TopicsImage next = TopicsImage.of(image);
+    topics = next;
+    boolean deleted =
+        before != null && before.find(key.topicId()) != null && next.find(key.topicId()) == null;
+    if (deleted && stored != null) {
+      output.append(new ShareStateRemoved(key));
+    }
+  }
+
+  @Override
+  public Object savepoint() {
+    return stored == null ? NOTHING : stored;
+  }
+
+  @Override
+  public void rollBack(
+      Object savepoint, ErrorCode error, long nowMs, StateMachineOutput<ShareStateEvent> output) {
+    stored = savepoint instanceof Stored before ? before : null;
+  }
+
+  @Override
+  public void unloaded() {
+    // No request waits.
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return stored == null;
+  }
+}

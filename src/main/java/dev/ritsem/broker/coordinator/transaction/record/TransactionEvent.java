@@ -1,0 +1,13 @@
+package dev.ritsem.broker.coordinator.transaction.record;
+
+/** An event in the log of a transactional id: a record of {@code __transaction_state}. */
+public sealed interface TransactionEvent {
+  String transactionalId();
+
+  /** The new state, which replaces all earlier ones. */
+  record TransactionChanged(String transactionalId, TransactionMetadata metadata)
+      implements TransactionEvent {}
+
+  /** The tombstone of an unused transactional id. */
+  record TransactionalIdRemoved(String transactionalId) implements TransactionEvent {}
+}

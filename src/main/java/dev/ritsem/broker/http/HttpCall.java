@@ -1,0 +1,180 @@
+package dev.ritsem.broker.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.broker.security.access.RequestAccess;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/** A request as a path sees it, with what its user may do. */
+public final class HttpCall {
+  private final Map<String, String> values;
+  private final Map<String, List<String>> parameters;
+  private final HttpHeaders headers;
+  private final RequestAccess access;
+  private final boolean session;
+  private final byte[] body;
+  private final BooleanSupplier isConnected;
+
+  /**
+   * @param values of the variables in the {@link HttpPath}
+   * @param session whether the user has logged in at the console, and so can log out
+   */
+  HttpCall(
+      Map<String, String> values,
+      Map<String, List<String>> parameters,
+      HttpHeaders headers,
+      RequestAccess access,
+      boolean session) {
+    this(values, parameters, headers, access, session, new byte[0], () -> true);
+  }
+
+  private HttpCall(
+      Map<String, String> values,
+      Map<String, List<String>> parameters,
+      HttpHeaders headers,
+      RequestAccess access,
+      boolean session,
+      byte[] body,
+      BooleanSupplier isConnected) {
+    this.isConnected = isConnected;
+    this.values = values;
+    this.parameters = parameters;
+    this.headers = headers;
+    this.access = access;
+    this.session = session;
+    this.body = body;
+  }
+
+  /** The same request with its body. */
+  HttpCall with(byte[] received) {
+    return new HttpCall(values, parameters, headers, access, session, received, isConnected);
+  }
+
+  /** The same request, of a client whose connection is watched. */
+  HttpCall watched(BooleanSupplier connection) {
+    return new HttpCall(values, parameters, headers, access, session, body, connection);
+  }
+
+  /** Whether the client has closed the connection. Known only for {@link HttpPath#unsafeGet}. */
+  public boolean isAbandoned() {
+    return !isConnected.getAsBoolean();
+  }
+
+  /** What stands in the path for a variable of the {@link HttpPath}. */
+  public String part(String variable) {
+    String value = values.get(variable);
+    if (value == null) {
+      throw new IllegalArgumentException("the path has no variable " + variable);
+    }
+    return value;
+  }
+
+  /** What stands in the path for each variable. */
+  public Map<String, String> parts() {
+    return values;
+  }
+
+  /** The query. */
+  public Map<String, List<String>> parameters() {
+    return parameters;
+  }
+
+  /** The value of a header; empty if it is missing. */
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(headers.get(name));
+  }
+
+  /**
+   * The headers whose names begin so, without that part and in lower case.
+   *
+   * @param prefix in lower case
+   */
+  public Map<String, String> headersBehind(String prefix) {
+    Map<String, String> found = new TreeMap<>();
+    for (Map.Entry<String, String> header : headers) {
+      String name = header.getKey().toLowerCase(Locale.ROOT);
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), header.getValue());
+      }
+    }
+    return found;
+  }
+
+  /** The body as it came; empty if there is none. It must not be changed. */
+  public byte[] body() {
+    return body;
+  }
+
+  /** The body as text in UTF-8; empty if there is none. */
+  public String text() {
+    return new String(body, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * The body as JSON.
+   *
+   * @throws HttpException if it is something else
+   */
+  public JsonNode json() {
+    return HttpReply.parse(body);
+  }
+
+  /** The value of a parameter; empty if it is missing or has no text. */
+  public Optional<String> parameter(String name) {
+    return parameters.getOrDefault(name, List.of()).stream()
+        .findFirst()
+        .filter(value -> !value.isBlank());
+  }
+
+  /**
+   * The value of a parameter that is a number.
+   *
+   * @throws HttpException if it is not one from 0 to the limit
+   */
+  public long number(String name, long missing, long max) {
+    String text = parameter(name).orElse(null);
+    if (text == null) {
+      return missing;
+    }
+    try {
+      long value = Long.parseLong(text);
+      if (value >= 0 && value <= max) {
+        return value;
+      }
+    } catch (NumberFormatException e) {
+      // The same answer as for a number that is too large.
+    }
+    throw HttpException.badRequest("%s must be a number from 0 to %d".formatted(name, max));
+  }
+
+  /** Whether the client waits for server-sent events. */
+  public boolean wantsEvents() {
+    return headers.get(HttpHeaderNames.ACCEPT, "").contains(HttpResponder.EVENTS);
+  }
+
+  /** Whether the user has logged in at the console, and so can log out. */
+  public boolean hasSession() {
+    return session;
+  }
+
+  /** Who must share what the server can do at the same time: the user, or the address of others. */
+  public String owner() {
+    KafkaPrincipal user = access.request().principal();
+    return user.equals(KafkaPrincipal.ANONYMOUS)
+        ? access.request().clientAddress().getHostAddress()
+        : user.toString();
+  }
+
+  /** What the user may do, beyond the permission that the path demands. */
+  public RequestAccess access() {
+    return access;
+  }
+}

@@ -1,0 +1,478 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.http.HttpReply.Document;
+import dev.ritsem.broker.security.access.RequestAccess;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of an HTTP client: checks each request and its user, then receives the body, has
+ * the request answered, and sends the response. There is one request at a time. On the server's
+ * event loop.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+  private static final char DELETE = 0x7f;
+  private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
+
+  /** How long a connection may take for its next request. */
+  private static final long REQUEST_MS_MAX = 30_000;
+
+  /** How long body and response may take, until the client has received all. */
+  private static final long RESPONSE_MS_MAX = 60_000;
+
+  /** The rest of a body that no handler wants is read up to here, so that the client sees why. */
+  private static final int UNWANTED_BYTES_MAX = 1 << 20;
+
+  /** Pages of other nodes may find out whether this one responds. No page can read the response. */
+  private static final String PROBES = "/health/";
+
+  /**
+   * What the connections of a server share.
+   *
+   * @param workers prepare responses
+   * @param bodies the bytes of all bodies, by user
+   */
+  record Parts(
+      HttpPaths paths,
+      HttpUsers users,
+      SiteCheck sites,
+      OpenConnections connections,
+      Executor workers,
+      SharedBudget<String> bodies,
+      @Nullable Authorizer authorizer) {
+    /** The same with other paths. */
+    Parts with(HttpPaths others) {
+      return new Parts(others, users, sites, connections, workers, bodies, authorizer);
+    }
+  }
+
+  private final Parts parts;
+
+  /** Closes the connection if the next step takes too long; null before the start. */
+  private @Nullable ScheduledFuture<?> limit;
+
+  /** The last check of an unauthenticated client's password; null if there was none. */
+  private FairExecutor.@Nullable Place check;
+
+  /** Whether a request is being answered. */
+  private boolean busy;
+
+  /** Takes the parts of the body; null while no handler wants them. */
+  private @Nullable HttpBody body;
+
+  /** Takes the parts of the body instead, while the response goes on; null if there is none. */
+  private @Nullable HttpDialogue dialogue;
+
+  /** The memory of a response until the client has received it; null if there is none. */
+  private SharedBudget<String>.@Nullable Claim response;
+
+  /** Whose memory that is: the user, or the address of a client without a login. */
+  private String owner = "";
+
+  private int unwantedBytes;
+
+  HttpConnection(Parts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    expectWithin(context, REQUEST_MS_MAX);
+  }
+
+  private void expectWithin(ChannelHandlerContext context, long ms) {
+    endLimit();
+    limit = context.executor().schedule(() -> close(context), ms, TimeUnit.MILLISECONDS);
+  }
+
+  private static void close(ChannelHandlerContext context) {
+    var unused = context.close();
+  }
+
+  private void endLimit() {
+    if (limit != null) {
+      limit.cancel(false);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    endLimit();
+    endBody();
+    if (check != null) {
+      // Those who have gone must not delay others.
+      check.leave();
+    }
+  }
+
+  private void endBody() {
+    if (response != null) {
+      response.release();
+      response = null;
+    }
+    if (body != null) {
+      body.release();
+      body = null;
+    }
+    if (dialogue != null) {
+      dialogue.end();
+      dialogue = null;
+    }
+  }
+
+  /** There is no one to answer. Only a fault that the client cannot have caused is an error. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    HeapExhaustion.report(cause);
+    if (cause instanceof CodecException) {
+      log.debug("Closing the HTTP connection of {}", context.channel().remoteAddress(), cause);
+    } else if (!(cause instanceof IOException)) {
+      log.error("Failed to serve {} over HTTP", context.channel().remoteAddress(), cause);
+    }
+    close(context);
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+    if (part instanceof HttpRequest request) {
+      if (busy) {
+        // The client of an event stream has nothing more to say.
+        close(context);
+      } else {
+        begin(context, request);
+      }
+    } else if (part.decoderResult().isFailure()) {
+      close(context);
+    } else if (part instanceof HttpContent content) {
+      receive(context, content);
+    }
+  }
+
+  private void receive(ChannelHandlerContext context, HttpContent content) {
+    if (dialogue != null) {
+      expectWithin(context, RESPONSE_MS_MAX);
+      dialogue.receive(content);
+    } else if (body == null || body.isComplete()) {
+      unwantedBytes += content.content().readableBytes();
+      if (unwantedBytes > UNWANTED_BYTES_MAX) {
+        close(context);
+      }
+    } else {
+      body.add(content);
+      context.channel().config().setAutoRead(!body.isComplete());
+    }
+  }
+
+  private void begin(ChannelHandlerContext context, HttpRequest request) {
+    busy = true;
+    unwantedBytes = 0;
+    context.channel().config().setAutoRead(false);
+    expectWithin(context, RESPONSE_MS_MAX);
+    HttpResponder responder =
+        new HttpResponder(context, request, parts.workers(), stays -> end(context, stays));
+    boolean shared = parts.sites().allows(request.headers().get(HttpHeaderNames.ORIGIN));
+    if (shared) {
+      responder.share(request.headers().get(HttpHeaderNames.ORIGIN));
+      // The page must not use a session of the console.
+      request.headers().remove(HttpHeaderNames.COOKIE);
+    }
+    HttpVisitor visitor = HttpVisitor.of(context.channel(), request);
+    owner = visitor.address().getHostAddress();
+    try {
+      check(request);
+      if (parts.users().login().encrypts() && visitor.tls() == null) {
+        redirect(responder, request);
+        return;
+      }
+      if (shared && request.method().name().equals("OPTIONS")) {
+        responder.permit(request.headers().get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS, ""));
+        return;
+      }
+      CompletionStage<? extends HttpReply> reply =
+          HttpUsers.changesSession(request)
+              ? parts.users().changeSession(request, visitor, placeFor(visitor))
+              : answer(context, request, visitor);
+      var unused =
+          reply.whenCompleteAsync(
+              (answered, failure) -> {
+                try {
+                  respond(context, responder, answered, failure, visitor);
+                } catch (RuntimeException | Error fault) {
+                  exceptionCaught(context, fault);
+                }
+              },
+              context.executor());
+    } catch (HttpException fault) {
+      responder.send(fault.document());
+    }
+  }
+
+  private void check(HttpRequest request) {
+    if (request.decoderResult().isFailure()
+        || request.uri().chars().anyMatch(one -> one < ' ' || one == DELETE)) {
+      throw HttpException.badRequest("malformed HTTP/1.1 request");
+    }
+    parts.sites().checkSite(request.headers());
+    if (HttpMethod.of(request.method().name()).filter(HttpMethod::changes).isPresent()) {
+      parts.sites().checkFetch(request.headers(), /* isLinkable= */ false);
+    }
+  }
+
+  private void checkRead(HttpRequest request, HttpPath path) {
+    HttpHeaders headers = request.headers();
+    boolean probes = request.uri().startsWith(PROBES) && !path.login();
+    if (!probes) {
+      parts.sites().checkFetch(headers, /* isLinkable= */ !path.login());
+    }
+    if (path.isUnsafeGet()) {
+      SiteCheck.checkDeliberate(headers);
+    }
+  }
+
+  private static void redirect(HttpResponder responder, HttpRequest request) {
+    String place = "https://" + request.headers().get(HttpHeaderNames.HOST) + request.uri();
+    responder.closeAfterwards();
+    responder.send(
+        new Document(
+            HttpResponseStatus.PERMANENT_REDIRECT.code(),
+            HttpReply.JSON,
+            ByteBuffer.allocate(0),
+            Map.of("Location", place)));
+  }
+
+  private FairExecutor.@Nullable Place placeFor(HttpVisitor visitor) {
+    FairExecutor.Place place = parts.users().placeFor(visitor);
+    if (place != null) {
+      check = place;
+    }
+    return place;
+  }
+
+  private CompletionStage<? extends HttpReply> answer(
+      ChannelHandlerContext context, HttpRequest request, HttpVisitor visitor) {
+    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+    HttpPaths.Found found = parts.paths().find(request.method().name(), uri.rawPath());
+    HttpPath path = found.path();
+    checkRead(request, path);
+    Map<String, List<String>> parameters = parameters(uri);
+    if (!path.login()) {
+      return path.answer()
+          .apply(
+              new HttpCall(
+                  found.values(),
+                  parameters,
+                  request.headers(),
+                  access(visitor, KafkaPrincipal.ANONYMOUS),
+                  false));
+    }
+    CompletionStage<HttpCall> call =
+        parts
+            .users()
+            .user(visitor, placeFor(visitor))
+            .whenCompleteAsync(
+                (user, failure) -> {
+                  if (user != null) {
+                    owner = user.equals(KafkaPrincipal.ANONYMOUS) ? owner : user.toString();
+                    parts.connections().isOf(context.channel(), user);
+                  }
+                },
+                context.executor())
+            .thenApplyAsync(
+                user ->
+                    new HttpCall(
+                        found.values(),
+                        parameters,
+                        request.headers(),
+                        permitted(path, access(visitor, user)),
+                        parts.users().hasSession(visitor)),
+                // Only authorizers take time.
+                parts.authorizer() == null || path.permission() == null
+                    ? context.executor()
+                    : parts.workers());
+    return beforeAnswer(context, request, path, call)
+        .thenApplyAsync(path.answer(), parts.workers())
+        .thenCompose(answered -> answered);
+  }
+
+  private static Map<String, List<String>> parameters(QueryStringDecoder uri) {
+    try {
+      return uri.parameters();
+    } catch (IllegalArgumentException e) {
+      throw HttpException.badRequest(
+          "%s is not a valid URL-encoded query".formatted(uri.rawQuery()));
+    }
+  }
+
+  /** Receives the body, or lets the client send it in parts. */
+  private CompletionStage<HttpCall> beforeAnswer(
+      ChannelHandlerContext context,
+      HttpRequest request,
+      HttpPath path,
+      CompletionStage<HttpCall> call) {
+    if (path.body().inParts()) {
+      return call.thenApplyAsync(
+          known -> {
+            sendContinue(context, request);
+            return known;
+          },
+          context.executor());
+    }
+    if (path.isUnsafeGet()) {
+      // Reading shows when the client leaves.
+      context.channel().config().setAutoRead(true);
+      return call.thenApply(known -> known.watched(context.channel()::isActive));
+    }
+    return path.body().bytesMax() > 0
+        ? call.thenComposeAsync(
+            known -> withBody(context, request, path, known), context.executor())
+        : call;
+  }
+
+  private RequestAccess access(HttpVisitor visitor, KafkaPrincipal user) {
+    return new RequestAccess(
+        new HttpClient(user, visitor.address(), visitor.tls() != null), parts.authorizer());
+  }
+
+  private static RequestAccess permitted(HttpPath path, RequestAccess access) {
+    AclOperation permission = path.permission();
+    if (permission != null && !access.allowsOnCluster(permission)) {
+      throw HttpException.missingPermission(
+          access,
+          SecurityUtils.operationName(permission),
+          "cluster",
+          "--cluster " + permission.name().toLowerCase(Locale.ROOT));
+    }
+    return access;
+  }
+
+  /** Only now the client may send its body. */
+  private CompletionStage<HttpCall> withBody(
+      ChannelHandlerContext context, HttpRequest request, HttpPath path, HttpCall call) {
+    long announced = HttpUtil.getContentLength(request, 0L);
+    if (announced > path.body().bytesMax()) {
+      throw HttpException.tooLong(path.body().bytesMax());
+    }
+    if (!context.channel().isActive()) {
+      throw new HttpException(HttpException.UNAVAILABLE, "the client has disconnected");
+    }
+    HttpBody arriving =
+        new HttpBody(
+            path.body().bytesMax(),
+            (int) announced,
+            parts.bodies().claim(call.owner(), 0, () -> close(context)));
+    body = arriving;
+    sendContinue(context, request);
+    context.channel().config().setAutoRead(true);
+    return arriving.whole().thenApply(call::with);
+  }
+
+  private static void sendContinue(ChannelHandlerContext context, HttpRequest request) {
+    if (HttpUtil.is100ContinueExpected(request)) {
+      var unused =
+          context.writeAndFlush(
+              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+  }
+
+  private void respond(
+      ChannelHandlerContext context,
+      HttpResponder responder,
+      @Nullable HttpReply reply,
+      @Nullable Throwable failure,
+      HttpVisitor visitor) {
+    if (reply instanceof Document document) {
+      response = parts.bodies().claim(owner, document.body().remaining(), () -> close(context));
+      responder.send(document);
+    } else if (reply instanceof HttpReply.LongText text) {
+      responder.send(text);
+    } else if (reply instanceof HttpReply.Dialogue parted) {
+      dialogue =
+          new HttpDialogue(
+              context,
+              responder,
+              parted,
+              parts.workers(),
+              parts.bodies().claim(owner, 0, () -> close(context)));
+      dialogue.begin();
+    } else if (reply instanceof HttpReply.Events events) {
+      stream(context, responder, events, visitor);
+    } else {
+      Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
+      HttpException fault = HttpException.of(cause);
+      if (fault.status() == HttpException.INTERNAL) {
+        log.warn("an HTTP request failed", cause);
+      }
+      if (fault.status() == HttpException.UNAUTHORIZED) {
+        Document question = parts.users().question(fault, visitor);
+        var unused =
+            context
+                .executor()
+                .schedule(
+                    () -> responder.send(question),
+                    parts.users().delayMs(visitor),
+                    TimeUnit.MILLISECONDS);
+      } else {
+        responder.send(fault.document());
+      }
+    }
+  }
+
+  private void stream(
+      ChannelHandlerContext context,
+      HttpResponder responder,
+      HttpReply.Events events,
+      HttpVisitor visitor) {
+    endLimit();
+    responder.beginEvents();
+    // Reading shows when the client leaves.
+    context.channel().config().setAutoRead(true);
+    new ChannelEventStream(
+            context.channel(),
+            parts.workers(),
+            parts.bodies().claim(owner, 0, () -> close(context)),
+            () -> parts.users().mayStay(visitor))
+        .begin(events);
+  }
+
+  /** The response has been sent. */
+  private void end(ChannelHandlerContext context, boolean stays) {
+    endBody();
+    if (!stays) {
+      close(context);
+      return;
+    }
+    busy = false;
+    expectWithin(context, REQUEST_MS_MAX);
+    context.channel().config().setAutoRead(true);
+  }
+}

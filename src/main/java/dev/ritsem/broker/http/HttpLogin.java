@@ -1,0 +1,293 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.security.ClientProof;
+import dev.ritsem.broker.security.ListenerSecurity;
+import dev.ritsem.broker.security.PasswordLogin;
+import dev.ritsem.broker.security.ScramCredentials;
+import dev.ritsem.broker.server.Listener;
+import dev.ritsem.broker.server.SocketServerSettings;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.Certificate;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who an HTTP client is. As soon as one listener for clients demands a login, so does HTTP: a
+ * password before a certificate. It uses TLS if one of them does. The order of the listeners does
+ * not matter. Otherwise clients are anonymous. Thread-safe.
+ */
+public final class HttpLogin implements AutoCloseable {
+  /** Checking a SCRAM password takes milliseconds, and a browser sends it with each request. */
+  private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final int REMEMBERED_MAX = 1_000;
+  private static final String BASIC = "Basic ";
+
+  /** The listener name that a principal builder sees for clients without a login. */
+  private static final String LISTENER = "HTTP";
+
+  private final ClientProof proof;
+
+  /** The listener that names the clients; null if they are anonymous. */
+  private final @Nullable ListenerSecurity users;
+
+  /** The listener whose keys are used; null without TLS. Mostly the same. */
+  private final @Nullable ListenerSecurity keys;
+
+  private final Clock clock;
+
+  /** The principals of the logins that were checked lately. */
+  private final LruCache<Attempt, Checked> checked = new LruCache<>(REMEMBERED_MAX);
+
+  /** A principal builder may use the address and the certificates as well as the user name. */
+  private record Attempt(String headerDigest, InetAddress client, List<Certificate> certificates) {
+    static Attempt of(String authorization, @Nullable SSLSession session, InetAddress client) {
+      return new Attempt(digest(authorization), client, certificatesOf(session));
+    }
+
+    private static List<Certificate> certificatesOf(@Nullable SSLSession session) {
+      try {
+        return session == null ? List.of() : List.of(session.getPeerCertificates());
+      } catch (SSLPeerUnverifiedException e) {
+        // The client has no certificate.
+        return List.of();
+      }
+    }
+  }
+
+  private record Checked(KafkaPrincipal principal, long sinceNanos) {}
+
+  private HttpLogin(
+      ClientProof proof,
+      @Nullable ListenerSecurity users,
+      @Nullable ListenerSecurity keys,
+      Clock clock) {
+    this.proof = proof;
+    this.users = users;
+    this.keys = keys;
+    this.clock = clock;
+  }
+
+  /** What a listener demands. */
+  private record Demand(Listener listener, SecurityProtocol protocol, ClientProof proof) {
+    static Demand of(Settings settings, Listener listener) {
+      SecurityProtocol protocol = SecurityProtocol.forName(listener.securityProtocol());
+      return new Demand(listener, protocol, ClientProof.of(settings, listener.name(), protocol));
+    }
+
+    boolean encrypts() {
+      return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+    }
+
+    ListenerSecurity load(Settings settings, ScramCredentials credentials) {
+      return new ListenerSecurity(settings, listener.name(), protocol, credentials);
+    }
+  }
+
+  /**
+   * The listeners that HTTP follows.
+   *
+   * @param users whose users log in
+   * @param keys whose keys are used; null without TLS
+   */
+  record Choice(Demand users, @Nullable Demand keys) {
+    static Choice of(Settings settings) {
+      List<Demand> demands =
+          SocketServerSettings.of(settings).listeners().stream()
+              .map(listener -> Demand.of(settings, listener))
+              // The strictest one first; of equal ones, that with TLS.
+              .sorted(
+                  Comparator.comparing(Demand::proof).thenComparing(Demand::encrypts).reversed())
+              .toList();
+      Demand strictest = demands.get(0);
+      return new Choice(
+          strictest,
+          strictest.encrypts()
+              ? strictest
+              : demands.stream()
+                  // A listener that demands certificates would demand them of browsers, too.
+                  .filter(one -> one.encrypts() && one.proof() != ClientProof.CERTIFICATE)
+                  .findFirst()
+                  .orElse(null));
+    }
+
+    ClientProof proof() {
+      return users.proof();
+    }
+
+    boolean encrypts() {
+      return keys != null;
+    }
+  }
+
+  /**
+   * Reads what the node's listeners demand, and loads the keys.
+   *
+   * @throws dev.ritsem.base.config.SettingsException if keys cannot be used
+   */
+  public static HttpLogin of(Settings settings, ScramCredentials credentials, Clock clock) {
+    Choice choice = Choice.of(settings);
+    Demand keysOf = choice.keys();
+    ListenerSecurity keys = keysOf == null ? null : keysOf.load(settings, credentials);
+    ListenerSecurity users =
+        choice.proof() == ClientProof.NONE
+            ? (keys == null ? plaintext(settings, credentials) : null)
+            : choice.users().equals(keysOf) ? keys : choice.users().load(settings, credentials);
+    return new HttpLogin(choice.proof(), users, keys, clock);
+  }
+
+  private static @Nullable ListenerSecurity plaintext(
+      Settings settings, ScramCredentials credentials) {
+    return ListenerSecurity.hasPrincipalBuilder(settings, LISTENER)
+        ? new ListenerSecurity(settings, LISTENER, SecurityProtocol.PLAINTEXT, credentials)
+        : null;
+  }
+
+  /** Whether clients need no login. */
+  boolean isOpen() {
+    return proof == ClientProof.NONE;
+  }
+
+  /** Whether clients have to use TLS. */
+  boolean encrypts() {
+    return keys != null;
+  }
+
+  /** Whether clients have to send a password. */
+  boolean needsPassword() {
+    return users != null && users.authenticates();
+  }
+
+  /**
+   * The response to a client that has not logged in.
+   *
+   * @param tried whether it has sent a password
+   */
+  String question(boolean tried) {
+    return switch (proof) {
+      case TICKET_OR_TOKEN ->
+          "login is unavailable because no listener accepts passwords: add SCRAM-SHA-512"
+              + " to sasl.enabled.mechanisms, and create a user with: ritsem users add NAME";
+      case CERTIFICATE -> "a trusted client certificate is required";
+      case NONE, PASSWORD ->
+          tried ? "invalid username or password" : "log in with a username and password";
+    };
+  }
+
+  /**
+   * Whether this header was right before. Unauthenticated clients cannot have such a one checked.
+   */
+  boolean remembers(String authorization, @Nullable SSLSession session, InetAddress client) {
+    return checked.find(Attempt.of(authorization, session, client)) != null;
+  }
+
+  SSLEngine newEngine(InetSocketAddress client) {
+    if (keys == null) {
+      throw new IllegalStateException("no listener has a TLS key");
+    }
+    return keys.newEngine(client.getAddress(), client.getPort());
+  }
+
+  /**
+   * The principal of a client; empty if it must send another password. May block.
+   *
+   * @param authorization the header, or null
+   * @param session of the connection; null without TLS
+   */
+  Optional<KafkaPrincipal> principal(
+      @Nullable String authorization, @Nullable SSLSession session, InetAddress client) {
+    if (users == null) {
+      // A certificate that the listener would ask for, but does not demand, still counts.
+      return Optional.of(
+          keys == null || session == null
+              ? KafkaPrincipal.ANONYMOUS
+              : keys.principal(session, client));
+    }
+    if (isOpen()) {
+      return Optional.of(users.principal(client));
+    }
+    if (!users.authenticates()) {
+      return Optional.ofNullable(session).map(tls -> users.principal(tls, client));
+    }
+    if (authorization == null || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+      return Optional.empty();
+    }
+    Attempt key = Attempt.of(authorization, session, client);
+    Checked known = checked.find(key);
+    if (known != null && clock.nanoTime() - known.sinceNanos() < REMEMBERED_NANOS) {
+      return Optional.of(known.principal());
+    }
+    Optional<KafkaPrincipal> principal =
+        credentials(authorization.substring(BASIC.length()))
+            .flatMap(
+                pair ->
+                    PasswordLogin.check(
+                        users,
+                        pair.user(),
+                        pair.password(),
+                        client,
+                        users.encrypts() ? session : null,
+                        clock));
+    principal.ifPresentOrElse(
+        user -> checked.put(key, new Checked(user, clock.nanoTime())), () -> checked.remove(key));
+    return principal;
+  }
+
+  /** Passwords do not stay in memory. */
+  private static String digest(String authorization) {
+    try {
+      byte[] bytes = authorization.getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available", e);
+    }
+  }
+
+  private record Credentials(String user, String password) {}
+
+  private static Optional<Credentials> credentials(String base64) {
+    try {
+      String text = new String(Base64.getDecoder().decode(base64.trim()), StandardCharsets.UTF_8);
+      int colon = text.indexOf(':');
+      return colon < 1
+          ? Optional.empty()
+          : Optional.of(new Credentials(text.substring(0, colon), text.substring(colon + 1)));
+    } catch (IllegalArgumentException e) {
+      // Not Base64: no password.
+      return Optional.empty();
+    }
+  }
+
+  /** Reads changed key files again. */
+  void reloadKeys() {
+    if (keys != null) {
+      keys.reloadKeys();
+    }
+  }
+
+  @Override
+  public void close() {
+    Stream.of(Optional.ofNullable(users), Optional.ofNullable(keys))
+        .flatMap(Optional::stream)
+        .distinct()
+        .forEach(ListenerSecurity::close);
+  }
+}

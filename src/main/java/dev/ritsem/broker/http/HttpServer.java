@@ -1,0 +1,274 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.concurrent.PeriodicTask;
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.BindFaults;
+import dev.ritsem.wire.transport.ClosingIoHandler;
+import dev.ritsem.wire.transport.EventLoops;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.compression.StandardCompressionOptions;
+import io.netty.handler.codec.http.HttpContentCompressor;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.flow.FlowControlHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves {@link HttpPath}s. Its connections have a separate event loop, so HTTP and records do not
+ * wait for each other.
+ */
+public final class HttpServer {
+  private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
+
+  /** Nodes of one machine have successive ports. */
+  private static final int PORTS_TRIED = 100;
+
+  /** Requests that wait for a thread. */
+  private static final int QUEUED_MAX = 512;
+
+  private static final int REQUEST_LINE_BYTES_MAX = 8_192;
+  private static final int HEADER_BYTES_MAX = 16_384;
+  private static final int PART_BYTES_MAX = 65_536;
+
+  /** What all bodies may take. At the limit, the user with the most loses a connection. */
+  private static final int BODY_PART_OF_HEAP = 16;
+
+  private static final int WORKERS = 2;
+
+  /** Smaller responses are not compressed. */
+  private static final int COMPRESSED_BYTES_MIN = 1_024;
+
+  /** Events that a client has not received yet. */
+  private static final WriteBufferWaterMark EVENT_BYTES_MAX =
+      new WriteBufferWaterMark(64 * 1024, 256 * 1024);
+
+  private static final long KEY_CHECK_MS = 5_000;
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+
+  private final HttpAddress address;
+  private final HttpLogin login;
+  private final HttpConnection.Parts parts;
+  private volatile String place = "none: the HTTP server has not started";
+
+  private final OpenConnections connections = new OpenConnections();
+  private final MultiThreadIoEventLoopGroup loop;
+  private final ThreadPoolExecutor workers;
+
+  /**
+   * @param sites whose pages may call this node
+   * @param failureDelayMs before a wrong password is answered
+   * @param authorizer null if every user may do everything
+   * @param random makes the keys of sessions, so it must be hard to predict
+   */
+  public HttpServer(
+      HttpAddress address,
+      List<HttpPath> served,
+      HttpLogin login,
+      HttpSites sites,
+      int failureDelayMs,
+      @Nullable Authorizer authorizer,
+      Clock clock,
+      RandomGenerator random) {
+    this.address = address;
+    this.login = login;
+    this.loop =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("ritsem-http", true), ClosingIoHandler.factory());
+    this.workers = IdleThreads.of("ritsem-http-worker", WORKERS, QUEUED_MAX, 0);
+    Set<String> known = new HashSet<>();
+    sites.names().forEach(name -> known.add(name.toLowerCase(Locale.ROOT)));
+    known.add(address.host().toLowerCase(Locale.ROOT));
+    this.parts =
+        new HttpConnection.Parts(
+            new HttpPaths(served),
+            new HttpUsers(
+                login,
+                new HttpSessions(random, clock),
+                new FairExecutor(IdleThreads.of("ritsem-http-login", 1), 1),
+                workers,
+                failureDelayMs),
+            new SiteCheck(known, sites.origins(), login.isOpen() && !login.encrypts()),
+            connections,
+            workers,
+            new SharedBudget<>(Runtime.getRuntime().maxMemory() / BODY_PART_OF_HEAP),
+            authorizer);
+  }
+
+  /**
+   * Adds paths that are created by the first request below their prefix. Call it before {@link
+   * #start}.
+   */
+  public void mount(String prefix, Supplier<List<HttpPath>> paths) {
+    parts.paths().mount(prefix, paths);
+  }
+
+  /**
+   * Binds the address, or the same with the next free port. The node runs on without HTTP if that
+   * fails. Blocks for a moment.
+   *
+   * @return the URL of the server
+   */
+  public Optional<String> start() {
+    ServerBootstrap bootstrap = bootstrap(parts);
+    int port = address.port();
+    ChannelFuture bound = bind(bootstrap, port);
+    while (bound.cause() instanceof BindException
+        && String.valueOf(bound.cause().getMessage()).contains("in use")
+        && port < address.port() + PORTS_TRIED) {
+      port++;
+      bound = bind(bootstrap, port);
+    }
+    if (!bound.isSuccess()) {
+      place =
+          "none: cannot listen on %s:%d: %s (%s)"
+              .formatted(
+                  address.host(),
+                  address.port(),
+                  BindFaults.explain(address.host(), address.port(), bound.cause()),
+                  HttpAddress.ADDRESS);
+      log.warn("console and metrics: {}", place);
+      return Optional.empty();
+    }
+    if (login.encrypts()) {
+      var unused =
+          loop.scheduleWithFixedDelay(
+              PeriodicTask.of("reload the HTTP keys", login::reloadKeys),
+              KEY_CHECK_MS,
+              KEY_CHECK_MS,
+              TimeUnit.MILLISECONDS);
+    }
+    return Optional.of(announce((InetSocketAddress) bound.channel().localAddress()));
+  }
+
+  /**
+   * Serves other paths at a port of their own, for the same users. Call it after {@link #start}.
+   * Blocks for a moment.
+   *
+   * @return the URL
+   * @throws BindException if the port cannot be used; says why
+   */
+  public String serveAt(int port, Supplier<List<HttpPath>> others) throws BindException {
+    ChannelFuture bound =
+        bind(bootstrap(parts.with(new HttpPaths(List.of()).mount("", others))), port);
+    if (!bound.isSuccess()) {
+      throw new BindException(BindFaults.explain(address.host(), port, bound.cause()));
+    }
+    return urlOf((InetSocketAddress) bound.channel().localAddress());
+  }
+
+  private ServerBootstrap bootstrap(HttpConnection.Parts served) {
+    return new ServerBootstrap()
+        .group(loop)
+        .channel(NioServerSocketChannel.class)
+        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, EVENT_BYTES_MAX)
+        .childHandler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                accept(channel, served);
+              }
+            });
+  }
+
+  /** Where operators find the console: its address, or {@code none} and the reason. */
+  public String place() {
+    return place;
+  }
+
+  private ChannelFuture bind(ServerBootstrap bootstrap, int port) {
+    return bootstrap
+        .bind(
+            address.host().isEmpty()
+                ? new InetSocketAddress(port)
+                : new InetSocketAddress(address.host(), port))
+        .awaitUninterruptibly();
+  }
+
+  private String urlOf(InetSocketAddress bound) {
+    String host = bound.getAddress().isAnyLocalAddress() ? "localhost" : address.host();
+    return "%s://%s:%d"
+        .formatted(
+            login.encrypts() ? "https" : "http",
+            host.contains(":") ? "[" + host + "]" : host,
+            bound.getPort());
+  }
+
+  private String announce(InetSocketAddress bound) {
+    String url = urlOf(bound);
+    place =
+        address.port() == 0 || address.port() == bound.getPort()
+            ? url
+            : "%s (port %d is in use)".formatted(url, address.port());
+    log.info("console: {}", place);
+    if (login.isOpen() && !bound.getAddress().isLoopbackAddress()) {
+      log.warn(
+          "anyone who can reach {} can read and change all topics, because no listener"
+              + " requires authentication",
+          HttpAddress.ADDRESS);
+    }
+    return url;
+  }
+
+  private void accept(SocketChannel channel, HttpConnection.Parts served) {
+    connections.add(channel);
+    ChannelPipeline pipeline = channel.pipeline();
+    if (login.encrypts()) {
+      pipeline.addLast(new TlsOrRedirect(login));
+    }
+    pipeline
+        .addLast(new HttpServerCodec(REQUEST_LINE_BYTES_MAX, HEADER_BYTES_MAX, PART_BYTES_MAX))
+        .addLast(new Compressor())
+        .addLast(new FlowControlHandler())
+        .addLast(new HttpConnection(served));
+  }
+
+  /** Some responses have to leave at once, and a compressor would keep their parts. */
+  private static final class Compressor extends HttpContentCompressor {
+    Compressor() {
+      super(COMPRESSED_BYTES_MIN, StandardCompressionOptions.gzip());
+    }
+
+    @Override
+    protected @Nullable Result beginEncode(HttpResponse response, String accepted)
+        throws Exception {
+      return HttpResponder.AT_ONCE.equals(response.headers().get(HttpHeaderNames.CACHE_CONTROL))
+          ? null
+          : super.beginEncode(response, accepted);
+    }
+  }
+
+  /** Closes all connections. */
+  public CompletionStage<Void> stop() {
+    workers.shutdownNow();
+    return EventLoops.close(loop, STOP_LIMIT).thenRun(login::close);
+  }
+}

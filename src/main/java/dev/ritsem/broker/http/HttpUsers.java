@@ -1,0 +1,142 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.broker.http.HttpReply.Document;
+import dev.ritsem.wire.transport.ClientNetwork;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who sends a request: by a password, a session of the console or a certificate.
+ * Thread-safe.
+ *
+ * @param checks checks the passwords of unauthenticated clients, so that they do not keep the
+ *     workers busy
+ * @param failureDelayMs before a wrong password is answered
+ */
+record HttpUsers(
+    HttpLogin login,
+    HttpSessions sessions,
+    FairExecutor checks,
+    Executor workers,
+    int failureDelayMs) {
+
+  /** Where pages begin and end a session, both with POST. */
+  private static final String LOGIN = "/login";
+
+  private static final String LOGOUT = "/logout";
+
+  /** Browsers show their own dialogue for Basic, and only for that. */
+  private static final String BASIC = "Basic realm=\"Ritsem\", charset=\"UTF-8\"";
+
+  private static final String PAGE = "Session realm=\"Ritsem\"";
+
+  /**
+   * Where the passwords of a client are checked if it is an unauthenticated client.
+   *
+   * @return null if the client needs no such place
+   */
+  FairExecutor.@Nullable Place placeFor(HttpVisitor visitor) {
+    String header = authorization(visitor);
+    return header == null || login.remembers(header, visitor.tls(), visitor.address())
+        ? null
+        : checks.place(ClientNetwork.of(visitor.address()));
+  }
+
+  /**
+   * The user who sends a request. Fails if the client must log in first.
+   *
+   * @param place as {@link #placeFor} has returned it
+   */
+  CompletionStage<KafkaPrincipal> user(HttpVisitor visitor, FairExecutor.@Nullable Place place) {
+    checkEncryption(visitor);
+    return CompletableFuture.completedFuture(visitor)
+        .thenApplyAsync(
+            one ->
+                principal(one)
+                    .orElseThrow(
+                        () ->
+                            new HttpException(
+                                HttpException.UNAUTHORIZED,
+                                login.question(one.authorization() != null))),
+            // Only the check of a password takes time.
+            place != null ? place : login.needsPassword() ? workers : Runnable::run);
+  }
+
+  private void checkEncryption(HttpVisitor visitor) {
+    if (login.needsPassword() && !login.encrypts() && !visitor.address().isLoopbackAddress()) {
+      throw new HttpException(
+          HttpException.FORBIDDEN,
+          "passwords are accepted only over TLS; add a SASL_SSL listener to enable HTTPS"
+              + " on this node");
+    }
+  }
+
+  /** Whether the client is still who it was. May block, as the check of a password does. */
+  boolean mayStay(HttpVisitor visitor) {
+    return visitor.isAnonymous() || principal(visitor).isPresent();
+  }
+
+  private Optional<KafkaPrincipal> principal(HttpVisitor visitor) {
+    return login.principal(authorization(visitor), visitor.tls(), visitor.address());
+  }
+
+  private @Nullable String authorization(HttpVisitor visitor) {
+    return visitor.authorization() == null && visitor.cookie() != null
+        ? sessions.authorization(visitor.cookie()).orElse(null)
+        : visitor.authorization();
+  }
+
+  /** Whether the user has logged in at the console, and so can log out. */
+  boolean hasSession(HttpVisitor visitor) {
+    return visitor.authorization() == null && authorization(visitor) != null;
+  }
+
+  /** Whether a request begins or ends a session. */
+  static boolean changesSession(HttpRequest request) {
+    return request.method().name().equals("POST")
+        && (request.uri().equals(LOGIN) || request.uri().equals(LOGOUT));
+  }
+
+  /** Begins a session with the header Authorization, or ends one. */
+  CompletionStage<Document> changeSession(
+      HttpRequest request, HttpVisitor visitor, FairExecutor.@Nullable Place place) {
+    boolean encrypted = visitor.tls() != null;
+    if (visitor.cookie() != null) {
+      sessions.end(visitor.cookie());
+    }
+    if (request.uri().equals(LOGOUT)) {
+      return CompletableFuture.completedFuture(
+          withCookie(SessionCookie.remove(request, encrypted)));
+    }
+    String header = visitor.authorization();
+    if (!login.needsPassword() || header == null) {
+      throw HttpException.badRequest(
+          "starting a session requires the Authorization header and a node that accepts passwords");
+    }
+    return user(visitor, place)
+        .thenApply(
+            user ->
+                withCookie(SessionCookie.set(request, sessions.begin(user, header), encrypted)));
+  }
+
+  private static Document withCookie(String cookie) {
+    return HttpReply.json(Map.of()).with(Map.of("Set-Cookie", cookie));
+  }
+
+  /** The response to a client that has to log in. */
+  Document question(HttpException fault, HttpVisitor visitor) {
+    return fault.document().with(Map.of("WWW-Authenticate", visitor.page() ? PAGE : BASIC));
+  }
+
+  /** Only the response to a wrong password is delayed, which makes guessing slow. */
+  int delayMs(HttpVisitor visitor) {
+    return visitor.authorization() == null ? 0 : failureDelayMs;
+  }
+}

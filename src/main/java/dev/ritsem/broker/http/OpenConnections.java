@@ -1,0 +1,60 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.wire.transport.ClientNetwork;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.net.InetSocketAddress;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * The connections of a server. Unauthenticated clients and users have limits of their own, so that
+ * unauthenticated clients close no connection of a user, and each address and user closes its own
+ * ones first.
+ */
+final class OpenConnections {
+  private static final int MAX = 256;
+  private static final int OF_OWNER_MAX = 128;
+
+  /** The place of a connection among the unauthenticated ones; null after its login. */
+  private static final AttributeKey<SharedBudget<String>.Claim> UNAUTHENTICATED =
+      AttributeKey.valueOf(OpenConnections.class, "unauthenticated");
+
+  /** By address: those whose client has not logged in, or need not. */
+  private final SharedBudget<String> unauthenticated = new SharedBudget<>(MAX, OF_OWNER_MAX);
+
+  private final SharedBudget<String> users = new SharedBudget<>(MAX, OF_OWNER_MAX);
+
+  void add(Channel channel) {
+    channel.attr(UNAUTHENTICATED).set(claim(unauthenticated, channel, addressOf(channel)));
+  }
+
+  /** The client has logged in. On the event loop of the connection. */
+  void isOf(Channel channel, KafkaPrincipal user) {
+    if (user.equals(KafkaPrincipal.ANONYMOUS) || !channel.isActive()) {
+      return;
+    }
+    SharedBudget<String>.Claim before = channel.attr(UNAUTHENTICATED).getAndSet(null);
+    if (before != null) {
+      before.release();
+      claim(users, channel, user.toString());
+    }
+  }
+
+  private static SharedBudget<String>.Claim claim(
+      SharedBudget<String> places, Channel channel, String owner) {
+    SharedBudget<String>.Claim place =
+        places.claim(
+            owner,
+            1,
+            () -> {
+              var unused = channel.close();
+            });
+    channel.closeFuture().addListener(closed -> place.release());
+    return place;
+  }
+
+  private static String addressOf(Channel channel) {
+    return ClientNetwork.of(((InetSocketAddress) channel.remoteAddress()).getAddress()).toString();
+  }
+}

@@ -1,0 +1,32 @@
+package dev.ritsem.broker.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/**
+ * Begins TLS if the client does. {@link HttpConnection} redirects the others, who have typed {@code
+ * http:} into their browser.
+ */
+final class TlsOrRedirect extends ByteToMessageDecoder {
+  /** The first byte of a TLS handshake. */
+  private static final byte HANDSHAKE_RECORD = 0x16;
+
+  private final HttpLogin login;
+
+  TlsOrRedirect(HttpLogin login) {
+    this.login = login;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
+    if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
+      InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
+      context.pipeline().addAfter(context.name(), "tls", new SslHandler(login.newEngine(client)));
+    }
+    context.pipeline().remove(this);
+  }
+}

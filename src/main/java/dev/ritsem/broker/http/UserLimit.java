@@ -1,0 +1,84 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.limit.Limiter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * A {@link Limiter} for the requests, consumers or streams of HTTP users that refuses with status
+ * 429. A user below the limit may exceed it with one large request. Thread-safe.
+ */
+public final class UserLimit {
+  private static final int RETRY_S = 10;
+
+  private final String what;
+  private final int max;
+  private final int ofUserMax;
+
+  private final Limiter<String> held = new Limiter<>();
+
+  /**
+   * @param what in the plural, for messages
+   * @param max of all users together
+   */
+  public UserLimit(String what, int max, int ofUserMax) {
+    this.what = what;
+    this.max = max;
+    this.ofUserMax = ofUserMax;
+  }
+
+  /**
+   * Refuses early what {@link #add} would refuse now, while the user can still get a status.
+   *
+   * @throws HttpException if the user or this node has as many as allowed
+   */
+  public void checkRoom(String user) {
+    if (held.heldBy(user) >= ofUserMax || held.total() >= max) {
+      throw refusal(user);
+    }
+  }
+
+  /**
+   * Counts one more.
+   *
+   * @throws HttpException if the user or this node has as many as allowed
+   */
+  public void add(String user) {
+    add(user, 1);
+  }
+
+  private void add(String user, int amount) {
+    long beyond = amount - 1L;
+    if (!held.tryAcquire(user, amount, max + beyond, ofUserMax + beyond)) {
+      throw refusal(user);
+    }
+  }
+
+  private HttpException refusal(String user) {
+    return HttpException.tooManyRequests(
+        held.heldBy(user) >= ofUserMax
+            ? "the per-user limit of %,d %s on this node has been reached; close some or let them finish"
+                .formatted(ofUserMax, what)
+            : "this node has reached its limit of %,d %s; try another node".formatted(max, what),
+        RETRY_S);
+  }
+
+  /** One has ended. */
+  public void remove(String user) {
+    held.release(user, 1);
+  }
+
+  /**
+   * Does some work that holds an amount until it ends, even if the client has left before.
+   *
+   * @return fails with an {@link HttpException}, without the work, if the user or this node holds
+   *     too much already
+   */
+  public <T> CompletionStage<T> during(String user, int amount, Supplier<CompletionStage<T>> work) {
+    add(user, amount);
+    return CompletableFuture.completedFuture(user)
+        .thenCompose(begun -> work.get())
+        .whenComplete((done, failure) -> held.release(user, amount));
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The HTTP paths of the schema registry. Start reading at {@link
+ * dev.ritsem.broker.http.registry.RegistryPaths}.
+ */
+@NullMarked
+package dev.ritsem.broker.http.registry;
+
+import org.jspecify.annotations.NullMarked;

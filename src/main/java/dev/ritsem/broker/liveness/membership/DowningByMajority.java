@@ -1,0 +1,82 @@
+package dev.ritsem.broker.liveness.membership;
+
+import akka.actor.ActorSystem;
+import akka.actor.Props;
+import akka.cluster.Cluster;
+import akka.cluster.DowningProvider;
+import com.typesafe.config.Config;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.akkainternal.VoterMajority;
+import dev.ritsem.broker.liveness.ClusterRoles;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+import scala.Option;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.DurationConverters;
+
+/**
+ * The Akka downing provider of the cluster: the Split Brain Resolver with the strategy {@link
+ * VoterMajority}, run by {@link MembershipTickScheduler}. Akka creates it by its name in the
+ * configuration.
+ */
+public final class DowningByMajority extends DowningProvider {
+  /** The path of {@link MembershipTimings#removal} in the configuration. */
+  static final String REMOVAL_TIMEOUT = "akka.cluster.split-brain-resolver.removal-timeout";
+
+  static final VoterMajority.Roles ROLES =
+      new VoterMajority.Roles(ClusterRoles.VOTER, ClusterRoles::broker);
+
+  private final ActorSystem system;
+
+  /** Replaced once, after Akka has created this. */
+  private volatile Supplier<Set<BrokerId>> voters = Set::of;
+
+  public DowningByMajority(ActorSystem system) {
+    this.system = system;
+  }
+
+  /**
+   * From now on only these members count as voters. Spare controllers have the same role.
+   *
+   * @param voters the current ones; called on the resolver's thread
+   */
+  public static void countVoters(
+      akka.actor.typed.ActorSystem<?> system, Supplier<Set<BrokerId>> voters) {
+    if (Cluster.get(system).downingProvider() instanceof DowningByMajority provider) {
+      provider.voters = voters;
+    }
+  }
+
+  @Override
+  public FiniteDuration downRemovalMargin() {
+    return duration("akka.cluster.down-removal-margin");
+  }
+
+  @Override
+  public Option<Props> downingActorProps() {
+    Cluster cluster = Cluster.get(system);
+    DowningDelay delay =
+        new DowningDelay(
+            cluster.selfUniqueAddress(),
+            system.settings().config().getDuration(REMOVAL_TIMEOUT),
+            WatchedMembers.of(cluster)::hasEnded,
+            SystemClock.INSTANCE::nanoTime);
+    return Option.apply(
+        MembershipTickScheduler.props(
+            duration("akka.cluster.split-brain-resolver.stable-after"),
+            new VoterMajority(
+                cluster.selfDataCenter(),
+                cluster.selfUniqueAddress(),
+                ROLES,
+                () -> voters.get(),
+                delay)));
+  }
+
+  private FiniteDuration duration(String path) {
+    Config config = system.settings().config();
+    Duration value = config.getDuration(path);
+    return DurationConverters.toScala(value);
+  }
+}

@@ -1,0 +1,236 @@
+package dev.ritsem.broker.log;
+
+import dev.ritsem.broker.log.damage.SetAsideRecords;
+import dev.ritsem.broker.log.epoch.LeaderEpochs;
+import dev.ritsem.broker.log.flush.LeaderEpochFile;
+import dev.ritsem.broker.log.flush.LogFlusher;
+import dev.ritsem.broker.log.producer.ProducerState;
+import dev.ritsem.broker.log.producer.ProducerStates;
+import dev.ritsem.broker.log.read.LogHistory;
+import dev.ritsem.broker.log.read.PublishedView;
+import dev.ritsem.broker.log.read.VerifiedPrefetch;
+import dev.ritsem.broker.log.recovery.ProducerReplay;
+import dev.ritsem.broker.log.recovery.ProducerSnapshots;
+import dev.ritsem.broker.log.segment.GapMark;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes records from the end of a log, and brings all that is derived from them in line. For the
+ * log's writer. A disk error breaks the log, because its files are then in an unknown state.
+ */
+final class LogTruncation {
+
+  private final Log log;
+  private final SegmentChain chain;
+  private final ProducerStates producers;
+  private final ProducerSnapshots snapshots;
+  private final LeaderEpochFile epochs;
+  private final LogFlusher flusher;
+  private final GapMark gaps;
+
+  /** Changes the files, and returns the new log end offset. */
+  private interface FileChange {
+    long run() throws IOException;
+  }
+
+  LogTruncation(
+      Log log,
+      SegmentChain chain,
+      ProducerStates producers,
+      ProducerSnapshots snapshots,
+      LeaderEpochFile epochs,
+      LogFlusher flusher,
+      GapMark gaps) {
+    this.log = log;
+    this.chain = chain;
+    this.producers = producers;
+    this.snapshots = snapshots;
+    this.epochs = epochs;
+    this.flusher = flusher;
+    this.gaps = gaps;
+  }
+
+  /** See {@link Log#truncateTo} and {@link Log#setAsideFrom}. */
+  void to(long offset, boolean setsAside) {
+    long logEndOffset = log.published().logEndOffset();
+    if (offset >= logEndOffset) {
+      // The next leader may not know an epoch that began here and got no records.
+      log.writeEpochs(epochs.epochs().truncatedTo(logEndOffset));
+      log.publish();
+      log.integrity().truncatingFrom(Long.MAX_VALUE);
+    } else if (offset < chain.firstBase()) {
+      // The remote segments may be of the abandoned history, and the producer state at the offset
+      // is unknown. So a tiered log starts over as a new replica.
+      restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);
+    } else {
+      boolean isShort = log.integrity().isShort();
+      log.integrity().truncatingFrom(offset);
+      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isShort));
+    }
+  }
+
+  /** See {@link Log#prepareTruncation}. */
+  void prepare(long offset) {
+    log.integrity().truncatingFrom(offset);
+    try {
+      if (offset > Math.max(chain.firstBase(), log.logStartOffset())) {
+        requireDamagedRecordsBefore(offset);
+      }
+    } catch (IOException e) {
+      throw log.breakDown("a truncation could not begin", e);
+    }
+    log.hideFrom(offset);
+    flusher.truncated(offset, chain.firstBase());
+  }
+
+  /** A cut in a damaged range takes the earlier records of that range, which may be committed. */
+  private void requireDamagedRecordsBefore(long offset) throws IOException {
+    PublishedView view = log.published();
+    int index = view.floor(offset);
+    // A damaged header can make an earlier batch seem to contain the offset.
+    if (chain.isSuspectAt(offset) || !new VerifiedPrefetch(view, index).isIntactAround(offset)) {
+      // The position of the offset is unknown until the damage is located.
+      view.verify(index);
+    }
+    if (log.integrity().damage().stream()
+        .anyMatch(range -> range.from() < offset && offset < range.to())) {
+      long end = Math.max(log.integrity().requiredEnd(), offset);
+      log.integrity().requireEnd(end, log.integrity().epochBefore(end));
+    }
+  }
+
+  /** Removes all records and their leader epochs; the next record gets the given offset. */
+  void restartAt(long offset, boolean setsAside) {
+    truncate(
+        log.logStartOffset(),
+        offset,
+        () -> {
+          long endOffset = empty(offset, setsAside);
+          snapshots.remove(offset);
+          epochs.remember(LeaderEpochs.NONE);
+          return endOffset;
+        });
+  }
+
+  /** See {@link Log#truncateFullyAndStartAt(RemoteStart)}. */
+  void restartAt(RemoteStart start) {
+    LeaderEpochs known = start.epochs();
+    List<ProducerState> remote = start.producers();
+    long offset = start.startOffset();
+    truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, remote));
+    // Only committed records are copied.
+    log.advanceHighWatermark(offset);
+  }
+
+  /** See {@link Log#setAsideAll}. */
+  void setAsideAll() {
+    long committed = log.integrity().reliedOnUpTo();
+    int lastEpoch = log.integrity().epochBefore(committed);
+    long offset = log.published().localLogStartOffset();
+    truncate(
+        log.logStartOffset(),
+        log.logStartOffset(),
+        () -> {
+          log.integrity().setAsideUnknownSegments();
+          long endOffset = empty(offset, /* setsAside= */ true);
+          if (log.config().compacts()) {
+            // The leader may have purged the markers of the transactions that were open there.
+            snapshots.remove(offset);
+          }
+          return endOffset;
+        });
+    log.integrity().requireEnd(committed > offset ? committed : 0, lastEpoch);
+  }
+
+  private void truncate(long firstRemoved, long nextLogStartOffset, FileChange change) {
+    try {
+      log.hideFrom(firstRemoved);
+      KeyIndex keys = log.keyIndex();
+      if (keys != null) {
+        keys.truncateTo(firstRemoved);
+      }
+      long endOffset = change.run();
+      flusher.truncated(endOffset, chain.firstBase());
+      epochs.truncateTo(endOffset);
+      log.copyMark().truncatedTo(endOffset);
+      replayProducers(endOffset);
+      log.truncated(nextLogStartOffset, endOffset);
+      // A flush that began since may still have used the longer view.
+      flusher.truncated(endOffset, chain.firstBase());
+      log.integrity().truncatingFrom(Long.MAX_VALUE);
+    } catch (IOException e) {
+      throw log.breakDown("a truncation did not complete", e);
+    }
+  }
+
+  private long cut(long offset, boolean setsAside) throws IOException {
+    if (log.config().compacts() && offset < chain.active().baseOffset()) {
+      gaps.extendTo(chain.active());
+    }
+    requireDamagedRecordsBefore(offset);
+    if (chain.list().stream().allMatch(segment -> segment.health().damageFrom(offset) == null)) {
+      return cut(offset, aside(setsAside));
+    }
+    // A damaged log may not know the epochs of its records, or which of them were committed.
+    SetAsideRecords setAside = log.integrity().setAside();
+    Path source = setAside.newSourceDirectory();
+    long endOffset = cut(offset, source);
+    setAside.filled(source);
+    return endOffset;
+  }
+
+  private long cut(long offset, @Nullable Path aside) throws IOException {
+    long endOffset = chain.cut(offset, aside, log.config(), log.nowMs());
+    snapshots.removeAfter(endOffset);
+    return endOffset;
+  }
+
+  /** A snapshot at the offset stays: it describes earlier records, which may be remote ones. */
+  private long empty(long offset, boolean setsAside) throws IOException {
+    chain.restartAt(offset, aside(setsAside), log.config(), log.nowMs());
+    snapshots.removeOthers(offset);
+    flusher.startedAt(offset);
+    return offset;
+  }
+
+  private long empty(long offset, LeaderEpochs known, List<ProducerState> remote)
+      throws IOException {
+    // They come first: a log that begins here without them would take repeated batches again.
+    LogHistory history = new LogHistory(chain.list(), known);
+    snapshots.writeCopy(offset, history, remote);
+    snapshots.writeDurably(offset, history, remote);
+    epochs.replace(known);
+    chain.restartAt(offset, null, log.config(), log.nowMs());
+    snapshots.removeOthers(offset);
+    flusher.startedAt(offset);
+    return offset;
+  }
+
+  private @Nullable Path aside(boolean setsAside) throws IOException {
+    return setsAside ? log.integrity().newAsideDirectory() : null;
+  }
+
+  private void replayProducers(long endOffset) throws IOException {
+    producers.clear();
+    LogHistory history = new LogHistory(chain.list(), epochs.epochs());
+    long logStartOffset = log.integrity().durableLogStartOffset();
+    long replayFrom = log.integrity().replayFrom();
+    // Later snapshots do not say that they lack the damaged batches.
+    boolean hasDamage =
+        replayFrom >= chain.firstBase()
+            && chain.list().stream()
+                .anyMatch(one -> one.health().damageFrom(logStartOffset) != null);
+    NavigableSet<Long> usable =
+        new TreeSet<>(snapshots.offsets().headSet(hasDamage ? replayFrom : endOffset, true));
+    long firstDamaged =
+        new ProducerReplay(
+                snapshots, producers, history, log.config(), logStartOffset, Long.MAX_VALUE)
+            .upTo(endOffset, usable);
+    log.integrity().replayedAcross(firstDamaged);
+  }
+}

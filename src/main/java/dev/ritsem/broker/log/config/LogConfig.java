@@ -1,0 +1,324 @@
+package dev.ritsem.broker.log.config;
+
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.TimestampType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings in force for one topic's logs: the topic's own, else the node's, else the defaults.
+ * Immutable; a change of the topic's settings makes a new one. {@link TopicSettings} documents the
+ * values.
+ */
+public final class LogConfig {
+  private static final LogConfig DEFAULTS = of(Map.of(), Settings.defaults());
+
+  private final Map<TopicSetting<?>, Object> values;
+  private final long producerIdExpirationMs;
+  private final boolean verifiesTransactions;
+  private final int tieredEpoch;
+
+  // Needed for each append, so cached.
+  private final int segmentBytes;
+  private final long segmentMs;
+  private final int indexIntervalBytes;
+  private final int segmentIndexBytes;
+  private final long flushMessages;
+  private final long flushMs;
+  private final boolean logAppendTime;
+  private final int maxMessageBytes;
+  private final int minInsyncReplicas;
+  private final long recordTtlMs;
+  private final boolean tiered;
+  private final BatchRules batchRules;
+  private final @Nullable SchemaValidation schemaValidation;
+
+  private LogConfig(
+      Map<TopicSetting<?>, Object> values,
+      long producerIdExpirationMs,
+      boolean verifiesTransactions,
+      int tieredEpoch) {
+    this.values = values;
+    this.tieredEpoch = tieredEpoch;
+    this.producerIdExpirationMs = producerIdExpirationMs;
+    this.verifiesTransactions = verifiesTransactions;
+    int internalSegmentBytes = value(TopicSettings.INTERNAL_SEGMENT_BYTES);
+    this.segmentBytes =
+        internalSegmentBytes > 0 ? internalSegmentBytes : value(TopicSettings.SEGMENT_BYTES);
+    this.segmentMs = value(TopicSettings.SEGMENT_MS);
+    this.indexIntervalBytes = value(TopicSettings.INDEX_INTERVAL_BYTES);
+    this.segmentIndexBytes = value(TopicSettings.SEGMENT_INDEX_BYTES);
+    this.flushMessages = value(TopicSettings.FLUSH_MESSAGES);
+    this.flushMs = value(TopicSettings.FLUSH_MS);
+    this.logAppendTime = value(TopicSettings.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
+    this.maxMessageBytes = value(TopicSettings.MAX_MESSAGE_BYTES);
+    this.minInsyncReplicas = value(TopicSettings.MIN_INSYNC_REPLICAS);
+    this.recordTtlMs = value(TopicSettings.RECORD_TTL_MS);
+    this.tiered = value(TopicSettings.REMOTE_STORAGE_ENABLE);
+    this.batchRules = makeBatchRules();
+    this.schemaValidation = SchemaValidation.of(this::value);
+  }
+
+  /** Kafka's defaults. */
+  public static LogConfig defaults() {
+    return DEFAULTS;
+  }
+
+  /**
+   * The settings in force for a topic on this node.
+   *
+   * @param topic the topic's own settings, checked when they were accepted
+   * @param broker the node's settings
+   * @throws dev.ritsem.base.WireException INVALID_CONFIG if a value of the topic cannot be used
+   */
+  public static LogConfig of(Map<String, String> topic, Settings broker) {
+    Map<TopicSetting<?>, Object> values = new HashMap<>();
+    for (TopicSetting<?> setting : TopicSettings.all()) {
+      values.put(setting, setting.inForce(topic, broker));
+    }
+    TopicSetting<Integer> internal = TopicSettings.INTERNAL_SEGMENT_BYTES;
+    values.put(internal, internal.inForce(topic, broker));
+    return new LogConfig(
+        values,
+        broker.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
+        broker.get(LogSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE),
+        0);
+  }
+
+  /**
+   * Copies the settings with another value, without validation: tests may go below Kafka's bounds.
+   */
+  public <T> LogConfig with(TopicSetting<T> setting, T value) {
+    Map<TopicSetting<?>, Object> changed = new HashMap<>(values);
+    changed.put(setting, value);
+    return new LogConfig(changed, producerIdExpirationMs, verifiesTransactions, tieredEpoch);
+  }
+
+  /** Copies the settings with another producer expiration. */
+  public LogConfig withProducerIdExpirationMs(long expirationMs) {
+    return new LogConfig(values, expirationMs, verifiesTransactions, tieredEpoch);
+  }
+
+  /** Copies the settings, with or without verification of transactions. */
+  public LogConfig withTransactionVerification(boolean verifies) {
+    return new LogConfig(values, producerIdExpirationMs, verifies, tieredEpoch);
+  }
+
+  /** Copies the settings for another {@link #tieredEpoch}. */
+  public LogConfig withTieredEpoch(int epoch) {
+    return new LogConfig(values, producerIdExpirationMs, verifiesTransactions, epoch);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof LogConfig config
+        && values.equals(config.values)
+        && producerIdExpirationMs == config.producerIdExpirationMs
+        && verifiesTransactions == config.verifiesTransactions
+        && tieredEpoch == config.tieredEpoch;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(values, producerIdExpirationMs, verifiesTransactions, tieredEpoch);
+  }
+
+  /** The value in force of any topic setting. */
+  // The map holds under each setting a value that this setting read.
+  @SuppressWarnings("unchecked")
+  public <T> T value(TopicSetting<T> setting) {
+    Object value = values.get(setting);
+    return value == null ? setting.defaultValue() : (T) value;
+  }
+
+  public int segmentBytes() {
+    return segmentBytes;
+  }
+
+  /** The size of the largest batch that a leader accepts. */
+  public int batchBytesMax() {
+    return Math.min(maxMessageBytes, segmentBytes);
+  }
+
+  /** Maximum age of the active segment, whose records cannot be compacted. */
+  public long maxSegmentMs() {
+    return compacts() ? Math.min(segmentMs, maxCompactionLagMs()) : segmentMs;
+  }
+
+  public long segmentJitterMs() {
+    return value(TopicSettings.SEGMENT_JITTER_MS);
+  }
+
+  public int segmentIndexBytes() {
+    return segmentIndexBytes;
+  }
+
+  public int indexIntervalBytes() {
+    return indexIntervalBytes;
+  }
+
+  public long flushMessages() {
+    return flushMessages;
+  }
+
+  public long flushMs() {
+    return flushMs;
+  }
+
+  /** Whether old segments are deleted. */
+  public boolean deletes() {
+    return cleanupPolicy().contains("delete");
+  }
+
+  /** Whether records that a newer one of the same key replaces are removed. */
+  public boolean compacts() {
+    return cleanupPolicy().contains("compact");
+  }
+
+  public List<String> cleanupPolicy() {
+    return value(TopicSettings.CLEANUP_POLICY);
+  }
+
+  /** Whether records are appended conditionally and can be read by key. It never changes. */
+  public boolean hasKeyIndex() {
+    return value(TopicSettings.KEY_INDEX);
+  }
+
+  /** Whether closed segments are copied to the remote storage. */
+  public boolean isTiered() {
+    return tiered;
+  }
+
+  /**
+   * How often the topic's tiering was switched off. Remote records count only if they were copied
+   * in this epoch.
+   */
+  public int tieredEpoch() {
+    return tieredEpoch;
+  }
+
+  /** Whether the topic was tiered, and its remote records are deleted now. */
+  public boolean deletesRemote() {
+    return !tiered && value(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE);
+  }
+
+  /** Whether new segments stay local, while those in the remote storage can still be read. */
+  public boolean isCopyDisabled() {
+    return value(TopicSettings.REMOTE_LOG_COPY_DISABLE);
+  }
+
+  /** The limit for local segments in bytes; negative is without limit. */
+  public long localRetentionBytes() {
+    long own = value(TopicSettings.LOCAL_RETENTION_BYTES);
+    return tiered && own != TopicSettings.LIKE_TOTAL_RETENTION ? own : retentionBytes();
+  }
+
+  /** The limit for local segments in milliseconds; negative is without limit. */
+  public long localRetentionMs() {
+    long own = value(TopicSettings.LOCAL_RETENTION_MS);
+    return tiered && own != TopicSettings.LIKE_TOTAL_RETENTION ? own : retentionMs();
+  }
+
+  /**
+   * The limit in bytes at which local segments are deleted: the local one only while they are
+   * copied.
+   */
+  public long deletionBytes() {
+    return isCopyDisabled() ? retentionBytes() : localRetentionBytes();
+  }
+
+  /** The same in milliseconds. */
+  public long deletionMs() {
+    return isCopyDisabled() ? retentionMs() : localRetentionMs();
+  }
+
+  /** In bytes; negative is without limit. */
+  public long retentionBytes() {
+    return value(TopicSettings.RETENTION_BYTES);
+  }
+
+  /** In milliseconds; negative is without limit. */
+  public long retentionMs() {
+    return value(TopicSettings.RETENTION_MS);
+  }
+
+  /** Minimum share of dirty bytes for compaction. */
+  public double minCleanableDirtyRatio() {
+    return value(TopicSettings.MIN_CLEANABLE_DIRTY_RATIO);
+  }
+
+  /** Minimum age of a record for compaction. */
+  public long minCompactionLagMs() {
+    return value(TopicSettings.MIN_COMPACTION_LAG_MS);
+  }
+
+  /** Maximum age of a record that is not compacted, independent of the share of dirty bytes. */
+  public long maxCompactionLagMs() {
+    return value(TopicSettings.MAX_COMPACTION_LAG_MS);
+  }
+
+  /** How long tombstones stay readable after the log was compacted. */
+  public long deleteRetentionMs() {
+    return value(TopicSettings.DELETE_RETENTION_MS);
+  }
+
+  public long fileDeleteDelayMs() {
+    return value(TopicSettings.FILE_DELETE_DELAY_MS);
+  }
+
+  public int minInsyncReplicas() {
+    return minInsyncReplicas;
+  }
+
+  /** How long records are delivered after their timestamp; negative if they do not expire. */
+  public long recordTtlMs() {
+    return recordTtlMs;
+  }
+
+  /** The name of a compression, {@code uncompressed} or {@code producer}. */
+  public String compressionType() {
+    return value(TopicSettings.COMPRESSION_TYPE);
+  }
+
+  /** The rules for batches of producers. */
+  public BatchRules batchRules() {
+    return batchRules;
+  }
+
+  /** The schemas that new records need; null if they need none. */
+  public @Nullable SchemaValidation schemaValidation() {
+    return schemaValidation;
+  }
+
+  private BatchRules makeBatchRules() {
+    String codec = compressionType();
+    return new BatchRules(
+        maxMessageBytes,
+        value(TopicSettings.MAX_DECOMPRESSED_MESSAGE_BYTES),
+        Compression.ofName(codec.equals("uncompressed") ? Compression.NONE.wireName() : codec),
+        new CompressionLevels(
+            value(TopicSettings.COMPRESSION_GZIP_LEVEL),
+            value(TopicSettings.COMPRESSION_LZ4_LEVEL),
+            value(TopicSettings.COMPRESSION_ZSTD_LEVEL)),
+        logAppendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+        value(TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS),
+        value(TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS),
+        compacts());
+  }
+
+  /** How long the state of an idle producer is kept. */
+  public long producerIdExpirationMs() {
+    return producerIdExpirationMs;
+  }
+
+  /** Whether a transaction must be known to its coordinator before it may begin in a log. */
+  public boolean verifiesTransactions() {
+    return verifiesTransactions;
+  }
+}

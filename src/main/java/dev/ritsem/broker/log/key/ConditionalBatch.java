@@ -1,0 +1,143 @@
+package dev.ritsem.broker.log.key;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The conditions of a batch for a topic with a key index. */
+public final class ConditionalBatch {
+  /** Bounds the heap that a batch takes whenever the broker reads it, whatever the topic allows. */
+  private static final int BATCH_BYTES_MAX = 64 << 20;
+
+  /** Encoding a page takes several times the size of its records. */
+  private static final int RECORD_BYTES_MAX = 8 << 20;
+
+  /** For all headers of a record together. JSON can take six bytes for each character. */
+  private static final int HEADER_NAME_CHARS_MAX = 1 << 16;
+
+  private static final int MALFORMED_NAMED_MAX = 100;
+
+  private static final String MALFORMED =
+      "A record of a topic with %s=true needs a key of at most %d bytes, and one header %s with the key's last sequence number in decimal digits (0 for a new key)"
+          .formatted(
+              KeySequences.TOPIC_CONFIG, KeySequences.KEY_BYTES_MAX, KeySequences.EXPECTED_HEADER);
+
+  private static final String NOT_CONSECUTIVE =
+      "The records of one key in a batch must expect consecutive sequence numbers";
+
+  private final List<KeyHash> keyOfRecord = new ArrayList<>();
+  private final Map<KeyHash, Advance> advances = new LinkedHashMap<>();
+
+  /** The last sequence number of a key before and after the batch. */
+  public record Advance(long expected, long last) {}
+
+  private ConditionalBatch() {}
+
+  /**
+   * Reads the conditions. A transaction marker has none: a client can add any partition to its
+   * transaction, and the coordinator must be able to end it.
+   *
+   * @throws BatchRejected if a record could not be checked, or not be read by its key
+   */
+  public static ConditionalBatch of(ValidatedBatches batches) {
+    if (batches.recordCount() > KeySequences.BATCH_RECORDS_MAX) {
+      throw tooLarge("%d records".formatted(KeySequences.BATCH_RECORDS_MAX));
+    }
+    ConditionalBatch conditions = new ConditionalBatch();
+    for (RecordBatch batch : BatchIterator.over(batches.buffer())) {
+      if (!batch.isControl()) {
+        conditions.add(batch);
+      }
+    }
+    return conditions;
+  }
+
+  private void add(RecordBatch batch) {
+    if (batch.isTransactional()) {
+      throw new BatchRejected(
+          ErrorCode.INVALID_RECORD,
+          "A topic with %s=true does not support transactions"
+              .formatted(KeySequences.TOPIC_CONFIG));
+    }
+    List<RecordError> errors = new ArrayList<>();
+    long bytes = 0;
+    try (RecordIterator records = RecordIterator.bounded(batch)) {
+      while (records.hasNext()) {
+        LogRecord record = records.next();
+        long recordBytes = record.bytesInMemory();
+        bytes += recordBytes;
+        if (records.isCut()
+            || recordBytes > RECORD_BYTES_MAX
+            || Math.max(bytes, batch.sizeInBytes()) > BATCH_BYTES_MAX) {
+          throw tooLarge(
+              "%d MB, or %d MB per record, after decompression"
+                  .formatted(BATCH_BYTES_MAX >> 20, RECORD_BYTES_MAX >> 20));
+        }
+        if (recordBytes > HEADER_NAME_CHARS_MAX
+            && record.headers().stream().mapToInt(header -> header.key().length()).sum()
+                > HEADER_NAME_CHARS_MAX) {
+          throw tooLarge(
+              "%d characters of header names per record".formatted(HEADER_NAME_CHARS_MAX));
+        }
+        add(KeyEntry.of(record), errors);
+      }
+    }
+    if (!errors.isEmpty()) {
+      throw BatchRejected.ofRecords(
+          BatchRejected.Fault.OTHER,
+          errors.size(),
+          errors.stream().limit(MALFORMED_NAMED_MAX).toList());
+    }
+  }
+
+  private void add(KeyEntry entry, List<RecordError> errors) {
+    long expected = entry.sequence() - 1;
+    Advance earlier = advances.get(entry.key());
+    if (expected < 0) {
+      errors.add(new RecordError(keyOfRecord.size(), MALFORMED));
+    } else if (earlier != null && earlier.last() != expected) {
+      errors.add(new RecordError(keyOfRecord.size(), NOT_CONSECUTIVE));
+    } else {
+      advances.put(
+          entry.key(),
+          new Advance(earlier == null ? expected : earlier.expected(), entry.sequence()));
+    }
+    keyOfRecord.add(entry.key());
+  }
+
+  private static BatchRejected tooLarge(String limit) {
+    return new BatchRejected(
+        ErrorCode.RECORD_LIST_TOO_LARGE,
+        "A batch for a topic with %s=true must not exceed %s"
+            .formatted(KeySequences.TOPIC_CONFIG, limit));
+  }
+
+  public Map<KeyHash, Advance> advances() {
+    return advances;
+  }
+
+  /** The rejection that names all records of the keys that have these other sequence numbers. */
+  public BatchRejected conflictsWith(Map<KeyHash, Long> lastSequences) {
+    Map<Long, String> sharedMessages = new HashMap<>();
+    List<RecordError> errors = new ArrayList<>();
+    for (int i = 0; i < keyOfRecord.size(); i++) {
+      Long last = lastSequences.get(keyOfRecord.get(i));
+      if (last != null) {
+        errors.add(
+            new RecordError(i, sharedMessages.computeIfAbsent(last, KeySequences::conflict)));
+      }
+    }
+    return BatchRejected.ofRecords(BatchRejected.Fault.OTHER, errors.size(), errors);
+  }
+}

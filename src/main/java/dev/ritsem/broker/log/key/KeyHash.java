@@ -1,0 +1,32 @@
+package dev.ritsem.broker.log.key;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** The first 128 bits of a key's SHA-256 hash, which stand for the key in the index. */
+public record KeyHash(long high, long low) implements Comparable<KeyHash> {
+  private static final ThreadLocal<MessageDigest> DIGESTS =
+      ThreadLocal.withInitial(KeyHash::newDigest);
+
+  /** Leaves the buffer's position unchanged. */
+  public static KeyHash of(ByteBuffer key) {
+    MessageDigest digest = DIGESTS.get();
+    digest.update(key.duplicate());
+    ByteBuffer hash = ByteBuffer.wrap(digest.digest());
+    return new KeyHash(hash.getLong(), hash.getLong());
+  }
+
+  private static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM must have SHA-256", e);
+    }
+  }
+
+  @Override
+  public int compareTo(KeyHash other) {
+    return high != other.high ? Long.compare(high, other.high) : Long.compare(low, other.low);
+  }
+}

@@ -1,0 +1,30 @@
+package dev.ritsem.broker.log.producer;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The open transactions of a log, for any thread. Updated when a transaction begins or ends, not
+ * for each batch.
+ */
+public final class OpenTransactions {
+  private final Map<Long, Short> epochs = new ConcurrentHashMap<>();
+
+  /** Whether a producer has an open transaction whose newest batch has this epoch. */
+  public boolean has(long producerId, short producerEpoch) {
+    Short epoch = epochs.get(producerId);
+    return epoch != null && epoch == producerEpoch;
+  }
+
+  void opened(long producerId, short producerEpoch) {
+    epochs.put(producerId, producerEpoch);
+  }
+
+  void ended(long producerId) {
+    epochs.remove(producerId);
+  }
+
+  void clear() {
+    epochs.clear();
+  }
+}

@@ -1,0 +1,206 @@
+package dev.ritsem.broker.log.producer;
+
+import dev.ritsem.broker.log.disk.CorruptFileException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/**
+ * The state of a partition's producers before the record at the offset in the file's name. Written
+ * when a segment is created and when the log is closed.
+ *
+ * <pre>
+ *  offset size
+ *       0   2  version, 1
+ *       2   4  CRC-32C of all that follows
+ *       6   4  number of producers, each of 46 bytes:
+ *           8    producer id
+ *           2    producer epoch
+ *           4    sequence of its newest record, or -1
+ *           8    offset of its newest record, or -1
+ *           4    offsets of its newest batch after the first
+ *           8    largest timestamp of its newest batch, ms
+ *           4    epoch of the coordinator of its newest marker, or -1
+ *           8    first offset of its open transaction, or -1
+ *           then the batches before the newest ones, by which a repeat is recognised. The newest
+ *                comes first, and each has 28 bytes:
+ *           4    number of its producer in the list above, from 0
+ *           4    sequence of its last record
+ *           8    offset of its last record
+ *           4    offsets after the first
+ *           8    largest timestamp, ms
+ *           last:
+ *           4    hash of the topic ID and partition
+ *           4    leader epoch of the record before the offset, or -1
+ *           8    the offset in the file's name
+ * </pre>
+ *
+ * The last three fields keep another snapshot from passing for this one. Apache Kafka has nothing
+ * after the producers. It reads this file, and Ritsem reads Kafka's.
+ */
+public final class ProducerSnapshotFile {
+  private static final short VERSION = 1;
+  private static final int CHECKSUM_AT = 2;
+  private static final int CHECKED_FROM = 6;
+  private static final int PRODUCERS_AT = 10;
+  private static final int PRODUCER_BYTES = 46;
+  private static final int BATCH_BYTES = 28;
+
+  private static final int ORIGIN_BYTES = 16;
+
+  /**
+   * The records that a snapshot describes. Offsets are used again after a truncation, but only in a
+   * newer leader epoch.
+   *
+   * @param partition a hash of the topic ID and the partition
+   * @param leaderEpoch of the last record before the snapshot; negative if it is unknown
+   */
+  public record Origin(int partition, int leaderEpoch) {
+    private boolean admits(Origin stored) {
+      return partition == stored.partition
+          && (leaderEpoch < 0 || leaderEpoch == stored.leaderEpoch);
+    }
+  }
+
+  public static ByteBuffer encode(long offset, Origin origin, Collection<ProducerState> producers) {
+    int batches = producers.stream().mapToInt(ProducerState::earlierBatchCount).sum();
+    ByteBuffer content =
+        ByteBuffer.allocate(
+            PRODUCERS_AT
+                + producers.size() * PRODUCER_BYTES
+                + batches * BATCH_BYTES
+                + ORIGIN_BYTES);
+    content.putShort(VERSION).putInt(0).putInt(producers.size());
+    for (ProducerState producer : producers) {
+      content
+          .putLong(producer.producerId())
+          .putShort(producer.epoch())
+          .putInt(producer.lastSequence())
+          .putLong(producer.lastOffset())
+          .putInt(Math.max(0, producer.lastOffsetDelta()))
+          .putLong(producer.lastTimestamp())
+          .putInt(producer.coordinatorEpoch())
+          .putLong(producer.transactionFirstOffset());
+    }
+    int number = 0;
+    for (ProducerState producer : producers) {
+      for (int i = producer.earlierBatchCount() - 1; i >= 0; i--) {
+        ProducerBatch batch = producer.batch(i);
+        content
+            .putInt(number)
+            .putInt(batch.lastSequence())
+            .putLong(batch.lastOffset())
+            .putInt((int) (batch.lastOffset() - batch.firstOffset()))
+            .putLong(batch.timestamp());
+      }
+      number++;
+    }
+    content.putInt(origin.partition()).putInt(origin.leaderEpoch()).putLong(offset).flip();
+    return content.putInt(CHECKSUM_AT, checksum(content));
+  }
+
+  /**
+   * Reads the content of a snapshot, whichever log it comes from.
+   *
+   * @param file for the exception
+   * @throws CorruptFileException if it is damaged, or not the snapshot of this offset
+   */
+  public static List<ProducerState> read(ByteBuffer content, Path file, long offset)
+      throws CorruptFileException {
+    return read(content, file, offset, stored -> true);
+  }
+
+  /** Like {@link #read(ByteBuffer, Path, long)}, and refuses the snapshot of other records. */
+  public static List<ProducerState> read(
+      ByteBuffer content, Path file, long offset, Origin expected) throws CorruptFileException {
+    return read(content, file, offset, expected::admits);
+  }
+
+  private static List<ProducerState> read(
+      ByteBuffer content, Path file, long offset, Predicate<Origin> isExpected)
+      throws CorruptFileException {
+    if (!isSound(content)) {
+      throw new CorruptFileException(file, "unknown version or checksum mismatch");
+    }
+    int count = content.getInt(CHECKED_FROM);
+    long batchesAt = PRODUCERS_AT + (long) count * PRODUCER_BYTES;
+    if (count >= 0
+        && content.limit() > batchesAt
+        && (content.limit() - batchesAt) % BATCH_BYTES == ORIGIN_BYTES) {
+      int offsetAt = content.limit() - Long.BYTES;
+      if (content.getLong(offsetAt) != offset) {
+        throw new CorruptFileException(
+            file, "it is the snapshot of offset " + content.getLong(offsetAt));
+      }
+      int originAt = content.limit() - ORIGIN_BYTES;
+      if (!isExpected.test(
+          new Origin(content.getInt(originAt), content.getInt(originAt + Integer.BYTES)))) {
+        throw new CorruptFileException(
+            file, "it describes truncated records, or another partition");
+      }
+      content.limit(originAt);
+    }
+    if (count < 0
+        || content.limit() < batchesAt
+        || (content.limit() - batchesAt) % BATCH_BYTES != 0) {
+      throw new CorruptFileException(
+          file, "its size does not match the producer count of " + count);
+    }
+    content.position(PRODUCERS_AT);
+    List<ProducerState> producers = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      producers.add(readProducer(content));
+    }
+    while (content.hasRemaining()) {
+      int number = content.getInt();
+      if (number < 0 || number >= count) {
+        throw new CorruptFileException(
+            file,
+            "a batch refers to producer index " + number + ", but the producer count is " + count);
+      }
+      producers
+          .get(number)
+          .restoreEarlier(content.getInt(), content.getLong(), content.getInt(), content.getLong());
+    }
+    return producers;
+  }
+
+  /** Whether the content of a file is complete and unchanged. */
+  static boolean isSound(ByteBuffer content) {
+    return content.limit() >= PRODUCERS_AT
+        && content.getShort(0) == VERSION
+        && content.getInt(CHECKSUM_AT) == checksum(content);
+  }
+
+  private static ProducerState readProducer(ByteBuffer content) {
+    ProducerState producer = new ProducerState(content.getLong());
+    short epoch = content.getShort();
+    int lastSequence = content.getInt();
+    long lastOffset = content.getLong();
+    int offsetDelta = content.getInt();
+    long timestamp = content.getLong();
+    int coordinatorEpoch = content.getInt();
+    long transactionFirstOffset = content.getLong();
+    producer.restore(
+        epoch,
+        lastSequence,
+        lastOffset,
+        offsetDelta,
+        timestamp,
+        coordinatorEpoch,
+        transactionFirstOffset);
+    return producer;
+  }
+
+  private static int checksum(ByteBuffer content) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(content.slice(CHECKED_FROM, content.limit() - CHECKED_FROM));
+    return (int) checksum.getValue();
+  }
+
+  private ProducerSnapshotFile() {}
+}

@@ -1,0 +1,127 @@
+package dev.ritsem.broker.log.recovery;
+
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.disk.AtomicFile;
+import dev.ritsem.broker.log.disk.CorruptFileException;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.LogFileNames;
+import dev.ritsem.broker.log.disk.Removal;
+import dev.ritsem.broker.log.producer.ProducerSnapshotFile;
+import dev.ritsem.broker.log.producer.ProducerSnapshotFile.Origin;
+import dev.ritsem.broker.log.producer.ProducerState;
+import dev.ritsem.broker.log.read.LogHistory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The producer snapshots in a partition's directory. A snapshot counts only for the {@link
+ * LogHistory} that it was written for. The one at the first segment has a copy, because the records
+ * from which it could be rebuilt are deleted. All methods block.
+ */
+public final class ProducerSnapshots {
+  static final String COPY_SUFFIX = ".producers";
+
+  private final Disk disk;
+  private final Path directory;
+  private final int partitionHash;
+
+  public ProducerSnapshots(Disk disk, Path directory, TopicIdPartition id) {
+    this.disk = disk;
+    this.directory = directory;
+    this.partitionHash = (id.topicId() + ":" + id.partition()).hashCode();
+  }
+
+  /** The snapshot file for an offset: it has the state before that record. */
+  public Path at(long offset) {
+    return LogFileNames.file(directory, offset, LogFileNames.PRODUCER_SNAPSHOT);
+  }
+
+  /** Kafka ignores this name, and so does a command that removes all files of a segment. */
+  public static String copyName(long offset) {
+    return "copy-" + offset + COPY_SUFFIX;
+  }
+
+  public NavigableSet<Long> offsets() throws IOException {
+    return PartitionFiles.snapshots(disk, directory);
+  }
+
+  /**
+   * The state before an offset; null if no file has it. The copy comes first: it was checked while
+   * the leader epoch of the record before it was still known.
+   */
+  public @Nullable List<ProducerState> read(long offset, LogHistory history) throws IOException {
+    List<ProducerState> copy = offset == history.firstBase() ? readCopy(offset, history) : null;
+    return copy != null ? copy : readOriginal(offset, history);
+  }
+
+  public @Nullable List<ProducerState> readOriginal(long offset, LogHistory history)
+      throws IOException {
+    return read(at(offset), offset, history);
+  }
+
+  public @Nullable List<ProducerState> readCopy(long offset, LogHistory history)
+      throws IOException {
+    return read(directory.resolve(copyName(offset)), offset, history);
+  }
+
+  private @Nullable List<ProducerState> read(Path file, long offset, LogHistory history)
+      throws IOException {
+    try {
+      return ProducerSnapshotFile.read(
+          AtomicFile.readDerived(disk, file), file, offset, origin(offset, history));
+    } catch (NoSuchFileException | CorruptFileException unusable) {
+      return null;
+    }
+  }
+
+  public void write(long offset, LogHistory history, Collection<ProducerState> producers)
+      throws IOException {
+    AtomicFile.replace(disk, at(offset), encode(offset, history, producers));
+  }
+
+  public void writeDurably(long offset, LogHistory history, Collection<ProducerState> producers)
+      throws IOException {
+    AtomicFile.replaceDurably(disk, at(offset), encode(offset, history, producers));
+  }
+
+  /** Does not wait for the disk: the original is durable, and a scrub restores a lost copy. */
+  public void writeCopy(long offset, LogHistory history, Collection<ProducerState> producers)
+      throws IOException {
+    AtomicFile.replace(
+        disk, directory.resolve(copyName(offset)), encode(offset, history, producers));
+  }
+
+  private ByteBuffer encode(long offset, LogHistory history, Collection<ProducerState> producers)
+      throws IOException {
+    return ProducerSnapshotFile.encode(offset, origin(offset, history), producers);
+  }
+
+  private Origin origin(long offset, LogHistory history) throws IOException {
+    return new Origin(partitionHash, history.epochBefore(offset));
+  }
+
+  public void remove(long offset) throws IOException {
+    Removal.delete(disk, at(offset));
+    Removal.delete(disk, directory.resolve(copyName(offset)));
+  }
+
+  public void removeOthers(long kept) throws IOException {
+    for (long snapshot : offsets()) {
+      if (snapshot != kept) {
+        remove(snapshot);
+      }
+    }
+  }
+
+  public void removeAfter(long offset) throws IOException {
+    for (long snapshot : offsets().tailSet(offset, false)) {
+      remove(snapshot);
+    }
+  }
+}

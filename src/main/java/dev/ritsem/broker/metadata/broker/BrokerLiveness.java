@@ -1,0 +1,11 @@
+package dev.ritsem.broker.metadata.broker;
+
+/**
+ * The liveness of brokers according to Akka Cluster. It prevents a second broker from registering
+ * with the id of a running one. Safety does not depend on it, because membership is not consensus.
+ */
+@FunctionalInterface
+public interface BrokerLiveness {
+  /** Whether this incarnation of a broker is reachable. */
+  boolean isAlive(BrokerRegistration registered);
+}

@@ -1,0 +1,237 @@
+package dev.ritsem.broker.metrics;
+
+import dev.ritsem.broker.metrics.MetricTable.Column;
+import dev.ritsem.broker.metrics.MetricsObserver.Kind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Metrics in Prometheus's text format, version 0.0.4. A value that is not a number means that there
+ * is none, and has no line.
+ */
+public final class PrometheusText {
+  private static final Logger log = LoggerFactory.getLogger(PrometheusText.class);
+
+  /** The content type of the text. */
+  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+  /** Shows all labels, for readers who may see everything. */
+  public static final BiPredicate<String, String> EVERYTHING = (label, value) -> true;
+
+  /** Whole numbers up to here are written without an exponent, and exactly. */
+  private static final double WHOLE_MAX = 1L << 53;
+
+  /** Rows of a table that are written together. */
+  private static final int ROWS_MAX = 1_000;
+
+  /** A part has at least these characters, unless it is the last one. */
+  private static final int PART_CHARS = 256 * 1024;
+
+  /**
+   * Whether a label with this name and value may be shown. Series with another one are left out.
+   */
+  private final BiPredicate<String, String> shown;
+
+  /** In the format, all series of a family stand together. */
+  private final Map<String, List<Series>> families = new LinkedHashMap<>();
+
+  /**
+   * Some lines of a family.
+   *
+   * @param header of the family
+   */
+  private record Series(String header, Consumer<StringBuilder> lines) {}
+
+  /**
+   * A text for a reader who may not see everything.
+   *
+   * @param shown whether a label with this name and value may be shown
+   */
+  public PrometheusText(BiPredicate<String, String> shown) {
+    this.shown = shown;
+  }
+
+  /** All metrics of a node and its process. */
+  public static PrometheusText ofNode(Metrics metrics, BiPredicate<String, String> shown) {
+    PrometheusText text = of(metrics, shown);
+    JvmMetrics.addTo(text);
+    return text;
+  }
+
+  static PrometheusText of(Metrics metrics, BiPredicate<String, String> shown) {
+    PrometheusText text = new PrometheusText(shown);
+    metrics.report(text.new Values());
+    metrics.tables().forEach(text::add);
+    return text;
+  }
+
+  /** Reads the rows of a table. */
+  public <R> PrometheusText add(MetricTable<R> table) {
+    Collection<? extends R> all = table.rows().all();
+    List<R> rows = new ArrayList<>(all.size());
+    List<String> labels = new ArrayList<>(all.size());
+    StringBuilder some = new StringBuilder();
+    for (R row : all) {
+      some.setLength(0);
+      List<String> key = table.rows().key(row);
+      if (!isShown(table.keys(), key)) {
+        continue;
+      }
+      for (int i = 0; i < key.size(); i++) {
+        PrometheusName.addLabel(some, table.keys().get(i), key.get(i));
+      }
+      rows.add(row);
+      labels.add(some.toString());
+    }
+    for (Column<R> column : table.columns()) {
+      PrometheusName name = PrometheusName.of(column.name(), column.kind());
+      for (int i = 0; name != null && i < rows.size(); i += ROWS_MAX) {
+        int from = i;
+        int to = Math.min(rows.size(), i + ROWS_MAX);
+        add(
+            name,
+            text -> {
+              for (int row = from; row < to; row++) {
+                write(text, name, labels.get(row), column.value().applyAsDouble(rows.get(row)));
+              }
+            });
+      }
+    }
+    return this;
+  }
+
+  private boolean isShown(List<String> labels, List<String> values) {
+    for (int i = 0; i < values.size(); i++) {
+      if (!shown.test(labels.get(i), values.get(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isShown(Map<String, String> labels) {
+    return labels.entrySet().stream()
+        .allMatch(label -> shown.test(label.getKey(), label.getValue()));
+  }
+
+  /**
+   * Adds a single value.
+   *
+   * @param family the metric's name
+   */
+  public PrometheusText add(
+      String family, MetricsObserver.Kind kind, Map<String, String> labels, double value) {
+    if (!isShown(labels)) {
+      return this;
+    }
+    PrometheusName name =
+        new PrometheusName(family, PrometheusName.typeOf(kind), PrometheusName.labels(labels));
+    add(name, text -> write(text, name, "", value));
+    return this;
+  }
+
+  private void add(PrometheusName name, Consumer<StringBuilder> lines) {
+    // The count of a summary belongs to its family.
+    String family =
+        name.type().isEmpty()
+            ? name.family().substring(0, name.family().lastIndexOf('_'))
+            : name.family();
+    List<Series> known = families.computeIfAbsent(family, missing -> new ArrayList<>());
+    String header =
+        known.isEmpty() ? "# TYPE " + family + ' ' + name.type() + '\n' : known.get(0).header();
+    known.add(new Series(header, lines));
+  }
+
+  private static void write(StringBuilder text, PrometheusName name, String labels, double value) {
+    if (Double.isNaN(value)) {
+      return;
+    }
+    text.append(name.family());
+    if (!name.labels().isEmpty() || !labels.isEmpty()) {
+      text.append('{').append(name.labels()).append(labels);
+      // In place of the last comma.
+      text.setCharAt(text.length() - 1, '}');
+    }
+    text.append(' ');
+    if (value == Math.rint(value) && Math.abs(value) < WHOLE_MAX) {
+      text.append((long) value);
+    } else if (Double.isInfinite(value)) {
+      text.append(value > 0 ? "+Inf" : "-Inf");
+    } else {
+      text.append(value);
+    }
+    text.append('\n');
+  }
+
+  /**
+   * The text in parts, each of which is written when it is requested. With 10,000 topics the whole
+   * text has 16 MB: a few of these would fill the heap, and then the node stops for a collection.
+   */
+  public Iterator<String> parts() {
+    Iterator<Series> rest = families.values().stream().flatMap(List::stream).iterator();
+    StringBuilder text = new StringBuilder();
+    return new Iterator<>() {
+      /** The last one that was written. */
+      private String header = "";
+
+      @Override
+      public boolean hasNext() {
+        return rest.hasNext();
+      }
+
+      @Override
+      public String next() {
+        text.setLength(0);
+        do {
+          write(rest.next());
+        } while (rest.hasNext() && text.length() < PART_CHARS);
+        return text.toString();
+      }
+
+      private void write(Series series) {
+        int start = text.length();
+        try {
+          series.lines().accept(text);
+        } catch (RuntimeException e) {
+          // The others are still of use.
+          text.setLength(start);
+          log.error("Cannot read metric {}", series.header().strip(), e);
+        }
+        if (text.length() > start && !series.header().equals(header)) {
+          header = series.header();
+          text.insert(start, header);
+        }
+      }
+    };
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder();
+    parts().forEachRemaining(text::append);
+    return text.toString();
+  }
+
+  /** The metrics that are no rows of a table. */
+  private final class Values implements MetricsObserver {
+    @Override
+    public void added(MetricName name, Kind kind, Supplier<? extends Number> value) {
+      PrometheusName series = PrometheusName.of(name, kind);
+      if (series != null && isShown(name.tags())) {
+        add(series, text -> write(text, series, "", value.get().doubleValue()));
+      }
+    }
+
+    @Override
+    public void removed(MetricName name) {}
+  }
+}

@@ -1,0 +1,88 @@
+package dev.ritsem.broker.metrics;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices which rows of tables have come and gone.
+ *
+ * @param <T> what shows a row
+ */
+final class ShownRows<T> {
+  private final Map<MetricTable<?>, Shown<T>> tables = new HashMap<>();
+
+  /** The rows of one table, by key. */
+  private static final class Shown<T> {
+    private final Map<List<String>, T> rows = new HashMap<>();
+
+    /** Of the table when its rows were last compared. */
+    private @Nullable Object basis;
+  }
+
+  /** Shows a new row. */
+  interface Show<T> {
+    <R> T show(MetricTable<R> table, List<String> key);
+  }
+
+  /**
+   * @param rowsMax of each table; further ones are not shown
+   */
+  void update(List<MetricTable<?>> present, int rowsMax, Show<T> show, Consumer<T> hide) {
+    tables
+        .entrySet()
+        .removeIf(
+            table -> {
+              boolean gone = !present.contains(table.getKey());
+              if (gone) {
+                table.getValue().rows.values().forEach(hide);
+              }
+              return gone;
+            });
+    for (MetricTable<?> table : present) {
+      update(table, rowsMax, show, hide);
+    }
+  }
+
+  // The basis is an identity.
+  @SuppressWarnings("ReferenceEquality")
+  private <R> void update(MetricTable<R> table, int rowsMax, Show<T> show, Consumer<T> hide) {
+    Shown<T> shown = tables.computeIfAbsent(table, added -> new Shown<>());
+    Object basis = table.rows().basis();
+    if (basis != null && basis == shown.basis) {
+      return;
+    }
+    // Read before the rows: a change in between is noticed the next time.
+    shown.basis = basis;
+    Set<List<String>> gone = new HashSet<>(shown.rows.keySet());
+    int rows = 0;
+    for (R row : table.rows().all()) {
+      if (!table.hasBeans(row)) {
+        continue;
+      }
+      if (rows++ >= rowsMax) {
+        break;
+      }
+      List<String> key = table.rows().key(row);
+      gone.remove(key);
+      if (!shown.rows.containsKey(key)) {
+        shown.rows.put(key, show.show(table, key));
+      }
+    }
+    for (List<String> key : gone) {
+      T old = shown.rows.remove(key);
+      if (old != null) {
+        hide.accept(old);
+      }
+    }
+  }
+
+  void hideAll(Consumer<T> hide) {
+    tables.values().forEach(table -> table.rows.values().forEach(hide));
+    tables.clear();
+  }
+}

@@ -1,0 +1,254 @@
+package dev.ritsem.broker.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.NamedSchema;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.record.SchemaPayload;
+import dev.ritsem.wire.record.ValidatedBatches;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.schema.InvalidSchemaException;
+import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.ReferencedSchema;
+import dev.ritsem.wire.schema.SchemaCache;
+import dev.ritsem.wire.schema.SchemaType;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/**
+ * Finds records that cannot be read with their schemas, on threads of its own. Clients take turns.
+ */
+final class PayloadReader {
+  private static final int THREADS = 2;
+
+  /** As many errors as the validation of a batch reports. */
+  private static final int ERRORS_MAX = 100;
+
+  /** A batch that takes longer is refused as too large, and producers split it. */
+  private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** After this time it is the turn of another client. */
+  private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
+
+  /** Values up to the default size of a batch are read in any case. */
+  private static final int VALUE_BYTES_MIN = 1_048_588;
+
+  /** Of the memory for schemas: JSON takes some fifty times as much as its text. */
+  private static final int VALUE_PART = 32;
+
+  private final NodeRegistry registry;
+  private final Clock clock;
+  private final SchemaCache<NamedSchema, Known> schemas;
+  private final int valueBytesMax;
+  private final FairExecutor threads =
+      FairExecutor.inOrder(IdleThreads.of("ritsem-validation", THREADS), THREADS);
+
+  /**
+   * A schema that records were read with.
+   *
+   * @param guid its global id
+   * @param length of its text, and of those that it uses
+   */
+  private record Known(String guid, ParsedSchema parsed, long length) {}
+
+  PayloadReader(NodeRegistry registry, Clock clock, long schemasBytesMax) {
+    this.registry = registry;
+    this.clock = clock;
+    this.schemas = new SchemaCache<>(schemasBytesMax);
+    this.valueBytesMax =
+        (int) Math.min(Integer.MAX_VALUE, Math.max(VALUE_BYTES_MIN, schemasBytesMax / VALUE_PART));
+  }
+
+  /** Forgets a schema if the registry has another one with its id: it may have begun anew. */
+  void isNow(NamedSchema schema, String guid) {
+    Known known = schemas.find(schema);
+    if (known != null && !known.guid().equals(guid)) {
+      schemas.remove(schema);
+    }
+  }
+
+  /**
+   * Reads the records of a batch.
+   *
+   * @param used all schemas that it names
+   */
+  CompletionStage<List<RecordError>> read(
+      ValidatedBatches batches,
+      boolean keys,
+      boolean values,
+      List<NamedSchema> used,
+      RequestAccess client) {
+    Executor place = task -> threads.place(NodeRegistry.ownerOf(client)).execute(task);
+    Map<NamedSchema, Known> parsed = new HashMap<>();
+    CompletionStage<Long> length = CompletableFuture.completedFuture(0L);
+    for (NamedSchema schema : used) {
+      length =
+          length.thenCompose(
+              before ->
+                  find(schema, client, place)
+                      .thenApply(known -> hold(parsed, schema, known, before)));
+    }
+    return length.thenCompose(all -> new Reading(batches, keys, values, parsed, place).begin());
+  }
+
+  /**
+   * Adds a schema to those of a batch, which stay in memory until it is read.
+   *
+   * @param before the length of the others
+   * @return the length of all
+   */
+  private long hold(Map<NamedSchema, Known> parsed, NamedSchema schema, Known known, long before) {
+    if (!parsed.isEmpty() && before + known.length() > schemas.charactersMax()) {
+      throw new BatchRejected(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "The combined size of the records' schemas is too large: send smaller batches");
+    }
+    parsed.put(schema, known);
+    return before + known.length();
+  }
+
+  private CompletionStage<Known> find(NamedSchema schema, RequestAccess client, Executor place) {
+    Known known = schemas.find(schema);
+    return known != null
+        ? CompletableFuture.completedFuture(known)
+        : registry
+            .answerBroker(
+                ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(schema)), client)
+            .thenApplyAsync(reply -> parse(schema, RemoteRegistry.read(reply)), place);
+  }
+
+  private Known parse(NamedSchema schema, JsonNode content) {
+    List<ReferencedSchema> references = new ArrayList<>();
+    content
+        .path(ValidationReads.REFERENCES)
+        .fields()
+        .forEachRemaining(
+            one -> references.add(new ReferencedSchema(one.getKey(), one.getValue().asText())));
+    String text = content.path(ValidationReads.TEXT).asText();
+    try {
+      SchemaType type = SchemaType.valueOf(content.path(ValidationReads.TYPE).asText());
+      ParsedSchema parsed = type.parse(text, references);
+      Known known =
+          new Known(
+              content.path(ValidationReads.GUID).asText(),
+              parsed,
+              type.weight(parsed, text, references));
+      schemas.add(schema, known, known.length());
+      return known;
+    } catch (InvalidSchemaException e) {
+      throw new BatchRejected(
+          ErrorCode.INVALID_RECORD,
+          "Schema %s, which the records use, is invalid: %s".formatted(schema, e.getMessage()));
+    }
+  }
+
+  /** Reads one batch, in several turns if it takes long. */
+  private final class Reading {
+    private final boolean keys;
+    private final boolean values;
+    private final Map<NamedSchema, Known> parsed;
+    private final Executor place;
+    private final RecordIterator records;
+    private final List<RecordError> errors = new ArrayList<>();
+    private final CompletableFuture<List<RecordError>> result = new CompletableFuture<>();
+    private int index;
+    private long workedNanos;
+
+    Reading(
+        ValidatedBatches batches,
+        boolean keys,
+        boolean values,
+        Map<NamedSchema, Known> parsed,
+        Executor place) {
+      this.keys = keys;
+      this.values = values;
+      this.parsed = parsed;
+      this.place = place;
+      this.records =
+          RecordIterator.outlines(
+              RecordBatch.at(batches.buffer(), batches.buffer().position()), valueBytesMax);
+    }
+
+    CompletionStage<List<RecordError>> begin() {
+      place.execute(this::readSlice);
+      return result.whenComplete((read, failure) -> records.close());
+    }
+
+    // Each failure belongs to the batch.
+    @SuppressWarnings("IllegalCatch")
+    private void readSlice() {
+      long begun = clock.nanoTime();
+      try {
+        while (records.hasNext() && errors.size() < ERRORS_MAX) {
+          readNext();
+          long nanos = clock.nanoTime() - begun;
+          if (workedNanos + nanos > WORK_NANOS) {
+            throw new BatchRejected(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "Validating the records against their schemas took too long: send smaller batches");
+          }
+          if (nanos > TIME_SLICE_NANOS) {
+            workedNanos += nanos;
+            place.execute(this::readSlice);
+            return;
+          }
+        }
+        result.complete(errors);
+      } catch (RuntimeException | Error e) {
+        result.completeExceptionally(e);
+        HeapExhaustion.report(e);
+      }
+    }
+
+    private void readNext() {
+      LogRecord record = records.next();
+      String problem = keys ? problem(record, true, parsed) : "";
+      if (problem.isEmpty() && values) {
+        problem = problem(record, false, parsed);
+      }
+      if (!problem.isEmpty()) {
+        errors.add(new RecordError(index, problem));
+      }
+      index++;
+    }
+  }
+
+  private String problem(LogRecord record, boolean ofKey, Map<NamedSchema, Known> parsed) {
+    ByteBuffer whole = ofKey ? record.key() : record.value();
+    if (whole == null) {
+      return "";
+    }
+    String what = ofKey ? "key" : "value";
+    int bytesMax = ofKey ? RecordIterator.OUTLINE_BYTES_MAX : valueBytesMax;
+    if (whole.remaining() >= bytesMax) {
+      return "The record's %s is too large to validate: the limit is %,d bytes"
+          .formatted(what, bytesMax);
+    }
+    SchemaPayload payload = SchemaPayload.of(record, ofKey);
+    Known schema = payload == null ? null : parsed.get(payload.schema());
+    if (payload == null || schema == null) {
+      return "The record has too many headers to find the schema of its %s".formatted(what);
+    }
+    String problem = schema.parsed().problemOf(payload.data());
+    return problem.isEmpty()
+        ? ""
+        : "The record's %s does not match schema %s: %s".formatted(what, payload.schema(), problem);
+  }
+}

@@ -1,0 +1,82 @@
+package dev.ritsem.broker.registry;
+
+import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.wire.registryclient.RegistryReply;
+import java.net.InetAddress;
+import java.time.Duration;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What other brokers have responded to the question of every consumer: which schema has an id. That
+ * never changes, so consumers can also start while the registry has no leader. The permissions of
+ * users change, so a reply is only for the same user, under the same ACLs, and for a short time.
+ * Thread-safe.
+ */
+final class RecentReplies {
+  private static final String QUESTION = "GET /schemas/ids/{id}";
+  private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final int OK = 200;
+
+  /** The entry and its key, without what the client has sent. */
+  private static final int ENTRY_BYTES = 1_000;
+
+  private final long bytesMax;
+  private final Clock clock;
+
+  private final LruCache<Key, Known> replies;
+
+  private record Key(RegistryCall call, KafkaPrincipal user, InetAddress address) {
+    static Key of(RegistryCall call, RequestAccess user) {
+      return new Key(call, user.request().principal(), user.request().clientAddress());
+    }
+  }
+
+  private record Known(RegistryReply reply, Object acls, long sinceNanos) {}
+
+  RecentReplies(long bytesMax, Clock clock) {
+    this.bytesMax = bytesMax;
+    this.clock = clock;
+    this.replies = new LruCache<>(bytesMax);
+  }
+
+  /**
+   * The reply to the same call of the same user.
+   *
+   * @param acls those of now, compared by identity
+   */
+  // The image of the ACLs is another object after each change.
+  @SuppressWarnings("ReferenceEquality")
+  @Nullable RegistryReply find(RegistryCall call, RequestAccess user, Object acls) {
+    if (!call.operation().equals(QUESTION)) {
+      return null;
+    }
+    Key key = Key.of(call, user);
+    Known known = replies.find(key);
+    if (known == null) {
+      return null;
+    }
+    if (known.acls() != acls || clock.nanoTime() - known.sinceNanos() > KEPT_NANOS) {
+      replies.remove(key);
+      return null;
+    }
+    return known.reply();
+  }
+
+  /**
+   * Keeps a reply.
+   *
+   * @param acls those before the call
+   */
+  void add(RegistryCall call, RequestAccess user, Object acls, RegistryReply reply) {
+    if (!call.operation().equals(QUESTION) || reply.status() != OK) {
+      return;
+    }
+    long bytes = ENTRY_BYTES + reply.body().remaining() + 2L * call.toString().length();
+    if (bytes <= bytesMax) {
+      replies.put(Key.of(call, user), new Known(reply, acls, clock.nanoTime()), bytes);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package dev.ritsem.broker.registry;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.forwarding.EnvelopeUser;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+
+/**
+ * Calls of the registry in Kafka's protocol: Kafka's Envelope request, in which brokers pass on a
+ * request with its user. Without a user, it is the client's own request.
+ */
+public final class RegistryEnvelope {
+  /** A schema of 1 MB, all of whose characters are escaped, and its names. */
+  private static final int CALL_BYTES_MAX = 2_500_000;
+
+  private static final JsonMapper JSON = JsonFragment.mapper(RegistryCall.TOKENS_MAX);
+
+  private RegistryEnvelope() {}
+
+  /** The request of a client for itself. */
+  public static EnvelopeRequestData of(RegistryCall call) {
+    try {
+      return new EnvelopeRequestData()
+          .setRequestData(ByteBuffer.wrap(JSON.writeValueAsBytes(call)))
+          .setRequestPrincipal(null)
+          .setClientHostAddress(new byte[0]);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot serialize the request as JSON", e);
+    }
+  }
+
+  /** The request of a broker for a user. */
+  public static EnvelopeRequestData of(RegistryCall call, RequestAccess user) {
+    return EnvelopeUser.of(user).addTo(of(call));
+  }
+
+  /**
+   * Reads a call.
+   *
+   * @throws WireException INVALID_REQUEST
+   */
+  static RegistryCall call(EnvelopeRequestData request) {
+    ByteBuffer data = request.requestData();
+    if (data.remaining() > CALL_BYTES_MAX) {
+      throw new WireException(
+          ErrorCode.INVALID_REQUEST,
+          "A schema registry request must not exceed %,d bytes.".formatted(CALL_BYTES_MAX));
+    }
+    byte[] bytes = new byte[data.remaining()];
+    data.duplicate().get(bytes);
+    try {
+      return JSON.readValue(bytes, RegistryCall.class);
+    } catch (IOException e) {
+      throw new WireException(
+          ErrorCode.INVALID_REQUEST, "The envelope does not contain a schema registry request.");
+    }
+  }
+}

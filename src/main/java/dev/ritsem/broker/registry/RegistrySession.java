@@ -1,0 +1,44 @@
+package dev.ritsem.broker.registry;
+
+import dev.ritsem.wire.registryclient.RegistryReply;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * A call at the node that answers it.
+ *
+ * @param state when the call began; all of it is stored
+ * @param writer changes the state
+ * @param workers run what takes longer
+ * @param sizeMax of the whole registry, in bytes
+ */
+record RegistrySession(
+    RegistryCall call,
+    SubjectPermissions permissions,
+    RegistryState state,
+    RegistryWriter writer,
+    Executor workers,
+    long sizeMax,
+    CallDeadline deadline) {
+  /** The same with the state of now. */
+  CompletionStage<RegistrySession> again() {
+    return writer
+        .decide(Decision::of)
+        .thenApplyAsync(
+            now -> new RegistrySession(call, permissions, now, writer, workers, sizeMax, deadline),
+            workers);
+  }
+
+  /** Changes the state, and makes the response on a worker. */
+  <R> CompletionStage<RegistryReply> change(
+      Function<RegistryState, Decision<R>> decide, Function<R, Object> response) {
+    return writer
+        .decide(decide)
+        .thenApplyAsync(result -> RegistryReply.json(response.apply(result)), workers);
+  }
+
+  SubjectRules rules(String subject) {
+    return new SubjectRules(state, subject);
+  }
+}

@@ -1,0 +1,228 @@
+package dev.ritsem.broker.registry;
+
+import dev.ritsem.broker.metadata.image.PersistentMap;
+import dev.ritsem.broker.registry.RegistryEvent.IdsUsed;
+import dev.ritsem.broker.registry.RegistryEvent.Respelled;
+import dev.ritsem.broker.registry.RegistryEvent.SchemaRemoved;
+import dev.ritsem.broker.registry.RegistryEvent.SchemaStored;
+import dev.ritsem.broker.registry.RegistryEvent.SettingKind;
+import dev.ritsem.broker.registry.RegistryEvent.SettingRemoved;
+import dev.ritsem.broker.registry.RegistryEvent.SettingStored;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectCleared;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All schemas and their settings: the result of the topic's records, in their order. Immutable.
+ *
+ * @param subjects by their names with the context
+ * @param contexts the ids, by the names of contexts
+ * @param configs by subject; the empty name is for all subjects
+ * @param modes the same
+ * @param respelled records under keys that are not written as here, by these keys
+ * @param sizeInBytes an estimate of the memory that all takes
+ */
+public record RegistryState(
+    PersistentMap<String, Subject> subjects,
+    PersistentMap<String, SchemaIds> contexts,
+    PersistentMap<String, Setting> configs,
+    PersistentMap<String, Setting> modes,
+    PersistentMap<String, Respelled> respelled,
+    long sizeInBytes) {
+  /** A registry without schemas. */
+  public static final RegistryState EMPTY =
+      new RegistryState(
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          0);
+
+  /** What a version or setting takes in the maps. */
+  private static final long ENTRY_BYTES = 500;
+
+  /** A config or mode, with the fields of its record. */
+  record Setting(String subject, Map<String, JsonFragment> fields) {
+    long sizeInBytes() {
+      return entrySize(subject) + JsonFragment.sizeInBytes(fields);
+    }
+  }
+
+  boolean isEmpty() {
+    return subjects.size() + contexts.size() + configs.size() + modes.size() == 0;
+  }
+
+  @Nullable Subject subject(String name) {
+    return subjects.get(name);
+  }
+
+  @Nullable SchemaVersion version(String subject, int version) {
+    Subject found = subjects.get(subject);
+    return found == null ? null : found.versions().get(version);
+  }
+
+  SchemaIds ids(String context) {
+    SchemaIds known = contexts.get(context);
+    return known == null ? SchemaIds.of(context) : known;
+  }
+
+  /** The versions that use one of these, without themselves. */
+  Stream<SchemaVersion> usersOf(Set<Place> used) {
+    return subjects.values().stream()
+        .flatMap(subject -> subject.versions().values().stream())
+        .filter(one -> one.usesOneOf(used) && !used.contains(one.place()));
+  }
+
+  PersistentMap<String, Setting> settings(SettingKind kind) {
+    return kind == SettingKind.CONFIG ? configs : modes;
+  }
+
+  /** The state after a record. */
+  RegistryState with(RegistryEvent event) {
+    if (event instanceof SchemaStored stored) {
+      return put(stored.schema());
+    }
+    if (event instanceof SchemaRemoved removed) {
+      SchemaVersion version = version(removed.subject(), removed.version());
+      return version == null ? this : without(version);
+    }
+    if (event instanceof SubjectDeleted deleted) {
+      RegistryState state = this;
+      for (SchemaVersion version : versionsOf(deleted.subject())) {
+        if (version.version() <= deleted.lastVersion() && !version.deleted()) {
+          state = state.put(version.asDeleted());
+        }
+      }
+      return state;
+    }
+    if (event instanceof SubjectCleared cleared) {
+      RegistryState state = this;
+      for (SchemaVersion version : versionsOf(cleared.subject())) {
+        state = version.deleted() ? state.without(version) : state;
+      }
+      return state;
+    }
+    if (event instanceof SettingStored stored) {
+      return with(stored.kind(), stored.subject(), new Setting(stored.subject(), stored.fields()));
+    }
+    if (event instanceof SettingRemoved removed) {
+      return with(removed.kind(), removed.subject(), null);
+    }
+    if (event instanceof Respelled other) {
+      RegistryState state = with(other.event());
+      boolean isStored = KeySpelling.isStored(other.event());
+      Respelled before = respelled.get(other.key());
+      return new RegistryState(
+          state.subjects,
+          state.contexts,
+          state.configs,
+          state.modes,
+          isStored ? respelled.put(other.key(), other) : respelled.remove(other.key()),
+          state.sizeInBytes
+              + (isStored ? sizeOf(other) : 0)
+              - (before == null ? 0 : sizeOf(before)));
+    }
+    PersistentMap<String, SchemaIds> used = contexts;
+    for (Map.Entry<String, Integer> last : ((IdsUsed) event).lastIds().entrySet()) {
+      used = used.put(last.getKey(), ids(last.getKey()).used(last.getValue()));
+    }
+    return new RegistryState(subjects, used, configs, modes, respelled, sizeInBytes);
+  }
+
+  /** A record stays as it was read until it is written anew. */
+  private static long sizeOf(Respelled one) {
+    return entrySize(one.key())
+        + (one.event() instanceof SchemaStored stored
+            ? sizeOf(stored.schema(), null)
+            : one.event() instanceof SettingStored setting
+                ? JsonFragment.sizeInBytes(setting.fields())
+                : 0);
+  }
+
+  private List<SchemaVersion> versionsOf(String subject) {
+    Subject found = subjects.get(subject);
+    return found == null ? List.of() : found.all();
+  }
+
+  private RegistryState with(SettingKind kind, String subject, @Nullable Setting setting) {
+    PersistentMap<String, Setting> all = settings(kind);
+    Setting before = all.get(subject);
+    PersistentMap<String, Setting> changed =
+        setting == null ? all.remove(subject) : all.put(subject, setting);
+    return new RegistryState(
+        subjects,
+        contexts,
+        kind == SettingKind.CONFIG ? changed : configs,
+        kind == SettingKind.MODE ? changed : modes,
+        respelled,
+        sizeInBytes
+            + (setting == null ? 0 : setting.sizeInBytes())
+            - (before == null ? 0 : before.sizeInBytes()));
+  }
+
+  private RegistryState put(SchemaVersion added) {
+    SchemaVersion before = version(added.subject(), added.version());
+    RegistryState base = before == null ? this : without(before);
+    String context = SubjectName.of(added.subject()).context();
+    SchemaIds ids = base.ids(context);
+    SchemaIds.Registered known = ids.byId().get(added.id());
+    // Versions with the same content share its text.
+    SchemaVersion shared =
+        known != null && known.content().equals(added.content())
+            ? added.with(known.content())
+            : added;
+    Subject subject = base.subjects.get(added.subject());
+    PersistentMap<Integer, SchemaVersion> versions =
+        (subject == null ? PersistentMap.<Integer, SchemaVersion>empty() : subject.versions())
+            .put(added.version(), shared);
+    return new RegistryState(
+        base.subjects.put(added.subject(), new Subject(added.subject(), versions)),
+        base.contexts.put(context, ids.add(shared)),
+        configs,
+        modes,
+        respelled,
+        base.sizeInBytes + sizeOf(added, known));
+  }
+
+  private RegistryState without(SchemaVersion removed) {
+    Subject subject = subjects.get(removed.subject());
+    if (subject == null) {
+      return this;
+    }
+    PersistentMap<Integer, SchemaVersion> versions = subject.versions().remove(removed.version());
+    String context = SubjectName.of(removed.subject()).context();
+    SchemaIds ids = ids(context).remove(removed);
+    return new RegistryState(
+        versions.size() == 0
+            ? subjects.remove(removed.subject())
+            : subjects.put(removed.subject(), new Subject(removed.subject(), versions)),
+        contexts.put(context, ids),
+        configs,
+        modes,
+        respelled,
+        sizeInBytes - sizeOf(removed, ids.byId().get(removed.id())));
+  }
+
+  /** What a version or setting takes without its content. */
+  static long entrySize(String subject) {
+    return ENTRY_BYTES + subject.length() * 2L;
+  }
+
+  /**
+   * What a version adds.
+   *
+   * @param others the content that other versions with its id have
+   */
+  private static long sizeOf(SchemaVersion version, SchemaIds.@Nullable Registered others) {
+    return entrySize(version.subject())
+        + JsonFragment.sizeInBytes(version.more())
+        + (others != null && others.content().equals(version.content())
+            ? 0
+            : version.content().sizeInBytes());
+  }
+}

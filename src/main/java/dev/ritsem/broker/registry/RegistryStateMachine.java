@@ -1,0 +1,105 @@
+package dev.ritsem.broker.registry;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.wire.registryclient.RegistryException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The registry as the state machine of a coordinator. Requests bring their decisions; the whole
+ * state is one value.
+ */
+public final class RegistryStateMachine
+    implements CoordinatorStateMachine<RegistryEvent, RegistryRequest<?>> {
+  /** The one entity of the topic. The hash of this name is 0, and so is its partition. */
+  static final String ENTITY = "";
+
+  private final long sizeMax;
+  private RegistryState state = RegistryState.EMPTY;
+
+  /**
+   * @param sizeMax of all schemas that clients may write to the topic, in bytes. It is more than
+   *     the registry itself accepts
+   */
+  public RegistryStateMachine(long sizeMax) {
+    this.sizeMax = sizeMax;
+  }
+
+  @Override
+  public void handle(
+      RegistryRequest<?> request, long nowMs, StateMachineOutput<RegistryEvent> output) {
+    decide(request, output);
+  }
+
+  private <R> void decide(RegistryRequest<R> request, StateMachineOutput<RegistryEvent> output) {
+    Decision<R> decision;
+    try {
+      decision = request.decide().apply(state);
+    } catch (RegistryException fault) {
+      output.answer(request.reply(), CompletableFuture.failedFuture(fault));
+      return;
+    }
+    decision.events().forEach(output::append);
+    output.answer(request.reply(), CompletableFuture.completedFuture(decision.response()));
+  }
+
+  @Override
+  public void replay(RegistryEvent event, long producerId) {
+    state = state.with(event);
+    if (state.sizeInBytes() > sizeMax) {
+      // Without the registry, but not out of memory.
+      throw new IllegalStateException(
+          "the schemas in topic %s exceed %,d bytes: delete records from the topic, or increase the nodes' heap size"
+              .formatted(NodeRegistry.TOPIC, sizeMax));
+    }
+  }
+
+  @Override
+  public Object savepoint() {
+    return state;
+  }
+
+  @Override
+  public void rollBack(
+      Object savepoint, ErrorCode error, long nowMs, StateMachineOutput<RegistryEvent> output) {
+    state = (RegistryState) savepoint;
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return state.isEmpty();
+  }
+
+  /** Corrects some keys at a time. */
+  @Override
+  public void timer(String name, long nowMs, StateMachineOutput<RegistryEvent> output) {
+    KeySpelling.correct(state).forEach(output::append);
+    correctKeys(output);
+  }
+
+  private void correctKeys(StateMachineOutput<RegistryEvent> output) {
+    if (state.respelled().size() > 0) {
+      output.schedule("keys", 0);
+    }
+  }
+
+  /** Other registries write without transactions; a copy with them is complete when it is used. */
+  @Override
+  public void transactionEnded(long producerId, boolean committed) {}
+
+  @Override
+  public void loaded(long nowMs, StateMachineOutput<RegistryEvent> output) {
+    correctKeys(output);
+  }
+
+  /** Schemas stay when their topics go, because records may be elsewhere. */
+  @Override
+  public void topicsChanged(
+      ClusterImage image, long nowMs, StateMachineOutput<RegistryEvent> output) {}
+
+  /** No request waits here. */
+  @Override
+  public void unloaded() {}
+}

@@ -1,0 +1,85 @@
+package dev.ritsem.broker.registry;
+
+import dev.ritsem.wire.registryclient.RegistryException;
+import dev.ritsem.wire.schema.InvalidSchemaException;
+import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.ReferencedSchema;
+import dev.ritsem.wire.schema.SchemaType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Reads schemas with those that they use. May take long, so it does not run on an event loop.
+ *
+ * @param state has the schemas that are used
+ */
+record SchemaReader(RegistryState state) {
+  /**
+   * Reads a schema.
+   *
+   * @param context of its subject
+   * @throws RegistryException if it is not valid
+   */
+  ParsedSchema read(String context, SchemaContent content) {
+    SchemaType type =
+        Stream.of(SchemaType.values())
+            .filter(one -> one.name().equals(content.type().toUpperCase(Locale.ROOT)))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    RegistryException.badSchema(
+                        "its type '%s' is not one of %s"
+                            .formatted(content.type(), List.of(SchemaType.values()))));
+    List<ReferencedSchema> references = references(context, content);
+    try {
+      return type.parse(content.text(), references);
+    } catch (InvalidSchemaException e) {
+      throw RegistryException.badSchema(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * All schemas that one uses; each comes after those that it uses itself.
+   *
+   * @throws RegistryException if one is missing
+   */
+  List<ReferencedSchema> references(String context, SchemaContent content) {
+    References references = new References();
+    references.add(context, content);
+    return references.texts;
+  }
+
+  ParsedSchema read(SchemaVersion version) {
+    return read(SubjectName.of(version.subject()).context(), version.content());
+  }
+
+  private final class References {
+    private final Set<String> begun = new HashSet<>();
+    private final List<ReferencedSchema> texts = new ArrayList<>();
+
+    void add(String context, SchemaContent user) {
+      for (SchemaReference reference : user.references()) {
+        if (!begun.add(reference.name())) {
+          continue;
+        }
+        Place place = reference.place(context);
+        SchemaVersion used = state.version(place.subject(), place.version());
+        if (used == null) {
+          throw RegistryException.badSchema(
+              "it refers to version %d of subject '%s', which does not exist"
+                  .formatted(place.version(), place.subject()));
+        }
+        if (begun.size() > SchemaType.REFERENCES_MAX) {
+          throw RegistryException.badSchema(
+              "it references more than %,d schemas".formatted(SchemaType.REFERENCES_MAX));
+        }
+        add(SubjectName.of(place.subject()).context(), used.content());
+        texts.add(new ReferencedSchema(reference.name(), used.content().text()));
+      }
+    }
+  }
+}

@@ -1,0 +1,7 @@
+package dev.ritsem.broker.replication;
+
+import dev.ritsem.broker.log.LocatedPage;
+import dev.ritsem.broker.replication.role.LeaderClaim;
+
+/** The result of a lookup by key. It is current if the claim is confirmed. */
+public record KeyLookup(LocatedPage page, LeaderClaim claim) {}

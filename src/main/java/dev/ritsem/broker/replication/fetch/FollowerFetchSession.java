@@ -1,0 +1,406 @@
+package dev.ritsem.broker.replication.fetch;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.replication.fetch.PendingFollowerFetch.Kind;
+import dev.ritsem.broker.replication.fetch.PendingFollowerFetch.State;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of a follower's connection. It keeps the follower's fetch requests, at most one
+ * per partition, until their partitions have new records, and responds to them in turn.
+ *
+ * <p>Partitions with something to send are in one queue. Each sends once, not more than {@value
+ * #FAIR_BYTES} bytes while others wait, and is queued again with its next request. Nothing is read
+ * from a log before the connection can take it.
+ *
+ * <p>A new high watermark goes with records. Without records it goes alone, at most every {@value
+ * #PROGRESS_AFTER_MS} ms for the whole connection.
+ *
+ * <p>Used by one thread; only the notifications of partitions come on any. A partition without new
+ * records costs nothing.
+ */
+public final class FollowerFetchSession {
+  /** What one partition sends at a time while others wait. */
+  static final int FAIR_BYTES = 262_144;
+
+  /** The longest delay of a high watermark that no record carries. */
+  static final long PROGRESS_AFTER_MS = 50;
+
+  /**
+   * While so many fetch requests wait for their turn, only those for replicas of this broker are
+   * taken. So its replicas bound the memory.
+   */
+  static final int READY_MAX = 100_000;
+
+  private final FollowerId follower;
+  private final FollowerFetchTargets source;
+  private final FollowerConnectionPort outbound;
+  private final ReplicationThrottle throttle;
+  private final Clock clock;
+  private final Keepalive keepalive;
+
+  /** Every partition with a request that was neither refused nor withdrawn. */
+
+  /** In the order of arrival, because the hash of a key differs from JVM to JVM. */
+  private final Map<PendingFollowerFetch.Key, PendingFollowerFetch> fetches = new LinkedHashMap<>();
+
+  /**
+   * Partitions to send next, longest waiting first: each READY one once, and some that were
+   * removed.
+   */
+  private final ArrayDeque<PendingFollowerFetch> ready = new ArrayDeque<>();
+
+  /** Partitions whose logs have grown or whose leadership has ended; filled on any thread. */
+  private final ConcurrentLinkedQueue<PendingFollowerFetch> appended =
+      new ConcurrentLinkedQueue<>();
+
+  /** Partitions whose high watermark has moved; filled on any thread. */
+  private final ConcurrentLinkedQueue<PendingFollowerFetch> progressed =
+      new ConcurrentLinkedQueue<>();
+
+  private final AtomicBoolean appendedScheduled = new AtomicBoolean();
+  private final AtomicBoolean progressedScheduled = new AtomicBoolean();
+  private final Runnable takeAppended = this::takeAppended;
+  private final Runnable takeProgressed = this::takeProgressed;
+  private final Runnable waitForMoreProgress = this::waitForMoreProgress;
+  private final Runnable checkConnection = this::checkConnection;
+  private @Nullable Waiter keepaliveTimer;
+  private boolean closed;
+
+  /**
+   * A session.
+   *
+   * @param throttle of all that this broker sends to followers
+   */
+  public FollowerFetchSession(
+      FollowerId follower,
+      FollowerFetchTargets source,
+      FollowerConnectionPort outbound,
+      ReplicationThrottle throttle,
+      Clock clock) {
+    this.follower = follower;
+    this.source = source;
+    this.outbound = outbound;
+    this.throttle = throttle;
+    this.clock = clock;
+    this.keepalive = new Keepalive(clock);
+  }
+
+  // Events of the connection.
+
+  /** The handshake is done. */
+  public void onOpened() {
+    scheduleKeepalive();
+  }
+
+  /**
+   * Takes one frame of the follower.
+   *
+   * @param frame without its length, from position to limit
+   * @throws PeerProtocolException if the follower may not send that; the caller closes
+   */
+  public void onFrame(ByteBuffer frame) {
+    PeerFrame message = PeerFrame.readAtLeader(frame);
+    keepalive.received();
+    if (message instanceof PeerFrame.FetchFrame fetch) {
+      onFetch(fetch.fetchId(), fetch.fetch());
+    } else if (message instanceof PeerFrame.Forget forget) {
+      onForget(forget);
+    }
+  }
+
+  /** All frames that had arrived were given to {@link #onFrame}. */
+  public void onReadComplete() {
+    sendReady();
+  }
+
+  /** More may be sent again. */
+  public void onWritable() {
+    sendReady();
+  }
+
+  /** The connection has ended. */
+  public void onClosed() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    ready.clear();
+    fetches.values().forEach(this::giveUp);
+    fetches.clear();
+    if (keepaliveTimer != null) {
+      keepaliveTimer.cancel();
+    }
+  }
+
+  // Fetch requests.
+
+  private void onFetch(long fetchId, FollowerFetchRequest fetch) {
+    PendingFollowerFetch.Key key =
+        new PendingFollowerFetch.Key(fetch.topicId(), fetch.partition(), Kind.of(fetch));
+    PendingFollowerFetch pending = fetches.get(key);
+    if (pending == null) {
+      if (ready.size() >= READY_MAX && source.find(key.topicId(), key.partition()) == null) {
+        throw new PeerProtocolException(
+            "fetch for an unknown partition while " + READY_MAX + " other fetches are pending");
+      }
+      pending = new PendingFollowerFetch(key, this);
+      fetches.put(key, pending);
+    }
+    pending.take(fetchId, fetch);
+    if (!outbound.isWritable()) {
+      tellOwner(pending, fetch);
+    }
+    makeReady(pending);
+  }
+
+  /**
+   * The throttle delays the records; the owner of the log learns at once how far the follower is.
+   */
+  private void tellOwner(PendingFollowerFetch pending, FollowerFetchRequest fetch) {
+    FollowerFetchTarget partition = partition(pending);
+    if (partition != null) {
+      release(partition.answer(follower, fetch, 0));
+    }
+  }
+
+  private void onForget(PeerFrame.Forget forget) {
+    for (Kind kind : Kind.values()) {
+      PendingFollowerFetch pending =
+          fetches.get(new PendingFollowerFetch.Key(forget.topicId(), forget.partition(), kind));
+      if (pending != null && pending.fetchId == forget.fetchId()) {
+        fetches.remove(pending.key);
+        giveUp(pending);
+      }
+    }
+  }
+
+  private void giveUp(PendingFollowerFetch pending) {
+    pending.cancelWaiters();
+    pending.state = State.IDLE;
+    pending.fetch = null;
+    if (pending.partition != null) {
+      pending.partition.linkLost(follower);
+    }
+  }
+
+  private @Nullable FollowerFetchTarget partition(PendingFollowerFetch pending) {
+    if (pending.partition == null) {
+      FollowerFetchTarget found = source.find(pending.key.topicId(), pending.key.partition());
+      pending.partition =
+          found == null
+              ? null
+              : switch (pending.key.kind()) {
+                case REPLICATION -> found;
+                case REPAIR -> found.forRepair();
+                case DIGEST -> found.forDigests();
+              };
+    }
+    return pending.partition;
+  }
+
+  // The queue.
+
+  private void makeReady(PendingFollowerFetch pending) {
+    if (pending.state != State.READY) {
+      pending.cancelWaiters();
+      pending.state = State.READY;
+      ready.addLast(pending);
+    }
+  }
+
+  private void sendReady() {
+    while (!closed && !ready.isEmpty() && outbound.isWritable()) {
+      PendingFollowerFetch pending = ready.removeFirst();
+      FollowerFetchRequest fetch = pending.fetch;
+      if (pending.state == State.READY && fetch != null) {
+        answer(pending, fetch);
+      }
+    }
+  }
+
+  private void answer(PendingFollowerFetch pending, FollowerFetchRequest fetch) {
+    FollowerFetchTarget partition = partition(pending);
+    if (partition == null) {
+      PendingFollowerFetch.Key key = pending.key;
+      end(
+          pending,
+          new FollowerFetchResponse.Refused(
+              key.topicId(),
+              key.partition(),
+              FollowerFetchRequest.NO_EPOCH,
+              ErrorCode.UNKNOWN_TOPIC_ID));
+      return;
+    }
+    long allowedBytes =
+        throttle.allowedBytes(
+            pending.key.topicId(), pending.key.partition(), follower.id(), clock.nanoTime());
+    if (allowedBytes == 0) {
+      holdBack(pending, partition, fetch);
+      return;
+    }
+    long maxBytes = Math.min(allowedBytes, ready.isEmpty() ? Long.MAX_VALUE : FAIR_BYTES);
+    FollowerFetchResponse answer =
+        partition.answer(follower, fetch, (int) Math.min(maxBytes, fetch.maxBytes()));
+    if (answer instanceof FollowerFetchResponse.Refused
+        && pending.parkUntilLeadership(partition, fetch)) {
+      return;
+    }
+    boolean progressWanted = pending.progressWanted;
+    pending.progressWanted = false;
+    if (answer.endsFetch()) {
+      end(pending, answer);
+    } else {
+      FollowerFetchResponse.Records offsets = (FollowerFetchResponse.Records) answer;
+      if (progressWanted && !pending.knows(offsets)) {
+        pending.sent(offsets);
+        send(pending.fetchId, offsets);
+      } else {
+        release(offsets);
+      }
+      pending.park(partition, fetch);
+    }
+  }
+
+  /**
+   * Only reports the follower's offset to the partition; records are read in the partition's turn.
+   */
+  private void holdBack(
+      PendingFollowerFetch pending, FollowerFetchTarget partition, FollowerFetchRequest fetch) {
+    pending.state = State.THROTTLED;
+    release(partition.answer(follower, fetch, 0));
+    Waiter unused =
+        outbound.after(
+            ReplicationThrottle.AGAIN_MS,
+            () -> {
+              if (pending.state == State.THROTTLED) {
+                makeReady(pending);
+                sendReady();
+              }
+            });
+  }
+
+  /** Sends an answer after which no fetch is pending. */
+  private void end(PendingFollowerFetch pending, FollowerFetchResponse answer) {
+    pending.state = State.IDLE;
+    pending.fetch = null;
+    if (answer instanceof FollowerFetchResponse.Records records) {
+      pending.sent(records);
+      throttle.copied(
+          records.topicId(),
+          records.partition(),
+          follower.id(),
+          records.records().sizeInBytes(),
+          clock.nanoTime());
+      if (keepalive.carriedRecords() && keepaliveTimer != null) {
+        keepaliveTimer.cancel();
+        scheduleKeepalive();
+      }
+    }
+    if (answer instanceof FollowerFetchResponse.Refused || pending.key.kind() != Kind.REPLICATION) {
+      // The next fetch may find another replica of the same partition, or none.
+      fetches.remove(pending.key);
+    }
+    send(pending.fetchId, answer);
+  }
+
+  private void send(long fetchId, FollowerFetchResponse answer) {
+    keepalive.sent();
+    outbound.send(fetchId, answer);
+  }
+
+  private static void release(FollowerFetchResponse answer) {
+    if (answer instanceof FollowerFetchResponse.Records records) {
+      records.records().release();
+    }
+  }
+
+  // Notifications, on any thread.
+
+  /** There is more to read, or the leadership has ended. */
+  void appended(PendingFollowerFetch pending) {
+    if (pending.appended.compareAndSet(false, true)) {
+      appended.add(pending);
+      if (appendedScheduled.compareAndSet(false, true)) {
+        outbound.execute(takeAppended);
+      }
+    }
+  }
+
+  /** The high watermark or the log start offset has moved. */
+  void progressed(PendingFollowerFetch pending) {
+    if (pending.progressed.compareAndSet(false, true)) {
+      progressed.add(pending);
+      if (progressedScheduled.compareAndSet(false, true)) {
+        outbound.execute(waitForMoreProgress);
+      }
+    }
+  }
+
+  private void takeAppended() {
+    appendedScheduled.set(false);
+    for (PendingFollowerFetch pending = appended.poll();
+        pending != null;
+        pending = appended.poll()) {
+      pending.appended.set(false);
+      if (pending.state == State.PARKED) {
+        makeReady(pending);
+      }
+    }
+    sendReady();
+  }
+
+  private void waitForMoreProgress() {
+    if (!closed) {
+      Waiter unused = outbound.after(PROGRESS_AFTER_MS, takeProgressed);
+    }
+  }
+
+  private void takeProgressed() {
+    progressedScheduled.set(false);
+    for (PendingFollowerFetch pending = progressed.poll();
+        pending != null;
+        pending = progressed.poll()) {
+      pending.progressed.set(false);
+      if (pending.state != State.IDLE) {
+        pending.progressWanted = true;
+        makeReady(pending);
+      }
+    }
+    sendReady();
+  }
+
+  // Keepalive.
+
+  private void scheduleKeepalive() {
+    if (!closed) {
+      keepaliveTimer = outbound.after(keepalive.nextCheckMs(), checkConnection);
+    }
+  }
+
+  private void checkConnection() {
+    if (closed) {
+      return;
+    }
+    if (keepalive.isDead()) {
+      outbound.close("nothing received from the follower for " + keepalive.deadAfterMs() + " ms");
+      return;
+    }
+    if (keepalive.isPingDue() && outbound.isWritable()) {
+      // A connection that takes nothing has enough to carry without pings.
+      outbound.sendPing();
+    }
+    if (keepalive.isPingDue()) {
+      keepalive.sent();
+    }
+    scheduleKeepalive();
+  }
+}

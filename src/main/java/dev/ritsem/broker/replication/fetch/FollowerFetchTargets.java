@@ -1,0 +1,11 @@
+package dev.ritsem.broker.replication.fetch;
+
+import dev.ritsem.base.TopicId;
+import org.jspecify.annotations.Nullable;
+
+/** The partitions of this broker that others may fetch from. Thread-safe; takes no lock. */
+@FunctionalInterface
+public interface FollowerFetchTargets {
+  /** The partition's replica on this broker, or null if there is none. */
+  @Nullable FollowerFetchTarget find(TopicId topicId, int partition);
+}

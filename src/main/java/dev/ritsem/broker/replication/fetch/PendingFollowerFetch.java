@@ -1,0 +1,137 @@
+package dev.ritsem.broker.replication.fetch;
+
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.Waiter;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition of a {@link FollowerFetchSession}: its newest fetch request, and what the follower
+ * knows. Changed by the session's thread, except for the two marks that it is queued.
+ */
+final class PendingFollowerFetch {
+  /** The value for "no log start offset was sent yet". */
+  private static final long UNKNOWN_OFFSET = -1L;
+
+  enum State {
+    /** No fetch that is not answered. */
+    IDLE,
+    /** In the queue of partitions that send. */
+    READY,
+    /** Held back by a throttle; a timer runs. */
+    THROTTLED,
+    /** Nothing to send; the waiters are set. */
+    PARKED
+  }
+
+  /** Identifies a partition of a session. A request replaces only one of the same kind. */
+  record Key(TopicId topicId, int partition, Kind kind) {}
+
+  /** The requests that can be pending side by side. */
+  enum Kind {
+    REPLICATION,
+    REPAIR,
+    DIGEST;
+
+    static Kind of(FollowerFetchRequest fetch) {
+      return switch (fetch.purpose()) {
+        case REPLICATE, REFETCH -> REPLICATION;
+        case REPAIR -> REPAIR;
+        case DIGEST -> DIGEST;
+      };
+    }
+  }
+
+  final Key key;
+
+  /** Set while the partition is queued with that notification. */
+  final AtomicBoolean appended = new AtomicBoolean();
+
+  final AtomicBoolean progressed = new AtomicBoolean();
+
+  private final Runnable onAppend;
+  private final Runnable onProgress;
+
+  State state = State.IDLE;
+
+  /** Null before the partition was found. */
+  @Nullable FollowerFetchTarget partition;
+
+  /** Of the newest fetch. */
+  long fetchId;
+
+  /** The newest fetch; null if it was answered. */
+  @Nullable FollowerFetchRequest fetch;
+
+  /** Whether a response with offsets alone is to be sent when the turn comes. */
+  boolean progressWanted;
+
+  /** What the follower knows. */
+  private long sentHighWatermark;
+
+  private long sentLogStartOffset = UNKNOWN_OFFSET;
+
+  private @Nullable Waiter appendWaiter;
+  private @Nullable Waiter progressWaiter;
+
+  /**
+   * @param session notified on any thread of each change
+   */
+  PendingFollowerFetch(Key key, FollowerFetchSession session) {
+    this.key = key;
+    this.onAppend = () -> session.appended(this);
+    this.onProgress = () -> session.progressed(this);
+  }
+
+  /** A fetch has come, in place of any earlier one. */
+  void take(long id, FollowerFetchRequest newest) {
+    cancelWaiters();
+    if (fetch != null) {
+      // The replica has started again, or was idle, and may not know what was sent.
+      sentLogStartOffset = UNKNOWN_OFFSET;
+    }
+    fetchId = id;
+    fetch = newest;
+    sentHighWatermark = newest.seenHighWatermark();
+  }
+
+  /** Sets the waiters; they may have news before this method returns. */
+  void park(FollowerFetchTarget found, FollowerFetchRequest parked) {
+    state = State.PARKED;
+    appendWaiter = found.awaitAppend(parked, onAppend);
+    if (!progressed.get()) {
+      // Else it is looked at soon in any case.
+      progressWaiter = found.awaitProgress(sentHighWatermark, sentLogStartOffset, onProgress);
+    }
+  }
+
+  /** Keeps a fetch that was refused too early; false if the replica is not about to lead. */
+  boolean parkUntilLeadership(FollowerFetchTarget found, FollowerFetchRequest parked) {
+    appendWaiter = found.awaitLeadership(parked, onAppend);
+    if (appendWaiter != null) {
+      state = State.PARKED;
+    }
+    return appendWaiter != null;
+  }
+
+  boolean knows(FollowerFetchResponse.Records offsets) {
+    return offsets.highWatermark() == sentHighWatermark
+        && offsets.logStartOffset() == sentLogStartOffset;
+  }
+
+  void sent(FollowerFetchResponse.Records offsets) {
+    sentHighWatermark = offsets.highWatermark();
+    sentLogStartOffset = offsets.logStartOffset();
+  }
+
+  void cancelWaiters() {
+    if (appendWaiter != null) {
+      appendWaiter.cancel();
+      appendWaiter = null;
+    }
+    if (progressWaiter != null) {
+      progressWaiter.cancel();
+      progressWaiter = null;
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package dev.ritsem.broker.replication.healing;
+
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.DigestReading;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.log.digest.DigestScope;
+import dev.ritsem.broker.log.digest.LogDigest;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.replication.fetch.DigestRequest;
+import dev.ritsem.broker.replication.fetch.DigestRequest.Occasion;
+import dev.ritsem.broker.replication.replica.IdleReplica;
+import dev.ritsem.broker.replication.replica.LogWorkers;
+import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaStatus;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes the digests that this broker and others request of its replicas, a few at a time for
+ * each {@link Occasion}. Each broker has at most one request per partition, which bounds the
+ * queues.
+ *
+ * <p>A log is not compacted once its reading has begun. The slow readings of a scrub therefore
+ * begin only when they leave the queue. All others begin at once, so that no compaction makes them
+ * fail.
+ */
+final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(DigestWorkers.class);
+
+  /** What a follower and its leader read before the follower joins the ISR. */
+  static final long REJOIN_BYTES = 8 << 20;
+
+  private static final DigestRequest REJOIN_OFFER =
+      new DigestRequest(Occasion.REJOIN, DigestScope.NOTHING);
+
+  sealed interface Command {}
+
+  /** See {@link dev.ritsem.broker.replication.replica.ReplicaComparer#digest}. */
+  record Compute(
+      TopicIdPartition id,
+      int leaderEpoch,
+      DigestRequest request,
+      CompletableFuture<Optional<LogDigest>> reply)
+      implements Command, DeadLetterSuppression {}
+
+  private record Begun(Compute job, PartitionHandle replica, @Nullable DigestReading reading)
+      implements Command, DeadLetterSuppression {}
+
+  private record FilesChecked(Compute job, PartitionHandle replica, boolean areInPlace)
+      implements Command, DeadLetterSuppression {}
+
+  private record Ended(Compute job, @Nullable LogDigest digest, @Nullable Throwable fault)
+      implements Command, DeadLetterSuppression {}
+
+  /** The work of one occasion. */
+  private static final class Queue {
+    final LogWorkers workers;
+    final Deque<Runnable> waiting = new ArrayDeque<>();
+    int running;
+
+    Queue(LogWorkers workers) {
+      this.workers = workers;
+    }
+  }
+
+  private final SelfHealing.Parts parts;
+  private final Consumer<TopicIdPartition> onComputed;
+  private final Map<Occasion, Queue> queues = new EnumMap<>(Occasion.class);
+
+  private DigestWorkers(
+      ActorContext<Command> context,
+      SelfHealing.Parts parts,
+      Consumer<TopicIdPartition> onComputed) {
+    super(context);
+    this.parts = parts;
+    this.onComputed = onComputed;
+  }
+
+  /** A failure restarts the node, because its readings keep logs from being compacted. */
+  static Behavior<Command> create(SelfHealing.Parts parts, Consumer<TopicIdPartition> onComputed) {
+    return Behaviors.setup(context -> new DigestWorkers(context, parts, onComputed));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Compute.class, this::onCompute)
+        .onMessage(FilesChecked.class, this::onFilesChecked)
+        .onMessage(Begun.class, this::onBegun)
+        .onMessage(Ended.class, this::onEnded)
+        .build();
+  }
+
+  private Behavior<Command> onCompute(Compute job) {
+    PartitionHandle replica = parts.replica(job.id());
+    DigestScope scope = job.request().scope();
+    IdleReplica idle = replica == null ? null : replica.idle();
+    if (replica == null || job.reply().isDone()) {
+      job.reply().complete(Optional.empty());
+    } else if (replica.isUnwritten()) {
+      job.reply()
+          .complete(
+              Optional.of(LogDigest.UNWRITTEN).filter(empty -> scope.equals(DigestScope.NOTHING)));
+    } else if (idle != null && !idle.isNeeded() && job.request().equals(REJOIN_OFFER)) {
+      // Nothing was written while it was away, and a rolling restart must not open every log.
+      job.reply().complete(Optional.of(LogDigest.IDLE));
+    } else if (idle != null) {
+      getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> job);
+    } else if (replica.status().leaderEpoch().value() != job.leaderEpoch()) {
+      job.reply().complete(Optional.empty());
+    } else if (scope.equals(DigestScope.NOTHING)
+        && job.request().occasion() == Occasion.VERIFICATION) {
+      checkFiles(job, replica);
+    } else if (scope.equals(DigestScope.NOTHING)) {
+      job.reply().complete(offer(replica, job.request().occasion()));
+    } else if (job.request().occasion() == Occasion.SCRUB) {
+      enqueue(job, replica, () -> begin(job, replica));
+    } else {
+      getContext()
+          .pipeToSelf(
+              begin(job, replica),
+              (begun, fault) -> new Begun(job, replica, begun == null ? null : begun.orElse(null)));
+    }
+    return this;
+  }
+
+  /** Without records in common no file is read, and a reassignment would keep a removed log. */
+  private void checkFiles(Compute job, PartitionHandle replica) {
+    getContext()
+        .pipeToSelf(
+            replica.checkFiles(),
+            (inPlace, fault) -> new FilesChecked(job, replica, Boolean.TRUE.equals(inPlace)));
+  }
+
+  private Behavior<Command> onFilesChecked(FilesChecked checked) {
+    Compute job = checked.job();
+    PartitionHandle replica = checked.replica();
+    boolean mayOffer =
+        checked.areInPlace() && replica.status().leaderEpoch().value() == job.leaderEpoch();
+    job.reply().complete(mayOffer ? offer(replica, job.request().occasion()) : Optional.empty());
+    return this;
+  }
+
+  private static CompletionStage<Optional<DigestReading>> begin(
+      Compute job, PartitionHandle replica) {
+    boolean readsAllKeys = job.request().occasion() != Occasion.SCRUB;
+    return replica
+        .runOnLog("a digest", log -> log.digests().begin(job.request().scope(), readsAllKeys))
+        .thenApply(begun -> begun.flatMap(reading -> reading));
+  }
+
+  /**
+   * What a replica can compare. A leader's offer reaches beyond all records that were ever
+   * committed, so no replica has compacted further, even while its own high watermark is still
+   * behind (KIP-207).
+   */
+  private Optional<LogDigest> offer(PartitionHandle replica, Occasion occasion) {
+    ReplicaStatus status = replica.status();
+    Log log = status.log();
+    if (log == null || log.integrity().isSuspect()) {
+      return Optional.empty();
+    }
+    LogView view = log.view();
+    if (view.highWatermark() < status.epochStart() && !hasIsrTruncated(replica)) {
+      return Optional.empty();
+    }
+    long end = Math.max(view.highWatermark(), status.epochStart());
+    long start =
+        occasion == Occasion.REJOIN
+            ? log.digests().startOfLast(REJOIN_BYTES, view.logEndOffset())
+            : view.localLogStartOffset();
+    return Optional.of(
+        LogDigest.offer(
+            new OffsetRange(Math.min(start, end), end),
+            log.copyMark().from(),
+            log.config().compacts()));
+  }
+
+  /** Until it has fetched from a new leader, a follower may have the records of a deposed one. */
+  private boolean hasIsrTruncated(PartitionHandle leader) {
+    PartitionRegistration partition = parts.registration(leader.id());
+    return partition != null
+        && partition.isr().stream()
+            .allMatch(id -> id.equals(parts.self()) || leader.followerEnd(id).isPresent());
+  }
+
+  private Behavior<Command> onBegun(Begun begun) {
+    Compute job = begun.job();
+    DigestReading reading = begun.reading();
+    if (reading == null) {
+      job.reply().complete(Optional.empty());
+    } else {
+      enqueue(job, begun.replica(), () -> CompletableFuture.completedStage(Optional.of(reading)));
+    }
+    return this;
+  }
+
+  private void enqueue(
+      Compute job,
+      PartitionHandle replica,
+      Supplier<CompletionStage<Optional<DigestReading>>> reading) {
+    Queue queue = queues.computeIfAbsent(job.request().occasion(), this::newQueue);
+    queue.waiting.add(() -> await(job, queue.workers.start(replica, reading.get())));
+    startWaiting(job.request().occasion(), queue);
+  }
+
+  private Queue newQueue(Occasion occasion) {
+    return new Queue(
+        new LogWorkers(
+            getContext(),
+            parts.blockingIo(),
+            parts.clock(),
+            () ->
+                occasion == Occasion.SCRUB
+                    ? parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND)
+                    : Double.MAX_VALUE));
+  }
+
+  private static void startWaiting(Occasion occasion, Queue queue) {
+    while (queue.running < occasion.runningMax() && !queue.waiting.isEmpty()) {
+      queue.running++;
+      queue.waiting.remove().run();
+    }
+  }
+
+  private void await(Compute job, LogWorkers.Started<DigestReading> work) {
+    CompletableFuture<Void> unused = job.reply().thenRun(work::cancel);
+    getContext()
+        .pipeToSelf(
+            work.end()
+                .thenApply(done -> done.map(DigestReading::result).orElse(null))
+                .handle((digest, fault) -> new Ended(job, digest, fault)),
+            (ended, fault) -> ended);
+  }
+
+  private Behavior<Command> onEnded(Ended ended) {
+    Compute job = ended.job();
+    if (ended.fault() != null) {
+      logger.warn("{}: cannot compute a digest", job.id().topicPartition(), ended.fault());
+    }
+    job.reply()
+        .complete(Optional.ofNullable(isTooLate(ended) ? LogDigest.TOO_LATE : ended.digest()));
+    onComputed.accept(job.id());
+    Queue queue = Objects.requireNonNull(queues.get(job.request().occasion()));
+    queue.running--;
+    startWaiting(job.request().occasion(), queue);
+    return this;
+  }
+
+  private boolean isTooLate(Ended ended) {
+    DigestRequest request = ended.job().request();
+    PartitionHandle replica = parts.replica(ended.job().id());
+    Log log = replica == null ? null : replica.log();
+    return request.occasion() == Occasion.SCRUB
+        && ended.digest() == null
+        && ended.fault() == null
+        && log != null
+        && log.digests().hasMovedPast(request.scope());
+  }
+}

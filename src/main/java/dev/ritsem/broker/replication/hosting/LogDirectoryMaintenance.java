@@ -1,0 +1,274 @@
+package dev.ritsem.broker.replication.hosting;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.replication.ReplicationSettings;
+import dev.ritsem.broker.replication.hosting.ReplicaDirectory.Checkpoint;
+import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaRegistry;
+import dev.ritsem.broker.supervision.Supervised;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Periodic tasks of the log directories: checks open files, writes checkpoint files, removes
+ * deleted files, runs the cleaner, and closes the directories at shutdown. One task at a time, on
+ * the blocking-I/O dispatcher.
+ */
+final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMaintenance.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(LogDirectoryMaintenance.class);
+
+  /** How long a file may stay after its delete delay; less if that delay is short. */
+  private static final Duration REMOVAL_INTERVAL_MAX = Duration.ofSeconds(15);
+
+  private static final Duration REMOVAL_INTERVAL_MIN = Duration.ofMillis(100);
+
+  sealed interface Command {}
+
+  /** From the supervisor, when no replica is left: close all directories, then stop. */
+  record Close(Set<PartitionHandle> closedCleanly, CompletableFuture<Done> done)
+      implements Command {}
+
+  private record CleanerStopped() implements Command {}
+
+  private record WorkDue(Work work) implements Command {}
+
+  private record WorkDone(
+      Work work, Map<ReplicaDirectory, LogIoException> faults, @Nullable Throwable bug)
+      implements Command {}
+
+  /** In order of urgency. */
+  private enum Work {
+    FILE_CHECK,
+    HIGH_WATERMARKS,
+    RECOVERY_POINTS,
+    LOG_START_OFFSETS,
+    REMOVAL,
+    CLOSE
+  }
+
+  /**
+   * The parts that it needs.
+   *
+   * @param allOpened complete when the registry has all replicas of the broker; before that,
+   *     nothing replaces the checkpoints, and a stop is not an orderly one
+   * @param supervisor gets the faults
+   */
+  record Parts(
+      Supplier<Settings> settings,
+      Supplier<ClusterImage> image,
+      List<ReplicaDirectory> directories,
+      ReplicaRegistry registry,
+      Clock clock,
+      Executor blockingIo,
+      CompletableFuture<Done> allOpened,
+      LongSupplier brokerEpoch,
+      ActorRef<ReplicaSupervisor.Command> supervisor) {}
+
+  private final Parts parts;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<LogCleaner.Command> cleaner;
+  private final Set<Work> due = EnumSet.noneOf(Work.class);
+  private final Map<ReplicaDirectory, OpenFileChecks> fileChecks = new HashMap<>();
+  private @Nullable Work running;
+  private @Nullable Close closing;
+
+  private LogDirectoryMaintenance(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context);
+    this.parts = parts;
+    this.timers = timers;
+    this.cleaner =
+        Supervised.child(
+            context,
+            LogCleaner.create(
+                new LogCleaner.Parts(
+                    parts.settings(),
+                    parts.image(),
+                    parts.registry(),
+                    parts.clock(),
+                    parts.blockingIo())),
+            "cleaner");
+    every(OpenFileChecks.INTERVAL, Work.FILE_CHECK);
+    every(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, Work.HIGH_WATERMARKS);
+    every(LogSettings.FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS, Work.RECOVERY_POINTS);
+    every(LogSettings.FLUSH_START_OFFSET_CHECKPOINT_INTERVAL_MS, Work.LOG_START_OFFSETS);
+    every(
+        removalInterval(parts.settings().get().get(LogSettings.SEGMENT_DELETE_DELAY_MS)),
+        Work.REMOVAL);
+  }
+
+  /** A failure restarts the node, because it may still be writing a checkpoint. */
+  static Behavior<Command> create(Parts parts) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new LogDirectoryMaintenance(context, timers, parts)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(WorkDue.class, this::onWorkDue)
+        .onMessage(WorkDone.class, this::onWorkDone)
+        .onMessage(Close.class, this::onClose)
+        .onMessage(CleanerStopped.class, message -> onCleanerStopped())
+        .build();
+  }
+
+  private Behavior<Command> onWorkDue(WorkDue message) {
+    due.add(message.work());
+    workOn();
+    return this;
+  }
+
+  private Behavior<Command> onClose(Close close) {
+    closing = close;
+    timers.cancelAll();
+    due.clear();
+    CompletableFuture<Done> stopped = new CompletableFuture<>();
+    getContext().unwatch(cleaner);
+    cleaner.tell(new LogCleaner.Stop(stopped));
+    getContext().pipeToSelf(stopped, (done, fault) -> new CleanerStopped());
+    return this;
+  }
+
+  private Behavior<Command> onCleanerStopped() {
+    due.add(Work.CLOSE);
+    workOn();
+    return this;
+  }
+
+  private void workOn() {
+    if (running == null && !due.isEmpty()) {
+      Work next = due.iterator().next();
+      due.remove(next);
+      running = next;
+      Close last = closing;
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.supplyAsync(() -> work(next, last), parts.blockingIo()),
+              (faults, bug) -> new WorkDone(next, faults == null ? Map.of() : faults, bug));
+    }
+  }
+
+  private Behavior<Command> onWorkDone(WorkDone done) {
+    running = null;
+    if (done.work() == Work.CLOSE && closing != null) {
+      Throwable fault = done.faults().values().stream().findFirst().orElse(null);
+      return closed(closing.done(), done.bug() == null ? fault : done.bug());
+    }
+    if (done.bug() != null) {
+      logger.error("{} failed for the log directories", done.work(), done.bug());
+    }
+    done.faults().forEach((directory, fault) -> report(directory, done.work(), fault));
+    workOn();
+    return this;
+  }
+
+  /** The next run retries; until then a restart scans more of the logs. */
+  private void report(ReplicaDirectory directory, Work work, LogIoException fault) {
+    String what = work + " failed";
+    logger.warn("{}: {}", directory.path(), what, fault);
+    parts.supervisor().tell(new ReplicaSupervisor.DirectoryFaulted(directory, what, fault));
+  }
+
+  private static Behavior<Command> closed(CompletableFuture<Done> done, @Nullable Throwable fault) {
+    if (fault == null) {
+      done.complete(Done.getInstance());
+    } else {
+      done.completeExceptionally(fault);
+    }
+    return Behaviors.stopped();
+  }
+
+  /** On the blocking-I/O dispatcher. Errors in one directory do not affect others. */
+  private Map<ReplicaDirectory, LogIoException> work(Work work, @Nullable Close last) {
+    Map<ReplicaDirectory, LogIoException> faults = new HashMap<>();
+    for (ReplicaDirectory directory : parts.directories()) {
+      try {
+        work(work, directory, last);
+      } catch (LogIoException e) {
+        faults.put(directory, e);
+      }
+    }
+    return faults;
+  }
+
+  private void work(Work work, ReplicaDirectory directory, @Nullable Close last) {
+    List<PartitionHandle> here = replicasIn(directory);
+    switch (work) {
+      case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
+      case REMOVAL ->
+          directory.removeDeleted(
+              here.stream().map(PartitionHandle::log).filter(Objects::nonNull).toList(),
+              parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
+      case CLOSE ->
+          directory.close(
+              directory.checkpointed(here),
+              last != null && areAllClosed(here, last.closedCleanly()),
+              parts.brokerEpoch().getAsLong());
+      case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, directory, here);
+      case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, directory, here);
+      case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, directory, here);
+    }
+  }
+
+  private List<PartitionHandle> replicasIn(ReplicaDirectory directory) {
+    return parts.registry().all().stream().filter(one -> one.home() == directory).toList();
+  }
+
+  private boolean areAllClosed(List<PartitionHandle> here, Set<PartitionHandle> closedCleanly) {
+    return parts.allOpened().isDone()
+        && here.stream().allMatch(one -> one.isAtRest() || closedCleanly.contains(one));
+  }
+
+  /** A checkpoint replaces the previous one, so it is only written when all logs are open. */
+  private void write(
+      Checkpoint checkpoint, ReplicaDirectory directory, List<PartitionHandle> here) {
+    if (parts.allOpened().isDone() && here.stream().noneMatch(PartitionHandle::isOpening)) {
+      directory.write(checkpoint, () -> directory.checkpointed(replicasIn(directory)));
+    }
+  }
+
+  private void every(Setting<? extends Number> interval, Work work) {
+    every(Duration.ofMillis(parts.settings().get().get(interval).longValue()), work);
+  }
+
+  private static Duration removalInterval(long deleteDelayMs) {
+    return Duration.ofMillis(
+        Math.max(
+            REMOVAL_INTERVAL_MIN.toMillis(),
+            Math.min(REMOVAL_INTERVAL_MAX.toMillis(), deleteDelayMs)));
+  }
+
+  private void every(Duration interval, Work work) {
+    // Kafka's way to say "never" is the largest number, which Akka refuses.
+    if (interval.compareTo(Duration.ofDays(365)) < 0) {
+      timers.startTimerWithFixedDelay(new WorkDue(work), interval);
+    }
+  }
+}

@@ -1,0 +1,343 @@
+package dev.ritsem.broker.replication.hosting;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeaderEpoch;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.log.ClosedLog;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.directory.PartitionDirectory;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.replication.healing.SelfHealing;
+import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaState.Assignment;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives this broker's replicas the roles of the metadata image: starts, assigns and deletes them.
+ * Used on the supervisor's thread only.
+ */
+final class ReplicaAssigner implements LocalReplicaChanges.Listener {
+  private static final Logger logger = LoggerFactory.getLogger(ReplicaAssigner.class);
+
+  private final ReplicaSupervisor.Parts parts;
+  private final HostedReplicas replicas;
+  private final SettlingReplicas settling;
+  private final OfflineReplicas offline;
+  private final DirectoryChanges directoryChanges;
+  private final Reopenings reopenings;
+  private final IdleReplicas idle;
+  private final SelfHealing healing;
+  private final LocalReplicaChanges changes;
+  private ClusterImage image = ClusterImage.EMPTY;
+
+  /** Partitions that the metadata do not have here were set aside. */
+  private boolean straysSetAside;
+
+  /** Whether an image had the registration of this start, so that no file is newer than it. */
+  private boolean isNewerThanFiles;
+
+  /** Replicas that start only then, because files of their name may belong to a newer topic. */
+  private final Set<TopicIdPartition> postponed = new HashSet<>();
+
+  /** Whether the journal may have entries of deleted topics. */
+  private boolean hasDeletions = true;
+
+  ReplicaAssigner(
+      ReplicaSupervisor.Parts parts,
+      HostedReplicas replicas,
+      IdleReplicas idle,
+      SettlingReplicas settling,
+      OfflineReplicas offline,
+      DirectoryChanges directoryChanges,
+      Reopenings reopenings,
+      SelfHealing healing) {
+    this.healing = healing;
+    this.parts = parts;
+    this.replicas = replicas;
+    this.idle = idle;
+    this.settling = settling;
+    this.offline = offline;
+    this.directoryChanges = directoryChanges;
+    this.reopenings = reopenings;
+    this.changes = new LocalReplicaChanges(parts.self(), parts.settings(), this);
+  }
+
+  void follow(ClusterImage next) {
+    image = next;
+    isNewerThanFiles |= isCurrentRegistration();
+    changes.follow(image);
+    if (isNewerThanFiles) {
+      postponed.forEach(changes::repeat);
+      postponed.clear();
+    }
+  }
+
+  /** Whether all logs have a replica, except those that are known to be strays. */
+  boolean hasAllLogs() {
+    return isNewerThanFiles || (postponed.isEmpty() && parts.placement().isCoveredBy(image));
+  }
+
+  /** Version of the image whose roles the replicas get; 0 before the first one. */
+  long version() {
+    return image.version();
+  }
+
+  /**
+   * Removes replicas that the image no longer assigns to this broker, and sets partitions aside
+   * that it does not know. Only with the lease: the images that a node starts with may be old, and
+   * a replica may have been moved away and back since.
+   */
+  void removeStrayReplicasOnce() {
+    if (straysSetAside || image.version() == 0 || !parts.lease().held()) {
+      return;
+    }
+    straysSetAside = true;
+    Set<TopicIdPartition> known = new HashSet<>(replicas.ids());
+    known.addAll(idle.ids());
+    for (TopicIdPartition id : known) {
+      TopicImage topic = TopicsImage.of(image).find(id.topicId());
+      PartitionRegistration registration = topic == null ? null : topic.partition(id.partition());
+      if (registration == null || !registration.hasReplica(parts.self())) {
+        deleted(id);
+      }
+    }
+    for (ReplicaDirectory directory : parts.placement().directories()) {
+      for (PartitionDirectory stray : parts.placement().strays(directory, image)) {
+        if (!replicas.isDeleting(stray.partition())) {
+          setAside(directory, stray);
+        }
+      }
+    }
+  }
+
+  /**
+   * Whether replicas were deleted since this last returned true, and the image is up to date. Not
+   * while one is being deleted or a log directory is offline: a log that is still there would miss
+   * its journal entries.
+   */
+  boolean takeDeletions() {
+    boolean isDue =
+        hasDeletions
+            && straysSetAside
+            && parts.placement().isOf(image)
+            && !replicas.isDeletingAny()
+            && !parts.placement().isAnyOffline();
+    hasDeletions &= !isDue;
+    return isDue;
+  }
+
+  private static void setAside(ReplicaDirectory directory, PartitionDirectory stray) {
+    directory
+        .setAsideLater(stray)
+        .exceptionally(
+            fault -> {
+              logger.warn("Cannot set the stray partition {} aside", stray.path(), fault);
+              return null;
+            });
+  }
+
+  @Override
+  public void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    if (registration.hasReplica(parts.self())) {
+      assign(id, registration, config);
+      if (registration.recovery().comparing()
+          || registration.recovery().difference() != null
+          || registration.awaitsComparison()
+          || registration.recovery().reportOf(parts.self()) != null) {
+        healing.check(id);
+      }
+    } else if (straysSetAside) {
+      deleted(id);
+    } else {
+      // It stays until removeStrayReplicasOnce, without a role.
+      PartitionHandle needed = idle.standDown(id);
+      HostedReplica replica = needed == null ? replicas.find(id) : replicas.start(needed);
+      if (replica != null && !isClosing(id.topicPartition())) {
+        stayOut(replica);
+      }
+    }
+  }
+
+  /**
+   * Whether a log is being closed, to be opened again or not. Its replica, and a newer topic's of
+   * the same name, get their roles afterwards: see {@link #reopen}, {@link #reopenAfterFault} and
+   * {@link #followAgain}.
+   */
+  private boolean isClosing(TopicPartition partition) {
+    return directoryChanges.contains(partition)
+        || idle.isClosing(partition)
+        || reopenings.isClosing(partition);
+  }
+
+  private void stayOut(HostedReplica replica) {
+    settling.begin(replica.partition());
+    // While it was idle it may have led in an epoch that its journal lacks.
+    replica.partition().assignedToLead(LeaderEpoch.NONE);
+    replica.tell(new PartitionReplica.StayOut());
+  }
+
+  private void assign(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    // One that has failed is started by Reopenings.
+    if (offline.contains(id)
+        || replicas.isDeleting(id.topicPartition())
+        || isClosing(id.topicPartition())) {
+      return;
+    }
+    HostedReplica running = replicas.find(id);
+    if (running == null && !isNewerThanFiles && parts.placement().mayHoldOtherTopic(id)) {
+      postponed.add(id);
+      return;
+    }
+    // A replica that only starts has no role to end. Journaling that for all replicas would delay
+    // the start of a cluster.
+    if (running == null && staysIdle(id, registration, config)) {
+      return;
+    }
+    boolean hasNoRole = registration.leader() == null && running == null;
+    HostedReplica replica = running == null ? start(id, registration, config) : running;
+    if (hasNoRole || (registration.isLedBy(parts.self()) && !isCurrentRegistration())) {
+      stayOut(replica);
+      return;
+    }
+    settling.begin(replica.partition());
+    if (registration.isLedBy(parts.self())) {
+      replica.partition().assignedToLead(new LeaderEpoch(registration.leaderEpoch()));
+    }
+    replica.tell(new PartitionReplica.Assign(Assignment.of(registration), config));
+  }
+
+  /** Whether the replica needs no actor yet: see {@link IdleReplicas}. */
+  private boolean staysIdle(
+      TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    if (!idle.contains(id)) {
+      ClosedLog log = idle.logOf(id, config);
+      if (log == null) {
+        return false;
+      }
+      idle.add(newHandle(id, config), log);
+    }
+    boolean isOutdated = registration.isLedBy(parts.self()) && !isCurrentRegistration();
+    return idle.follow(id, isOutdated ? null : Assignment.of(registration), config);
+  }
+
+  private PartitionHandle newHandle(TopicIdPartition id, LogConfig config) {
+    PartitionHandle handle =
+        new PartitionHandle(
+            id, config, parts.placement().place(id), parts.lease(), parts.registry().metricsOf(id));
+    handle.compareThrough(healing.comparer());
+    return handle;
+  }
+
+  /**
+   * Whether the image has the registration that this broker made since it started. An older image
+   * may name it as leader although the ISR has changed, and its log may have lost records.
+   */
+  private boolean isCurrentRegistration() {
+    BrokerRegistration registration = BrokersImage.of(image).find(parts.self());
+    return registration != null && registration.epoch() == parts.brokerEpoch().getAsLong();
+  }
+
+  private HostedReplica start(
+      TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    ReplicaDirectory home = parts.placement().place(id);
+    noteOnlyCopy(id, registration, home);
+    if (registration.isArriving(parts.self())) {
+      home.arrives(id);
+    }
+    PartitionHandle rested = idle.take(id);
+    return replicas.start(rested == null ? newHandle(id, config) : rested);
+  }
+
+  private void noteOnlyCopy(
+      TopicIdPartition id, PartitionRegistration registration, ReplicaDirectory home) {
+    if (registration.isr().equals(List.of(parts.self()))) {
+      // The journal lies in the first directory.
+      boolean isJournalNew = parts.placement().directories().get(0).wasAdded();
+      home.hasOnlyCopy(id, isJournalNew && registration.leaderEpoch() > 0);
+    }
+  }
+
+  /** Starts an idle replica; nothing happens if it has started or was deleted. */
+  void startIdle(PartitionHandle replica) {
+    if (idle.contains(replica.id())) {
+      changes.repeat(replica.id());
+    }
+  }
+
+  @Override
+  public void deleted(TopicIdPartition id) {
+    if (isClosing(id.topicPartition())) {
+      return;
+    }
+    hasDeletions = true;
+    offline.remove(id);
+    // As Kafka: only a replica that was moved away leads clients to the new leader.
+    ErrorCode reason =
+        TopicsImage.of(image).find(id.topicId()) == null
+            ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+            : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    PartitionHandle rested = idle.take(id);
+    if (rested != null && rested.isUnwritten()) {
+      parts.registry().remove(rested);
+      rested.goOffline(reason);
+      parts.placement().forget(id);
+      return;
+    }
+    if (rested != null) {
+      replicas.start(rested);
+    }
+    HostedReplica replica = replicas.delete(id, reason);
+    if (replica != null) {
+      settling.remove(replica.partition());
+      parts.placement().forget(id);
+    }
+  }
+
+  /** Gives a replica its newest role, or deletes it if its topic is gone. */
+  void followAgain(TopicIdPartition id) {
+    changes.repeat(id);
+  }
+
+  /** Starts the replica that waited until that of a deleted topic of the same name was gone. */
+  void followAgain(TopicPartition partition) {
+    TopicImage topic = TopicsImage.of(image).find(partition.topic());
+    if (topic != null && topic.partition(partition.partition()) != null) {
+      changes.repeat(new TopicIdPartition(topic.id(), topic.name(), partition.partition()));
+    }
+  }
+
+  /** Opens a failed replica again, unless its topic was deleted. */
+  void reopenAfterFault(PartitionHandle failed) {
+    if (failed.home() instanceof ReplicaDirectory directory) {
+      directory.recoverNext(failed);
+      PartitionRegistration registration =
+          SelfHealing.Parts.registration(image, failed.id(), parts.self());
+      if (registration != null) {
+        noteOnlyCopy(failed.id(), registration, directory);
+      }
+    }
+    replicas.start(failed.movedTo(failed.home()));
+    changes.repeat(failed.id());
+  }
+
+  /** Opens a replica again after a change of its directory, unless its topic was deleted. */
+  void reopen(PartitionHandle moved) {
+    TopicIdPartition id = moved.id();
+    replicas.start(moved);
+    if (TopicsImage.of(image).find(id.topicId()) == null) {
+      deleted(id);
+    }
+    followAgain(id.topicPartition());
+  }
+}

@@ -1,0 +1,614 @@
+package dev.ritsem.broker.replication.hosting;
+
+import akka.Done;
+import akka.actor.Cancellable;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.eventstream.EventStream;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.file.FileFaults;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.log.directory.LogMove;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.replication.healing.ReplicaComparisons;
+import dev.ritsem.broker.replication.healing.RequestedVerifications;
+import dev.ritsem.broker.replication.healing.SelfHealing;
+import dev.ritsem.broker.replication.hosting.DirectoryProbes.Fault;
+import dev.ritsem.broker.replication.replica.IdleReplica;
+import dev.ritsem.broker.replication.replica.IdleRoles;
+import dev.ritsem.broker.replication.replica.PartitionActor;
+import dev.ritsem.broker.replication.replica.PartitionCommand;
+import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaListener;
+import dev.ritsem.broker.replication.replica.ReplicaRegistry;
+import dev.ritsem.broker.supervision.Supervised;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parent of this broker's replicas, which get their roles from {@link ReplicaAssigner}. Takes
+ * the replicas of a failed log directory offline, triggers periodic work, and stops all replicas in
+ * order.
+ */
+final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command> {
+
+  sealed interface Command {}
+
+  /** The cluster's metadata have changed. Several changes may be followed at once. */
+  record ImageChanged(Supplier<ClusterImage> newest) implements Command {}
+
+  /** Complete when all replicas have the roles of an image of at least this version. */
+  record AwaitImage(long version, CompletableFuture<Done> done) implements Command {}
+
+  /** From a replica: its actor has started. */
+  record ReplicaStarted(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor)
+      implements Command {}
+
+  /** From a replica: its log is closed or deleted, and it waits for its passivation. */
+  record ReplicaEnded(PartitionHandle partition) implements Command {}
+
+  /** From a replica: it has applied its last assignment. */
+  record ReplicaSettled(PartitionHandle partition) implements Command {}
+
+  /** From a replica: it is offline until it is opened again. */
+  record ReplicaFailed(PartitionHandle partition, String what, @Nullable Throwable fault)
+      implements Command {}
+
+  /** From a replica: its log has become suspect, or has ceased to be. */
+  record IntegrityChanged(PartitionHandle partition) implements Command {}
+
+  /** From {@link RequestedVerifications}. */
+  record CompareReplicas(ReplicaComparisons.Request request)
+      implements Command, DeadLetterSuppression {}
+
+  /** From {@link Reopenings}: failed replicas can be tried again. */
+  record ReopeningDue() implements Command {}
+
+  /** From an {@link IdleReplica}: something needs its log. */
+  record ReplicaNeeded(PartitionHandle partition) implements Command {}
+
+  /** From the owner of a log that was to be closed because it was not used. */
+  record ReplicaStaysInUse(PartitionHandle partition) implements Command {}
+
+  /** From {@link LogDirectoryMaintenance}: an operation on a directory's own files has failed. */
+  record DirectoryFaulted(ReplicaDirectory directory, String what, Throwable fault)
+      implements Command {}
+
+  /**
+   * From {@link OfflineReplicas}: a directory was tried after these faults.
+   *
+   * @param broken why it cannot be used; null if it can
+   */
+  record DirectoryProbed(ReplicaDirectory directory, List<Fault> faults, @Nullable Throwable broken)
+      implements Command {}
+
+  /**
+   * Move a replica to another log directory (KIP-113). A partition without a replica here gets it
+   * there later.
+   *
+   * @param reply whether the move has begun, or why not
+   */
+  record MoveReplica(TopicPartition partition, Path directory, CompletableFuture<ErrorCode> reply)
+      implements Command {}
+
+  /** From {@link ReplicaMoves}: the copy lacks only the newest records. */
+  record CopyReady(PartitionHandle partition, LogMove files, ReplicaDirectory to)
+      implements Command {}
+
+  /** From {@link DirectoryChanges}: the copy has taken the place of the replica, or has not. */
+  record CopyInPlace(CopyReady copy, boolean moved, @Nullable Throwable fault) implements Command {}
+
+  /** Stop everything; complete when that is done. */
+  record Shutdown(CompletableFuture<Done> done) implements Command {}
+
+  private record ReplicaClosed(PartitionActor.Closed closed) implements Command {}
+
+  private record ReplicaStopped(PartitionHandle partition) implements Command {}
+
+  private record MaintenanceDue(PartitionCommand.Maintenance task) implements Command {}
+
+  /**
+   * The parts that it needs.
+   *
+   * @param brokerEpoch of this broker's registration since it started; -1 before that
+   * @param lease while it is held the image is up to date, so that files may be deleted
+   * @param controller gets reports of offline replicas
+   * @param replicas makes what all replicas share, given the listener for their reports
+   */
+  record Parts(
+      BrokerId self,
+      Supplier<Settings> settings,
+      LogDirectoryPlacement placement,
+      ReplicaRegistry registry,
+      ReplicaHost host,
+      LongSupplier brokerEpoch,
+      LeadershipLease lease,
+      Controller controller,
+      Function<ReplicaListener, PartitionReplica.Node> replicas,
+      LongSupplier salts,
+      Executor blockingIo,
+      int eventLoops,
+      CompletableFuture<Done> ready) {}
+
+  private final Parts parts;
+  private final TimerScheduler<Command> timers;
+  private final HostedReplicas replicas;
+  private final IdleReplicas idle;
+  private final SettlingReplicas settling = new SettlingReplicas();
+  private final OfflineReplicas offline;
+  private final DirectoryChanges directoryChanges;
+  private final Reopenings reopenings;
+  private final ReplicaAssigner assigner;
+  private final SelfHealing healing;
+  private final Set<PartitionHandle> closedCleanly = new HashSet<>();
+  private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
+  private final AtomicReference<ClusterImage> image = new AtomicReference<>(ClusterImage.EMPTY);
+
+  /** Later than {@link Parts#ready} if the first images are older than some files. */
+  private final CompletableFuture<Done> allOpened = new CompletableFuture<>();
+
+  private @Nullable CompletableFuture<Done> shutdown;
+  private boolean closingDirectories;
+
+  private ReplicaSupervisor(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+
+    Settings settings = parts.settings().get();
+    every(
+        settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS),
+        new MaintenanceDue(PartitionCommand.Maintenance.RETENTION));
+    every(
+        settings.get(LogSettings.FLUSH_SCHEDULER_INTERVAL_MS),
+        new MaintenanceDue(PartitionCommand.Maintenance.FLUSH));
+    every(
+        settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
+        new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
+    PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
+    this.replicas = new HostedReplicas(context, parts, node);
+    this.healing =
+        new SelfHealing(
+            context,
+            new SelfHealing.Parts(
+                parts.self(),
+                parts.brokerEpoch(),
+                parts.settings(),
+                image::get,
+                parts.registry(),
+                node.links(),
+                parts.controller(),
+                node.leading().clock(),
+                parts.salts(),
+                parts.blockingIo()));
+    this.directoryMaintenance =
+        Supervised.child(
+            context,
+            LogDirectoryMaintenance.create(
+                new LogDirectoryMaintenance.Parts(
+                    parts.settings(),
+                    image::get,
+                    parts.placement().directories(),
+                    parts.registry(),
+                    node.leading().clock(),
+                    parts.blockingIo(),
+                    allOpened,
+                    parts.brokerEpoch(),
+                    context.getSelf())),
+            "directories");
+    this.offline =
+        new OfflineReplicas(
+            context,
+            parts.self(),
+            parts.blockingIo(),
+            Supervised.child(
+                context,
+                OfflineReplicaReporter.create(
+                    parts.controller(), parts.self(), parts.brokerEpoch()),
+                "offline-replicas"));
+    this.directoryChanges =
+        new DirectoryChanges(
+            context,
+            parts.placement(),
+            parts.registry(),
+            offline,
+            new ReplicaMoves.Parts(
+                parts.settings(), node.leading().clock(), parts.blockingIo(), context.getSelf()));
+    this.reopenings = new Reopenings(timers, node.leading().clock());
+    this.idle =
+        new IdleReplicas(
+            new IdleRoles(node, this::after),
+            parts.placement(),
+            parts.registry(),
+            node.leading().clock(),
+            node.listener()::needed);
+    this.assigner =
+        new ReplicaAssigner(
+            parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
+  }
+
+  /** A failure restarts the node: only a start finds out what state the logs are in. */
+  static Behavior<Command> create(Parts parts) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new ReplicaSupervisor(context, timers, parts)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(ImageChanged.class, this::onImageChanged)
+        .onMessage(AwaitImage.class, this::onAwaitImage)
+        .onMessage(ReplicaStarted.class, this::onReplicaStarted)
+        .onMessage(ReplicaEnded.class, this::onReplicaEnded)
+        .onMessage(ReplicaSettled.class, this::onReplicaSettled)
+        .onMessage(ReplicaFailed.class, this::onReplicaFailed)
+        .onMessage(IntegrityChanged.class, this::onIntegrityChanged)
+        .onMessage(CompareReplicas.class, this::onCompareReplicas)
+        .onMessage(ReopeningDue.class, message -> onReopeningDue())
+        .onMessage(ReplicaNeeded.class, this::onReplicaNeeded)
+        .onMessage(ReplicaStaysInUse.class, this::onReplicaStaysInUse)
+        .onMessage(DirectoryFaulted.class, this::onDirectoryFaulted)
+        .onMessage(DirectoryProbed.class, this::onDirectoryProbed)
+        .onMessage(ReplicaClosed.class, this::onReplicaClosed)
+        .onMessage(ReplicaStopped.class, this::onReplicaStopped)
+        .onMessage(MaintenanceDue.class, this::onMaintenanceDue)
+        .onMessage(MoveReplica.class, this::onMoveReplica)
+        .onMessage(CopyReady.class, this::onCopyReady)
+        .onMessage(CopyInPlace.class, this::onCopyInPlace)
+        .onMessage(Shutdown.class, this::onShutdown)
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private Behavior<Command> onImageChanged(ImageChanged changed) {
+    ClusterImage newest = changed.newest().get();
+    if (shutdown == null && newest.version() > assigner.version()) {
+      image.set(newest);
+      assigner.follow(newest);
+      offline.follow(newest);
+      assigner.removeStrayReplicasOnce();
+      completeWhenSettled();
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStarted(ReplicaStarted message) {
+    getContext().watchWith(message.actor(), new ReplicaStopped(message.partition()));
+    return this;
+  }
+
+  private Behavior<Command> onReplicaEnded(ReplicaEnded message) {
+    replicas.passivate(message.partition());
+    return this;
+  }
+
+  private Behavior<Command> onAwaitImage(AwaitImage request) {
+    settling.await(request);
+    completeWhenSettled();
+    return this;
+  }
+
+  private Behavior<Command> onReplicaSettled(ReplicaSettled settled) {
+    removeStrayReplicasOnce();
+    settling.settled(settled.partition());
+    if (!settled.partition().isOpening()) {
+      offline.settled(settled.partition().id());
+    }
+    completeWhenSettled();
+    return this;
+  }
+
+  private void removeStrayReplicasOnce() {
+    if (shutdown == null) {
+      assigner.removeStrayReplicasOnce();
+    }
+  }
+
+  private void completeWhenSettled() {
+    if (settling.isEmpty() && assigner.version() > 0) {
+      parts.ready().complete(Done.getInstance());
+      if (!allOpened.isDone() && assigner.hasAllLogs()) {
+        allOpened.complete(Done.getInstance());
+        directoryChanges.continueInterrupted();
+      }
+      settling.completeUpTo(assigner.version());
+    }
+  }
+
+  private Behavior<Command> onReplicaFailed(ReplicaFailed failed) {
+    settling.remove(failed.partition());
+    completeWhenSettled();
+    boolean hosted = replicas.find(failed.partition().id()) != null;
+    if (hosted) {
+      offline.add(List.of(failed.partition().id()));
+    }
+    endClosing(failed.partition());
+    // All replicas lack file handles or memory together, so the first one speaks for them.
+    if (reopenings.isEmpty() || !FileFaults.isPassing(failed.fault())) {
+      offline.explain(failed.partition(), failed.what(), failed.fault());
+    }
+    if (hosted && shutdown == null) {
+      reopenings.add(failed.partition());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onIntegrityChanged(IntegrityChanged changed) {
+    healing.check(changed.partition().id());
+    return this;
+  }
+
+  private Behavior<Command> onCompareReplicas(CompareReplicas message) {
+    healing.comparer().compare(message.request());
+    return this;
+  }
+
+  private Behavior<Command> onReplicaNeeded(ReplicaNeeded needed) {
+    if (shutdown == null) {
+      assigner.startIdle(needed.partition());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStaysInUse(ReplicaStaysInUse message) {
+    endClosing(message.partition());
+    return this;
+  }
+
+  /** If the log of a replica was being closed, that is over: it follows the metadata again. */
+  private void endClosing(PartitionHandle partition) {
+    if (idle.isClosing(partition.id().topicPartition())) {
+      List<Command> waited = idle.closed(partition);
+      if (shutdown == null && !systemEnds()) {
+        assigner.followAgain(partition.id());
+      }
+      waited.forEach(getContext().getSelf()::tell);
+    }
+  }
+
+  private Behavior<Command> onReopeningDue() {
+    ActorRef<PartitionActor.Closed> closed =
+        getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
+    for (PartitionHandle partition : reopenings.begin(offline::awaitsSuccessor)) {
+      HostedReplica replica = replicas.find(partition.id());
+      if (replica != null && replica.partition() == partition) {
+        reopenings.closes(partition);
+        replica.tell(new PartitionReplica.Close(ErrorCode.KAFKA_STORAGE_ERROR, closed));
+      } else if (replica == null && offline.contains(partition.id())) {
+        // Its actor has stopped by itself, because it could not use the journal.
+        openAgain(partition);
+      }
+    }
+    return this;
+  }
+
+  private void openAgain(PartitionHandle partition) {
+    offline.reopened(partition.id());
+    if (!replicas.isDeleting(partition.id().topicPartition())) {
+      assigner.reopenAfterFault(partition);
+    }
+  }
+
+  private Behavior<Command> onDirectoryFaulted(DirectoryFaulted faulted) {
+    offline.suspect(faulted.directory(), faulted.what(), faulted.fault());
+    return this;
+  }
+
+  private Behavior<Command> onDirectoryProbed(DirectoryProbed probed) {
+    if (probed.broken() != null) {
+      takeOffline(probed.directory());
+    }
+    offline.probed(probed);
+    return this;
+  }
+
+  /** A disk that cannot be written is not used for its other partitions either. */
+  private void takeOffline(ReplicaDirectory directory) {
+    directory.fail();
+    List<HostedReplica> here =
+        replicas.assigned().stream().filter(one -> one.partition().home() == directory).toList();
+    for (HostedReplica replica : here) {
+      settling.remove(replica.partition());
+      replica.tell(new PartitionReplica.GoOffline("The log directory has failed"));
+    }
+    offline.add(here.stream().map(replica -> replica.partition().id()).toList());
+    here.forEach(replica -> endClosing(replica.partition()));
+    offline.add(idle.fail(directory));
+    getContext()
+        .getSystem()
+        .eventStream()
+        .tell(
+            new EventStream.Publish<>(
+                new LogDirectoryFailed(directory.path(), parts.placement().allHaveFailed())));
+    completeWhenSettled();
+  }
+
+  private Behavior<Command> onReplicaClosed(ReplicaClosed closed) {
+    if (closed.closed().clean()) {
+      closedCleanly.add(closed.closed().partition());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStopped(ReplicaStopped stopped) {
+    PartitionHandle partition = stopped.partition();
+    TopicIdPartition id = partition.id();
+    if (replicas.stopped(partition)) {
+      if (partition.home() instanceof ReplicaDirectory directory) {
+        directory.forget(id);
+      }
+      if (shutdown == null) {
+        assigner.followAgain(id.topicPartition());
+      }
+    } else if (idle.isClosing(id.topicPartition())
+        && partition.idle() != null
+        && !offline.contains(id)) {
+      endClosing(partition);
+      if (shutdown != null) {
+        partition.goOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      }
+    } else {
+      boolean returns = directoryChanges.stopped(partition, closedCleanly.contains(partition));
+      boolean opensAgain =
+          reopenings.stopped(partition) || (!returns && idle.isClosing(id.topicPartition()));
+      idle.closed(partition).forEach(getContext().getSelf()::tell);
+      if (opensAgain && shutdown == null && !systemEnds()) {
+        openAgain(partition);
+      } else if (!returns && shutdown == null && !systemEnds()) {
+        partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
+        offline.add(List.of(id));
+        if (!reopenings.isWaiting(partition)) {
+          offline.explain(partition, "the replica has stopped", null);
+          reopenings.add(partition);
+        }
+        assigner.followAgain(id.topicPartition());
+      }
+      settling.remove(partition);
+      completeWhenSettled();
+    }
+    closeDirectoriesWhenAllAreGone();
+    return this;
+  }
+
+  /** Replicas stop before this actor gets {@link Shutdown}. */
+  private boolean systemEnds() {
+    return parts.host().isShutOut(getContext().getSystem())
+        || CoordinatedShutdown.get(getContext().getSystem()).getShutdownReason().isPresent();
+  }
+
+  private Behavior<Command> onMoveReplica(MoveReplica request) {
+    PartitionHandle replica = parts.registry().find(request.partition());
+    if (replica != null && idle.defer(request.partition(), request)) {
+      return this;
+    }
+    IdleReplica resting = replica == null || shutdown != null ? null : replica.idle();
+    if (resting == null) {
+      request.reply().complete(directoryChanges.request(request.partition(), request.directory()));
+    } else {
+      getContext().pipeToSelf(resting.whenOpen(), (done, fault) -> request);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onCopyReady(CopyReady copy) {
+    TopicIdPartition id = copy.partition().id();
+    // Only a cancelled move can meet a log that is being closed because it was not used.
+    boolean continues = shutdown == null && !idle.isClosing(id.topicPartition());
+    HostedReplica replica = continues ? replicas.find(id) : null;
+    directoryChanges.close(
+        copy,
+        replica,
+        new PartitionReplica.Close(
+            ErrorCode.NOT_LEADER_OR_FOLLOWER,
+            getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new)));
+    return this;
+  }
+
+  private Behavior<Command> onCopyInPlace(CopyInPlace result) {
+    PartitionHandle moved = directoryChanges.ended(result);
+    if (moved != null && shutdown == null) {
+      assigner.reopen(moved);
+    }
+    closeDirectoriesWhenAllAreGone();
+    return this;
+  }
+
+  private Behavior<Command> onMaintenanceDue(MaintenanceDue due) {
+    removeStrayReplicasOnce();
+    replicas.assigned().forEach(replica -> replica.partition().maintain(due.task()));
+    if (due.task() == PartitionCommand.Maintenance.RETENTION) {
+      idle.startExpired();
+      idle.closeUnused(replicas.assigned().stream());
+      if (assigner.takeDeletions()) {
+        // A topic that is deleted before the journal acts still has its replicas.
+        TopicsImage assigned = topics();
+        PartitionReplica.dropDeletedTopics(
+            getContext().getSystem(),
+            topic -> assigned.find(topic) != null || topics().find(topic) != null);
+      }
+    }
+    return this;
+  }
+
+  /** Any thread. */
+  private TopicsImage topics() {
+    return TopicsImage.of(Objects.requireNonNull(image.get()));
+  }
+
+  private Behavior<Command> onShutdown(Shutdown request) {
+    if (shutdown != null) {
+      // A second request waits for the same end.
+      return this;
+    }
+    shutdown = request.done();
+    settling.abandon();
+    healing.stop();
+    timers.cancelAll();
+    ActorRef<PartitionActor.Closed> closed =
+        getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
+    replicas.abandonStarts();
+    idle.close();
+    for (HostedReplica replica : replicas.assigned()) {
+      replica.tell(new PartitionReplica.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed));
+    }
+    closeDirectoriesWhenAllAreGone();
+    return this;
+  }
+
+  private void closeDirectoriesWhenAllAreGone() {
+    CompletableFuture<Done> done = shutdown;
+    if (done != null && !closingDirectories && replicas.isEmpty() && directoryChanges.isEmpty()) {
+      closingDirectories = true;
+      getContext().unwatch(directoryMaintenance);
+      directoryMaintenance.tell(new LogDirectoryMaintenance.Close(closedCleanly, done));
+    }
+  }
+
+  /** Idle followers have no actor that would end with the system. */
+  private Behavior<Command> onPostStop() {
+    idle.close();
+    return this;
+  }
+
+  /** On any thread. */
+  private void after(Duration delay, Runnable task) {
+    ActorSystem<Void> system = getContext().getSystem();
+    Cancellable unused = system.scheduler().scheduleOnce(delay, task, system.executionContext());
+  }
+
+  private void every(long intervalMs, Command command) {
+    // Kafka's way to say "never" is the largest number.
+    if (intervalMs < Duration.ofDays(365).toMillis()) {
+      timers.startTimerWithFixedDelay(command, Duration.ofMillis(intervalMs));
+    }
+  }
+}

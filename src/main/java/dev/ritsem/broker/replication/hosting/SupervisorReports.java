@@ -1,0 +1,46 @@
+package dev.ritsem.broker.replication.hosting;
+
+import akka.actor.typed.ActorRef;
+import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaListener;
+import org.jspecify.annotations.Nullable;
+
+/** The listener that sends the reports of replicas to their supervisor. */
+record SupervisorReports(ActorRef<ReplicaSupervisor.Command> supervisor)
+    implements ReplicaListener {
+  @Override
+  public void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaStarted(partition, actor));
+  }
+
+  @Override
+  public void settled(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaSettled(partition));
+  }
+
+  @Override
+  public void failed(PartitionHandle partition, String what, @Nullable Throwable fault) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaFailed(partition, what, fault));
+  }
+
+  @Override
+  public void integrityChanged(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.IntegrityChanged(partition));
+  }
+
+  @Override
+  public void needed(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaNeeded(partition));
+  }
+
+  @Override
+  public void staysInUse(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaStaysInUse(partition));
+  }
+
+  @Override
+  public void ended(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaEnded(partition));
+  }
+}

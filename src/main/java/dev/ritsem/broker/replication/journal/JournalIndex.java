@@ -1,0 +1,141 @@
+package dev.ritsem.broker.replication.journal;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index of the journal's live entries: per persistence id the positions of its events, the
+ * deleted range, and the highest sequence number. Built by applying all entries in the order of the
+ * files.
+ *
+ * <p>Of two copies of an entry the later one counts. So a compaction may copy entries to the end of
+ * the journal, and the first copies may still exist after a crash.
+ */
+final class JournalIndex {
+  private final Map<String, Entries> entries = new HashMap<>();
+
+  /**
+   * The place of a record.
+   *
+   * @param position where the record's batch begins in the segment
+   * @param batchBytes size of that batch
+   * @param index the record's place in the batch, from 0
+   * @param recordCount how many records the batch has
+   */
+  record Location(
+      JournalSegment segment, int position, int batchBytes, int index, int recordCount) {
+    /** This record's part of its batch. */
+    private long bytes() {
+      return batchBytes / recordCount;
+    }
+  }
+
+  private static final class Entries {
+    private final NavigableMap<Long, Location> events = new TreeMap<>();
+    private @Nullable Location deletion;
+    private long deletedTo;
+
+    /** At least {@code deletedTo} and the last event's number; never falls. */
+    private long highestSequenceNr;
+  }
+
+  int persistenceIdCount() {
+    return entries.size();
+  }
+
+  /** The highest sequence number that an id was ever given; 0 for an id that wrote nothing. */
+  long highestSequenceNr(String persistenceId) {
+    Entries known = entries.get(persistenceId);
+    return known == null ? 0 : known.highestSequenceNr;
+  }
+
+  long deletedTo(String persistenceId) {
+    Entries known = entries.get(persistenceId);
+    return known == null ? 0 : known.deletedTo;
+  }
+
+  List<String> persistenceIds() {
+    return entries.keySet().stream().sorted().toList();
+  }
+
+  /**
+   * Notes that an id has used the sequence numbers up to this one, even if their events are lost.
+   */
+  void reserve(String persistenceId, long sequenceNr) {
+    Entries known = entries.computeIfAbsent(persistenceId, id -> new Entries());
+    known.highestSequenceNr = Math.max(known.highestSequenceNr, sequenceNr);
+  }
+
+  /** Where the events of a range lie, by sequence number. */
+  Map<Long, Location> find(String persistenceId, long from, long to) {
+    Entries known = entries.get(persistenceId);
+    return known == null || from > to ? Map.of() : known.events.subMap(from, true, to, true);
+  }
+
+  void apply(JournalEntry entry, Location location) {
+    if (entry instanceof JournalEntry.Event event) {
+      apply(event, location);
+    } else if (entry instanceof JournalEntry.Deletion deletion) {
+      apply(deletion, location);
+    }
+  }
+
+  /** Removes some ids, so that their entries are obsolete, and returns them. */
+  List<String> removeIf(Predicate<String> isOver) {
+    List<String> over = entries.keySet().stream().filter(isOver).toList();
+    for (String id : over) {
+      Entries removed = entries.remove(id);
+      removed.events.values().forEach(JournalIndex::forget);
+      forget(removed.deletion);
+    }
+    return over;
+  }
+
+  /** Whether the record at this place is the one that counts. */
+  boolean isLive(JournalEntry entry, Location location) {
+    Entries known = entries.get(entry.persistenceId());
+    if (known == null) {
+      return false;
+    }
+    return entry instanceof JournalEntry.Event event
+        ? location.equals(known.events.get(event.sequenceNr()))
+        : location.equals(known.deletion);
+  }
+
+  private void apply(JournalEntry.Event event, Location location) {
+    Entries known = of(event);
+    known.highestSequenceNr = Math.max(known.highestSequenceNr, event.sequenceNr());
+    if (event.sequenceNr() > known.deletedTo) {
+      forget(known.events.put(event.sequenceNr(), location));
+      location.segment().addLiveBytes(location.bytes());
+    }
+  }
+
+  private void apply(JournalEntry.Deletion deletion, Location location) {
+    Entries known = of(deletion);
+    known.highestSequenceNr = Math.max(known.highestSequenceNr, deletion.highestSequenceNr());
+    known.deletedTo = Math.max(known.deletedTo, deletion.deletedTo());
+    forget(known.deletion);
+    known.deletion = location;
+    location.segment().addLiveBytes(location.bytes());
+    Collection<Location> deleted = known.events.headMap(known.deletedTo, true).values();
+    deleted.forEach(JournalIndex::forget);
+    deleted.clear();
+  }
+
+  private Entries of(JournalEntry entry) {
+    return entries.computeIfAbsent(entry.persistenceId(), id -> new Entries());
+  }
+
+  private static void forget(@Nullable Location location) {
+    if (location != null) {
+      location.segment().addLiveBytes(-location.bytes());
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogWork;
+import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.broker.log.repair.LogVerification;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leader's verification of the records that a follower is about to give up, although no epoch
+ * contradicts them. If the leader's copy is damaged, the follower's may be the last one.
+ * Thread-safe.
+ */
+final class DiscardCheck {
+  private static final Logger logger = LoggerFactory.getLogger(DiscardCheck.class);
+
+  private enum State {
+    RUNNING,
+    DONE,
+    FAILED
+  }
+
+  private final Log log;
+  private final OffsetRange offsets;
+  private final LogVerification verification;
+  private final Executor reads;
+  private volatile State state = State.RUNNING;
+
+  private DiscardCheck(Log log, OffsetRange offsets, Executor reads) {
+    this.log = log;
+    this.offsets = offsets;
+    this.verification = LogVerification.from(log, offsets.from(), bytes -> {});
+    this.reads = reads;
+  }
+
+  /**
+   * @param reads may block; gets one short task at a time
+   */
+  static DiscardCheck begin(Log log, OffsetRange offsets, Executor reads) {
+    DiscardCheck check = new DiscardCheck(log, offsets, reads);
+    reads.execute(check::step);
+    return check;
+  }
+
+  /** Whether this check has read these records, or is still reading them. */
+  boolean covers(Log current, OffsetRange wanted) {
+    return state != State.FAILED
+        && current == log
+        && wanted.from() >= offsets.from()
+        && wanted.to() == offsets.to();
+  }
+
+  /** Whether the log knows of all damage in the records. */
+  boolean isDone() {
+    return state == State.DONE;
+  }
+
+  private void step() {
+    State next = State.FAILED;
+    try {
+      next = stateAfter(verification.step());
+    } catch (LogIoException e) {
+      logger.warn("{}: cannot verify records for a follower", log.id().topicPartition(), e);
+    } finally {
+      state = next;
+    }
+    if (next == State.RUNNING) {
+      reads.execute(this::step);
+    }
+  }
+
+  /** What a step wants to commit is left to the scrubber. */
+  private State stateAfter(LogWork.Step step) {
+    if (step == LogWork.End.OVERTAKEN) {
+      return State.FAILED;
+    }
+    return step == LogWork.End.DONE || verification.nextOffset() >= offsets.to()
+        ? State.DONE
+        : State.RUNNING;
+  }
+}

@@ -1,0 +1,100 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.log.KeyIndex;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The blocking work on a replica's key index, one task at a time and in order. It is apart from
+ * {@link LogTasks} so that flushes and lookups do not wait for each other. Used by the log's owner.
+ */
+final class KeyIndexTasks {
+  private static final Logger logger = LoggerFactory.getLogger(KeyIndexTasks.class);
+
+  static final int PENDING_MAX = 1_000;
+
+  private final KeyIndex index;
+
+  /** Used only by the running task. */
+  private final KeyIndexMemory.Reservation tailMemory;
+
+  private final Executor blockingIo;
+  private final Runnable wake;
+  private final AtomicInteger pending = new AtomicInteger();
+  private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+  private volatile boolean maintaining;
+
+  /**
+   * @param wake notifies the log's owner, on any thread, after each task
+   */
+  KeyIndexTasks(
+      KeyIndex index, KeyIndexMemory.Reservation tailMemory, Executor blockingIo, Runnable wake) {
+    this.index = index;
+    this.tailMemory = tailMemory;
+    this.blockingIo = blockingIo;
+    this.wake = wake;
+  }
+
+  /** Whether reads must be refused. Appends and maintenance have one task each at most. */
+  boolean isFull() {
+    return pending.get() >= PENDING_MAX;
+  }
+
+  <T> CompletableFuture<T> submit(Function<KeyIndex, T> task) {
+    pending.incrementAndGet();
+    CompletableFuture<T> result =
+        last.handleAsync((value, failure) -> runWithinMemory(task), blockingIo);
+    last =
+        result.handle(
+            (value, failure) -> {
+              if (failure != null && !(CompletionCause.of(failure) instanceof WireException)) {
+                logger.error("A task of a key index failed", failure);
+              }
+              pending.decrementAndGet();
+              wake.run();
+              return null;
+            });
+    return result;
+  }
+
+  private <T> T runWithinMemory(Function<KeyIndex, T> task) {
+    try {
+      return task.apply(index);
+    } finally {
+      if (!tailMemory.growTo(index.tailSize())) {
+        index.spillTail();
+      }
+      tailMemory.shrinkTo(index.tailSize());
+    }
+  }
+
+  /** Frees the index's memory after the pending tasks. No task may follow. */
+  void close() {
+    var unused =
+        last.thenRunAsync(index::discardTail, blockingIo)
+            .whenComplete((done, rejected) -> tailMemory.shrinkTo(0));
+  }
+
+  /** Followers do this too, so that a new leader has little to index. */
+  void maintainIfDue() {
+    if (!maintaining && index.isDue()) {
+      maintaining = true;
+      var unused = submit(due -> maintain());
+    }
+  }
+
+  private boolean maintain() {
+    try {
+      index.maintain();
+      return true;
+    } finally {
+      maintaining = false;
+    }
+  }
+}

@@ -1,0 +1,320 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.key.ConditionalBatch;
+import dev.ritsem.broker.log.key.KeyHash;
+import dev.ritsem.broker.replication.KeyLookup;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.wire.calls.KeyRead;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.RecordBatch;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Conditional appends and lookups by key, in front of a {@link LeaderReplica} and for as long as
+ * that exists. Runs on the thread of the log's owner and never blocks: appends wait, in order,
+ * while the index is asked for keys that are not cached.
+ *
+ * <p>The index only knows committed records. So nothing is answered until the records of earlier
+ * leaders are committed, and a key stays cached until its own records are.
+ */
+final class KeyedLeader {
+  /** Cached keys, in addition to those of pending records. Fewer if the node lacks memory. */
+  static final int CACHED_KEYS_MAX = 16_384;
+
+  /** Bounds both the records that wait here and the uncommitted ones. */
+  static final int PENDING_RECORDS_MAX = 4 * KeySequences.BATCH_RECORDS_MAX;
+
+  private final Log log;
+  private final LeaderReplica leader;
+  private final KeyIndexTasks tasks;
+  private final Clock clock;
+  private final KeyIndexMemory.Reservation cacheMemory;
+
+  /** Covers a record from its arrival until it is committed or refused. */
+  private final KeyIndexMemory.Reservation appendMemory;
+
+  /** Least recently used first. All records of any other key are committed. */
+  private Map<KeyHash, Last> cached = newCache(Map.of());
+
+  /** The largest size of this map, whose table never shrinks. */
+  private int cachedPeak;
+
+  private final Deque<Queued> queue = new ArrayDeque<>();
+  private int queuedRecords;
+
+  /** While there is one, nothing is appended or evicted, so its result stays true. */
+  private @Nullable Lookup lookup;
+
+  /** The high watermark that the first queued append needs. */
+  private long awaitedOffset;
+
+  /**
+   * The last sequence number of a key.
+   *
+   * @param endOffset the high watermark at which it is committed
+   */
+  private record Last(long sequence, long endOffset) {}
+
+  private record Queued(
+      PartitionCommand.Append append, ConditionalBatch conditions, long sinceNanos) {}
+
+  private record Lookup(List<KeyHash> keys, CompletableFuture<long[]> sequences) {}
+
+  KeyedLeader(
+      Log log, LeaderReplica leader, KeyIndexTasks tasks, KeyIndexMemory memory, Clock clock) {
+    this.log = log;
+    this.leader = leader;
+    this.tasks = tasks;
+    this.clock = clock;
+    this.cacheMemory = memory.forCache(log.id().topicId());
+    this.appendMemory = memory.forAppends(log.id().topicId());
+  }
+
+  private static Map<KeyHash, Last> newCache(Map<KeyHash, Last> entries) {
+    Map<KeyHash, Last> cache = new LinkedHashMap<>(16, 0.75f, true);
+    cache.putAll(entries);
+    return cache;
+  }
+
+  /** Fails with a {@link WireException} whose error is retriable. */
+  CompletionStage<KeyLookup> find(KeyRead read) {
+    try {
+      LeaderClaim claim = leader.claim();
+      if (log.highWatermark() < leader.epochStart()) {
+        throw new WireException(
+            ErrorCode.OFFSET_NOT_AVAILABLE,
+            "The new leader does not know yet which records are committed");
+      }
+      if (tasks.isFull()) {
+        throw new WireException(
+            ErrorCode.REQUEST_TIMED_OUT, "Too many reads of this partition are pending");
+      }
+      return tasks.submit(index -> new KeyLookup(index.locate(read), claim));
+    } catch (WireException refusal) {
+      return CompletableFuture.failedStage(refusal);
+    }
+  }
+
+  /** Queues or rejects an append; {@link #proceed} follows. */
+  void add(PartitionCommand.Append append) {
+    try {
+      if (append.request().acks() != AppendRequest.ACKS_ALL) {
+        throw new BatchRejected(
+            ErrorCode.INVALID_REQUIRED_ACKS,
+            "A topic with %s=true requires acks=all".formatted(KeySequences.TOPIC_CONFIG));
+      }
+      leader.checkCanCommit();
+      ConditionalBatch conditions = ConditionalBatch.of(append.request().batches());
+      int records = append.request().batches().recordCount();
+      if (queuedRecords >= PENDING_RECORDS_MAX
+          || !appendMemory.growTo(pendingRecords() + records)) {
+        throw new WireException(
+            ErrorCode.NOT_ENOUGH_REPLICAS, "Too many conditional appends are pending");
+      }
+      queue.add(new Queued(append, conditions, clock.nanoTime()));
+      queuedRecords += records;
+    } catch (BatchRejected rejection) {
+      LeaderReplica.answer(append.listener(), AppendResult.rejected(rejection, null));
+    } catch (WireException refusal) {
+      refuse(append, refusal.error(), refusal.getMessage());
+    }
+  }
+
+  boolean hasQueuedAppends() {
+    return !queue.isEmpty();
+  }
+
+  /** Whether {@link #proceed} would decide an append or free memory. */
+  boolean canProceed() {
+    return canDecide() || (lookup == null && appendMemory.surplusOver(pendingRecords()) > 0);
+  }
+
+  /** Whether the first queued append waits for nothing. */
+  private boolean canDecide() {
+    return lookup == null
+        && !queue.isEmpty()
+        && log.highWatermark() >= Math.max(awaitedOffset, leader.epochStart())
+        && uncommittedRecords() < PENDING_RECORDS_MAX;
+  }
+
+  /** Decides the queued appends as far as possible. */
+  void proceed() {
+    if (lookup != null && lookup.sequences().isDone()) {
+      finish(lookup);
+    }
+    while (canDecide()) {
+      if (cached.keySet().containsAll(queue.element().conditions().advances().keySet())) {
+        decideFirst();
+      } else {
+        lookUp();
+      }
+    }
+    if (lookup == null) {
+      evict();
+    }
+  }
+
+  private void lookUp() {
+    evict();
+    List<KeyHash> keys =
+        queue.stream()
+            .flatMap(queued -> queued.conditions().advances().keySet().stream())
+            .filter(key -> !cached.containsKey(key))
+            .distinct()
+            .limit(KeySequences.BATCH_RECORDS_MAX)
+            .toList();
+    lookup = new Lookup(keys, tasks.submit(index -> index.lastSequences(keys)));
+  }
+
+  private void finish(Lookup done) {
+    lookup = null;
+    try {
+      long[] sequences = done.sequences().join();
+      for (int i = 0; i < sequences.length; i++) {
+        cached.put(done.keys().get(i), new Last(sequences[i], 0));
+      }
+    } catch (CompletionException failure) {
+      // Every producer retries after this error.
+      refuseAll(ErrorCode.KAFKA_STORAGE_ERROR, CompletionCause.of(failure).getMessage());
+    }
+  }
+
+  private void decideFirst() {
+    Queued first = queue.element();
+    Map<KeyHash, Long> conflicts = new HashMap<>();
+    long conflictsEnd = 0;
+    for (var advance : first.conditions().advances().entrySet()) {
+      Last last = Objects.requireNonNull(cached.get(advance.getKey()));
+      if (last.sequence() != advance.getValue().expected()) {
+        conflicts.put(advance.getKey(), last.sequence());
+        conflictsEnd = Math.max(conflictsEnd, last.endOffset());
+      }
+    }
+    RecordBatch batch = first.append().request().firstBatch();
+    if (conflicts.isEmpty() || log.isDuplicate(batch)) {
+      store(removeFirst());
+    } else if (batch.hasProducerId() && leader.errorForGapBefore(batch).retriable()) {
+      // The conditions may be met once the producer has resent its earlier batch.
+      refuse(
+          removeFirst().append(), leader.errorForGapBefore(batch), "An earlier batch is missing");
+    } else if (conflictsEnd > log.highWatermark()) {
+      // The other record may still be lost, and then there was no conflict.
+      awaitedOffset = conflictsEnd;
+    } else {
+      reject(removeFirst().append(), first.conditions().conflictsWith(conflicts));
+    }
+  }
+
+  private void store(Queued queued) {
+    long endBefore = log.view().logEndOffset();
+    queued.append().applyTo(leader, log);
+    long end = log.view().logEndOffset();
+    if (end > endBefore) {
+      queued
+          .conditions()
+          .advances()
+          .forEach((key, advance) -> cached.put(key, new Last(advance.last(), end)));
+    }
+  }
+
+  private void reject(PartitionCommand.Append append, BatchRejected conflict) {
+    try {
+      LeaderReplica.answer(append.listener(), AppendResult.rejected(conflict, leader.claim()));
+    } catch (WireException refusal) {
+      refuse(append, refusal.error(), refusal.getMessage());
+    }
+  }
+
+  private void evict() {
+    cachedPeak = Math.max(cachedPeak, cached.size());
+    cacheMemory.growTo(Math.min(cached.size(), CACHED_KEYS_MAX));
+    long keysMax = cacheMemory.capacity() + pendingRecords();
+    for (Iterator<Last> all = cached.values().iterator();
+        cached.size() > keysMax && all.hasNext(); ) {
+      if (all.next().endOffset() <= log.highWatermark()) {
+        all.remove();
+      }
+    }
+    if (cached.size() < cachedPeak / 4) {
+      cached = newCache(cached);
+      cachedPeak = cached.size();
+    }
+    appendMemory.shrinkTo(pendingRecords());
+  }
+
+  private long pendingRecords() {
+    return queuedRecords + uncommittedRecords();
+  }
+
+  private long uncommittedRecords() {
+    return log.view().logEndOffset() - log.highWatermark();
+  }
+
+  /** Refuses the appends whose time is up, or all if the leader cannot commit any more. */
+  void expire() {
+    try {
+      leader.checkCanCommit();
+    } catch (WireException refusal) {
+      refuseAll(refusal.error(), refusal.getMessage());
+    }
+    for (int left = queue.size(); left > 0; left--) {
+      Queued queued = removeFirst();
+      AppendRequest request = queued.append().request();
+      if (TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - queued.sinceNanos())
+          >= request.timeoutMs()) {
+        refuse(
+            queued.append(),
+            ErrorCode.REQUEST_TIMED_OUT,
+            "The sequence numbers could not be checked within the request's timeout");
+      } else {
+        queue.add(queued);
+        queuedRecords += request.batches().recordCount();
+      }
+    }
+  }
+
+  /** Refuses the queued appends and returns all memory to the node. */
+  void close(ErrorCode error, String message) {
+    refuseAll(error, message);
+    cacheMemory.shrinkTo(0);
+    appendMemory.shrinkTo(0);
+  }
+
+  private void refuseAll(ErrorCode error, @Nullable String message) {
+    while (!queue.isEmpty()) {
+      refuse(removeFirst().append(), error, message);
+    }
+  }
+
+  private Queued removeFirst() {
+    Queued first = queue.remove();
+    queuedRecords -= first.append().request().batches().recordCount();
+    awaitedOffset = 0;
+    return first;
+  }
+
+  private void refuse(PartitionCommand.Append append, ErrorCode error, @Nullable String message) {
+    leader.refuse(append.request().firstBatch(), append.listener(), error, message);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.compaction.LogCompaction;
+import dev.ritsem.broker.log.repair.LogRepair;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** The log directory of one replica, as the owner of the log needs it: {@code ReplicaDirectory}. */
+public interface LogHome {
+  /**
+   * Opens the log on another thread; creates it if there is none.
+   *
+   * @param decided the journaled state: the manifest, and a leader epoch of this replica that may
+   *     have to be added to the log's leader epochs
+   */
+  CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided);
+
+  /**
+   * Lowers the recovery point of a truncated log, so that the next start scans the records that are
+   * appended afterwards. Blocks, or ends later: logs that wait share one write.
+   */
+  CompletionStage<Void> checkpointTruncation(Log log);
+
+  /** The end of the log's compacted part in the checkpoint; 0 if there is none. */
+  long cleanedUpTo(Log log);
+
+  /** Writes the end of the log's compacted part, unless the log was truncated meanwhile. Blocks. */
+  void checkpointCleaned(LogCompaction cleaning, long cleanedUpToOffset);
+
+  /** Runs reads that may wait for the disk, a few at a time. */
+  Executor reads();
+
+  /** Runs the flushes for which appends wait. */
+  FlushRounds flushes();
+
+  /** Closes and repairs a log, which is {@linkplain #open opened} next. Blocks, or ends later. */
+  CompletionStage<Void> repair(Log log, LogRepair repair);
+
+  /** Deletes a log. Blocks. */
+  void delete(Log log);
+}

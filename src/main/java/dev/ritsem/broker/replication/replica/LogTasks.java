@@ -1,0 +1,145 @@
+package dev.ritsem.broker.replication.replica;
+
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.repair.LogRepair;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Blocking tasks of one log on the blocking-I/O dispatcher: one at a time, the most urgent first.
+ * Notifies the log's owner with {@link PartitionCommand.TaskDone}.
+ */
+final class LogTasks {
+  /** In order of urgency. */
+  enum Task {
+    /** Removes records from the end, durably. Meanwhile only this task changes the log. */
+    TRUNCATION,
+    /** Makes everything durable that was in the log when it began. */
+    FLUSH,
+    /** Rebuilds damaged indexes and producer snapshots, which reads a segment. */
+    INDEX_REBUILD,
+    /** Closes the log and repairs its files. */
+    REPAIR,
+    CLOSE,
+    DELETE
+  }
+
+  private final LogHome home;
+  private final BrokerTopicMetrics metrics;
+  private final Clock clock;
+  private final Executor blockingIo;
+  private final ActorContext<PartitionCommand> owner;
+  private final Set<Task> due = EnumSet.noneOf(Task.class);
+  private @Nullable Task running;
+
+  /** What the next truncation removes. */
+  private Runnable truncation = () -> {};
+
+  private @Nullable LogRepair repair;
+
+  LogTasks(
+      PartitionHandle partition,
+      Clock clock,
+      Executor blockingIo,
+      ActorContext<PartitionCommand> owner) {
+    this.home = partition.home();
+    this.metrics = partition.metrics();
+    this.clock = clock;
+    this.blockingIo = blockingIo;
+    this.owner = owner;
+  }
+
+  boolean isRunning() {
+    return running != null;
+  }
+
+  /** Runs a task after the current one. */
+  void doSoon(Task task, Log log) {
+    due.add(task);
+    doNext(log);
+  }
+
+  /** Truncates the log after the current task. */
+  void truncateSoon(Runnable next, Log log) {
+    truncation = next;
+    doSoon(Task.TRUNCATION, log);
+  }
+
+  /** Repairs the log after the current task, in place of those that have not begun. */
+  void repairSoon(LogRepair next, Log log) {
+    repair = next;
+    forgetAll();
+    doSoon(Task.REPAIR, log);
+  }
+
+  /** Starts a flush, unless a task is running; the owner then calls this again. */
+  void flushUnlessBusy(Log log) {
+    if (running == null) {
+      doSoon(Task.FLUSH, log);
+    }
+  }
+
+  void doNext(Log log) {
+    if (running != null || due.isEmpty()) {
+      return;
+    }
+    Task next = due.iterator().next();
+    due.remove(next);
+    running = next;
+    owner.pipeToSelf(
+        CompletableFuture.supplyAsync(() -> run(next, log), executorOf(next, log))
+            .thenCompose(end -> end),
+        (nothing, fault) -> new PartitionCommand.TaskDone(next, fault));
+  }
+
+  private Executor executorOf(Task task, Log log) {
+    boolean appendsWait = task == Task.FLUSH && log.config().flushMessages() < Long.MAX_VALUE;
+    return appendsWait
+        ? flush -> home.flushes().execute(flush, blockingIo, owner.getExecutionContext())
+        : blockingIo;
+  }
+
+  /** The owner has got {@link PartitionCommand.TaskDone}. */
+  void ended() {
+    running = null;
+  }
+
+  /** Drops the tasks that have not begun. */
+  void forgetAll() {
+    due.clear();
+  }
+
+  /** On the blocking-I/O dispatcher. Returns the end of the task, which others may bring about. */
+  private CompletionStage<Void> run(Task task, Log log) {
+    switch (task) {
+      case TRUNCATION -> {
+        return log.changeFiles(() -> truncate(log));
+      }
+      case FLUSH -> {
+        long begunNanos = clock.nanoTime();
+        log.flush();
+        metrics.flushed(clock.nanoTime() - begunNanos);
+      }
+      case INDEX_REBUILD -> log.derivedFiles().rebuild();
+      case REPAIR -> {
+        return log.changeFiles(() -> home.repair(log, Objects.requireNonNull(repair)));
+      }
+      case CLOSE -> log.close();
+      case DELETE -> home.delete(log);
+    }
+    return CompletableFuture.completedStage(null);
+  }
+
+  private CompletionStage<Void> truncate(Log log) {
+    truncation.run();
+    return home.checkpointTruncation(log);
+  }
+}

@@ -1,0 +1,110 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.broker.replication.Partition;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Listeners that wait for one partition's progress, like Kafka's fetch purgatory. Any thread
+ * registers and cancels them; the owner of the log calls them. Registering sends no message, so a
+ * waiting fetch request costs the owner's event loop nothing.
+ *
+ * <p>No wake-up is lost: a waiter is first added to the set and then reads the state; the owner
+ * first publishes the state and then reads the set. All four are volatile accesses, so in every
+ * interleaving at least one side sees the other.
+ */
+final class ProgressWaiters {
+  /** How many may wait at one partition; see {@link Partition#awaitProgress}. */
+  static final int MAX_WAITERS = 10_000;
+
+  private final Set<Registration> registrations = ConcurrentHashMap.newKeySet(1);
+  private final AtomicInteger count = new AtomicInteger();
+  private final AtomicInteger lastNumber = new AtomicInteger();
+
+  /**
+   * Registers a listener; runs it at once if there is news already.
+   *
+   * @param hasNews compares what the owner published last with what the waiter saw
+   */
+  Waiter register(BooleanSupplier hasNews, Runnable listener) {
+    Registration registration = new Registration(hasNews, listener);
+    if (count.incrementAndGet() > MAX_WAITERS) {
+      count.decrementAndGet();
+      return registration;
+    }
+    registrations.add(registration);
+    registration.fireIfNews();
+    return registration;
+  }
+
+  boolean isEmpty() {
+    return count.get() == 0;
+  }
+
+  int size() {
+    return count.get();
+  }
+
+  /** Runs the listeners whose condition holds. */
+  void fireNews() {
+    if (!isEmpty()) {
+      registrations.forEach(Registration::fireIfNews);
+    }
+  }
+
+  /** Runs all listeners: the replica changed its role, or went away. */
+  void fireAll() {
+    registrations.forEach(Registration::fire);
+  }
+
+  /** Distinguished by identity. Hashed by number, so that equal runs notify in the same order. */
+  private final class Registration implements Waiter {
+    private final int number = lastNumber.incrementAndGet();
+    private final BooleanSupplier hasNews;
+    private final Runnable listener;
+
+    Registration(BooleanSupplier hasNews, Runnable listener) {
+      this.hasNews = hasNews;
+      this.listener = listener;
+    }
+
+    @Override
+    public void cancel() {
+      take();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return this == other;
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
+    }
+
+    void fireIfNews() {
+      if (hasNews.getAsBoolean()) {
+        fire();
+      }
+    }
+
+    void fire() {
+      if (take()) {
+        listener.run();
+      }
+    }
+
+    /** True for one caller only, which then runs or drops the listener. */
+    private boolean take() {
+      boolean taken = registrations.remove(this);
+      if (taken) {
+        count.decrementAndGet();
+      }
+      return taken;
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package dev.ritsem.broker.replication.replica;
+
+import akka.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/** The receiver of what the actors of a replica report. Called on their threads; does not block. */
+public interface ReplicaListener {
+  /** The replica's actor has started. */
+  void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor);
+
+  /** The replica's log is closed or deleted. It ignores all commands but those that stop it. */
+  void ended(PartitionHandle partition);
+
+  /** The replica has applied its last assignment. */
+  void settled(PartitionHandle partition);
+
+  /**
+   * The replica is offline.
+   *
+   * @param what the operation that has failed, for the log
+   */
+  void failed(PartitionHandle partition, String what, @Nullable Throwable fault);
+
+  /** The log has become suspect, has other defects now, or has ceased to be suspect. */
+  void integrityChanged(PartitionHandle partition);
+
+  /** A request needs the log of an {@link IdleReplica}. */
+  void needed(PartitionHandle partition);
+
+  /** The replica was to become idle, but has been used meanwhile. */
+  void staysInUse(PartitionHandle partition);
+}

@@ -1,0 +1,107 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.RepairMetrics;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This broker's replicas by name and by topic id. Only {@code ReplicaSupervisor} adds and removes;
+ * any thread reads, without a lock.
+ */
+public final class ReplicaRegistry {
+  private static final PartitionHandle[] NONE = {};
+
+  private final ConcurrentHashMap<TopicPartition, PartitionHandle> byName =
+      new ConcurrentHashMap<>();
+
+  /** By topic, then by partition number; arrays are replaced, never changed. */
+  private final ConcurrentHashMap<TopicId, PartitionHandle[]> byId = new ConcurrentHashMap<>();
+
+  /** All replicas; null after a change, until they are asked for. */
+  private volatile @Nullable List<PartitionHandle> all;
+
+  private final BrokerTopicMetrics allTopics = BrokerTopicMetrics.ofAllTopics();
+  private final RepairMetrics repairMetrics = new RepairMetrics();
+
+  /** The counters of a partition's topic, from its first partition here to its last. */
+  public BrokerTopicMetrics metricsOf(TopicIdPartition id) {
+    for (PartitionHandle partition : byId.getOrDefault(id.topicId(), NONE)) {
+      if (partition != null) {
+        return partition.metrics();
+      }
+    }
+    return allTopics.ofTopic(id.topic());
+  }
+
+  public RepairMetrics repairMetrics() {
+    return repairMetrics;
+  }
+
+  public BrokerTopicMetrics metricsOfAllTopics() {
+    return allTopics;
+  }
+
+  public @Nullable PartitionHandle find(TopicPartition topicPartition) {
+    return byName.get(topicPartition);
+  }
+
+  public @Nullable PartitionHandle find(TopicId topicId, int partition) {
+    PartitionHandle[] partitions = byId.getOrDefault(topicId, NONE);
+    return partition >= 0 && partition < partitions.length ? partitions[partition] : null;
+  }
+
+  /** The same object until a replica is added or removed. */
+  public List<PartitionHandle> all() {
+    List<PartitionHandle> known = all;
+    return known == null ? readAll() : known;
+  }
+
+  private synchronized List<PartitionHandle> readAll() {
+    List<PartitionHandle> read = List.copyOf(byName.values());
+    all = read;
+    return read;
+  }
+
+  /**
+   * A replica was added, removed, or is idle now: {@link #all} is another list. One that was read
+   * meanwhile may lack the change.
+   */
+  public synchronized void changed() {
+    all = null;
+  }
+
+  public void add(PartitionHandle replica) {
+    TopicIdPartition id = replica.id();
+    byId.compute(
+        id.topicId(),
+        (topicId, partitions) -> {
+          PartitionHandle[] before = partitions == null ? NONE : partitions;
+          int size = Math.max(before.length, id.partition() + 1);
+          PartitionHandle[] after = Arrays.copyOf(before, size);
+          after[id.partition()] = replica;
+          return after;
+        });
+    byName.put(id.topicPartition(), replica);
+    changed();
+  }
+
+  /** Takes a replica out; another one of the same name, of a newer topic, stays. */
+  public void remove(PartitionHandle replica) {
+    TopicIdPartition id = replica.id();
+    byName.remove(id.topicPartition(), replica);
+    changed();
+    byId.computeIfPresent(
+        id.topicId(),
+        (topicId, partitions) -> {
+          PartitionHandle[] after = partitions.clone();
+          after[id.partition()] = null;
+          return Arrays.stream(after).allMatch(other -> other == null) ? null : after;
+        });
+  }
+}

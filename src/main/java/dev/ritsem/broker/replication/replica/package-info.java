@@ -1,0 +1,8 @@
+/**
+ * One replica: its lifecycle, its two actors, and the handle through which other threads reach
+ * them. Start reading at {@link dev.ritsem.broker.replication.replica.PartitionHandle}.
+ */
+@NullMarked
+package dev.ritsem.broker.replication.replica;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,129 @@
+package dev.ritsem.broker.replication.role;
+
+import dev.ritsem.base.BrokerId;
+
+/** A leader's state of one follower. Owned by {@link LeaderCore}; times in ms of its clock. */
+final class FollowerProgress {
+  static final long UNKNOWN = -1L;
+
+  private final BrokerId id;
+
+  /** Broker epoch of the last fetch request. */
+  private long brokerEpoch = UNKNOWN;
+
+  /** The follower has everything before it; {@link #UNKNOWN} until its first fetch request. */
+  private long end = UNKNOWN;
+
+  /** The last time at which the follower had all records of the leader; never decreases. */
+  private long caughtUpMs;
+
+  private long lastPullMs;
+  private long leaderEndAtLastFetch = Long.MAX_VALUE;
+
+  private boolean linked;
+
+  /** The log start offset that it has journaled, if it reports one. */
+  private long logStart = Long.MAX_VALUE;
+
+  /** Whether it is in the committed ISR, as {@link LeaderCore} knows it. */
+  private boolean member;
+
+  /**
+   * @param sinceMs when the leadership began
+   */
+  FollowerProgress(BrokerId id, long sinceMs) {
+    this.id = id;
+    this.caughtUpMs = sinceMs;
+  }
+
+  BrokerId id() {
+    return id;
+  }
+
+  long brokerEpoch() {
+    return brokerEpoch;
+  }
+
+  long end() {
+    return end;
+  }
+
+  void startsAt(long offset) {
+    logStart = offset;
+  }
+
+  /** The offset before which it is known to have deleted all records. */
+  long logStart() {
+    return isKnown() ? logStart : 0;
+  }
+
+  boolean isMember() {
+    return member;
+  }
+
+  void member(boolean isIt) {
+    member = isIt;
+  }
+
+  /** Whether it seems to be connected. */
+  boolean isLinked() {
+    return linked;
+  }
+
+  /** Whether it has fetched. */
+  boolean isKnown() {
+    return end != UNKNOWN;
+  }
+
+  /**
+   * Processes a fetch request, whose offset is the follower's log end. A follower that is always
+   * slightly behind a busy leader counts as caught up if it reaches the leader's log end of the
+   * previous request.
+   */
+  void followerFetched(long pullingEpoch, long itsEnd, long leaderEnd, long nowMs) {
+    brokerEpoch = pullingEpoch;
+    end = itsEnd;
+    if (itsEnd >= leaderEnd) {
+      caughtUpMs = nowMs;
+    } else if (itsEnd >= leaderEndAtLastFetch) {
+      caughtUpMs = Math.max(caughtUpMs, lastPullMs);
+    }
+    lastPullMs = nowMs;
+    leaderEndAtLastFetch = leaderEnd;
+    linked = true;
+  }
+
+  /** The leader appends: a follower with all records was caught up until now. */
+  void leaderAppends(long leaderEndBefore, long nowMs) {
+    if (end >= leaderEndBefore) {
+      caughtUpMs = nowMs;
+      lastPullMs = nowMs;
+      leaderEndAtLastFetch = leaderEndBefore;
+    }
+  }
+
+  void linkLost() {
+    linked = false;
+  }
+
+  /** Whether it has all records and all deletions. */
+  boolean hasAll(long leaderStart, long leaderEnd) {
+    return end >= leaderEnd && logStart() >= leaderStart;
+  }
+
+  /** Whether it has lagged for longer than the rules allow. */
+  boolean isOutOfSync(long leaderStart, long leaderEnd, IsrRules rules, long nowMs) {
+    if (hasAll(leaderStart, leaderEnd)) {
+      return false;
+    }
+    if (nowMs - caughtUpMs > rules.lagMaxMs()) {
+      return true;
+    }
+    if (linked) {
+      return false;
+    }
+    return isKnown()
+        ? nowMs - Math.max(lastPullMs, caughtUpMs) >= rules.deadLinkMaxMs()
+        : nowMs - caughtUpMs >= rules.silenceMaxMs();
+  }
+}

@@ -1,0 +1,154 @@
+package dev.ritsem.broker.replication.role;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.wire.record.RecordBatch;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verification guards of one leader: at most one per producer id and epoch, from the
+ * transaction's first batch until that or a marker is in the log.
+ *
+ * <p>Thread-safe: connections get guards, the owner of the log voids them. Without guards, which is
+ * nearly always, that costs the owner one read of a counter.
+ */
+public final class VerificationGuards {
+  /** Bound of transactions that are about to begin in one partition. */
+  static final int GUARDS_MAX = 10_000;
+
+  /** By producer id, then by epoch. */
+  private final Map<Long, Map<Short, VerificationGuard>> guards = new HashMap<>();
+
+  private volatile int count;
+
+  /** The leader's role is over: connections that still know these guards get forgotten ones. */
+  private boolean ended;
+
+  public VerificationGuards() {}
+
+  /**
+   * The guard of a batch; null if its transaction is open in the log, and no earlier batch waits.
+   *
+   * @param log null if it is not open: then it has no open transaction
+   * @param adds whether the coordinator is to add the partition to the transaction, and not only to
+   *     verify it
+   * @throws WireException NOT_ENOUGH_REPLICAS if there is no room for another guard, which the
+   *     client takes as a reason to try again
+   */
+  public @Nullable VerificationGuard guard(
+      @Nullable Log log, long producerId, short producerEpoch, int baseSequence, boolean adds) {
+    if (isEmpty() && log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
+      return null;
+    }
+    synchronized (this) {
+      Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
+      VerificationGuard known = ofProducer == null ? null : ofProducer.get(producerEpoch);
+      // Again, because a guard goes after its transaction is shown to be open.
+      if (log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
+        return known != null && known.isSought() ? known : null;
+      }
+      if (ended) {
+        VerificationGuard late = new VerificationGuard(baseSequence, adds);
+        late.forget();
+        return late;
+      }
+      if (known != null) {
+        known.seen(baseSequence);
+        return known;
+      }
+      if (count >= GUARDS_MAX) {
+        throw new WireException(
+            ErrorCode.NOT_ENOUGH_REPLICAS,
+            "More than %d transactions are waiting to start in this partition"
+                .formatted(GUARDS_MAX));
+      }
+      VerificationGuard guard = new VerificationGuard(baseSequence, adds);
+      guards.computeIfAbsent(producerId, first -> new HashMap<>()).put(producerEpoch, guard);
+      count++;
+      return guard;
+    }
+  }
+
+  public boolean isEmpty() {
+    return count == 0;
+  }
+
+  /**
+   * Batches were appended to the log. Invalidates the guards of transactions that began or ended
+   * with them. If each transaction has its own epoch, the marker's epoch is that of the next
+   * transaction, which may already wait behind a guard.
+   */
+  void appended(AppendRequest request) {
+    if (isEmpty()) {
+      return;
+    }
+    RecordBatch batch = request.firstBatch();
+    if (batch.isTransactional()) {
+      boolean ofTheNext =
+          batch.isControl()
+              && request.markerVersion() >= TransactionEnd.VERSION_WITH_EPOCH_PER_TRANSACTION;
+      settled(batch.producerId(), batch.producerEpoch() - (ofTheNext ? 1 : 0), batch.isControl());
+    }
+  }
+
+  /**
+   * @param lastEpoch the epoch of the transaction that has begun or ended; those of later epochs
+   *     wait for other transactions
+   */
+  private synchronized void settled(long producerId, int lastEpoch, boolean hasEnded) {
+    Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
+    if (ofProducer == null) {
+      return;
+    }
+    Iterator<Map.Entry<Short, VerificationGuard>> all = ofProducer.entrySet().iterator();
+    while (all.hasNext()) {
+      Map.Entry<Short, VerificationGuard> guard = all.next();
+      if (guard.getKey() <= lastEpoch) {
+        guard.getValue().makeVoid();
+        // While it lets batches pass, later ones of the transaction have to queue behind them.
+        if (hasEnded || guard.getKey() < lastEpoch || !guard.getValue().isSought()) {
+          all.remove();
+          count--;
+        }
+      }
+    }
+    if (ofProducer.isEmpty()) {
+      guards.remove(producerId);
+    }
+  }
+
+  /** The leader's role is over. */
+  public synchronized void forgetAll() {
+    ended = true;
+    guards.values().forEach(all -> all.values().forEach(VerificationGuard::forget));
+    guards.clear();
+    count = 0;
+  }
+
+  /**
+   * Removes guards that were not used since the last call, because their producers have stopped.
+   */
+  public synchronized void forgetUnsettled() {
+    Iterator<Map<Short, VerificationGuard>> producers = guards.values().iterator();
+    while (producers.hasNext()) {
+      Map<Short, VerificationGuard> ofProducer = producers.next();
+      Iterator<VerificationGuard> all = ofProducer.values().iterator();
+      while (all.hasNext()) {
+        VerificationGuard guard = all.next();
+        if (guard.isUnused()) {
+          guard.forget();
+          all.remove();
+          count--;
+        }
+      }
+      if (ofProducer.isEmpty()) {
+        producers.remove();
+      }
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package dev.ritsem.broker.security.access;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.WireException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the client of one request may do. Thread-safe; does not block.
+ *
+ * <p>A decision is logged if the client gets an error because of it. The <em>quiet</em> ones are
+ * for responses that omit what the client may not see, and for one of several sufficient
+ * permissions.
+ *
+ * @param authorizer decides; null if everything is allowed
+ */
+public record RequestAccess(AuthorizableRequestContext request, @Nullable Authorizer authorizer) {
+  /** The client as operators read it: its principal, client id and address. */
+  public String client() {
+    return nameOf(request);
+  }
+
+  static String nameOf(AuthorizableRequestContext request) {
+    return nameOf(request, request.clientId());
+  }
+
+  /** The same with another client id, or without one. */
+  public static String nameOf(AuthorizableRequestContext request, @Nullable String clientId) {
+    String address = request.clientAddress().getHostAddress();
+    return clientId == null
+        ? "%s (%s)".formatted(request.principal(), address)
+        : "%s (%s, %s)".formatted(request.principal(), clientId, address);
+  }
+
+  /** Whether decisions depend on the client. */
+  public boolean isControlled() {
+    return authorizer != null;
+  }
+
+  public boolean allows(AclOperation operation, ResourceType type, String name) {
+    return allowed(List.of(operation), type, name, true).contains(operation);
+  }
+
+  public boolean allowsOnCluster(AclOperation operation) {
+    return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  /** Whether the client may change the records of a topic, given its permission on the topic. */
+  public boolean isTrustedWith(String topic) {
+    return !SystemTopics.hasStateOfBrokers(topic) || allowsOnCluster(AclOperation.CLUSTER_ACTION);
+  }
+
+  public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
+    return allowed(List.of(operation), type, name, false).contains(operation);
+  }
+
+  public boolean allowsQuietlyOnCluster(AclOperation operation) {
+    return allowsQuietly(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  /** Whether the client may do this on at least one resource of a type, existing or not. */
+  public boolean allowsOnAny(AclOperation operation, ResourceType type) {
+    return authorizer == null
+        || authorizer.authorizeByResourceType(request, operation, type)
+            == AuthorizationResult.ALLOWED;
+  }
+
+  /** Those of some operations that the client may do; not logged. */
+  public Collection<AclOperation> allowed(
+      Collection<AclOperation> operations, ResourceType type, String name) {
+    return allowed(operations, type, name, false);
+  }
+
+  /**
+   * Refuses what the client may not do.
+   *
+   * @throws WireException with the error for this type of resource
+   */
+  public void require(AclOperation operation, ResourceType type, String name) {
+    if (!allows(operation, type, name)) {
+      throw refusal(operation, type);
+    }
+  }
+
+  /** The same for the cluster. */
+  public void requireOnCluster(AclOperation operation) {
+    require(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  /** The error for a missing permission. It does not name the resource, which may be a secret. */
+  public static WireException refusal(AclOperation operation, ResourceType type) {
+    ErrorCode error =
+        switch (type) {
+          case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+          case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
+          case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+          case DELEGATION_TOKEN, USER -> ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
+          case CLUSTER, ANY, UNKNOWN -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        };
+    return new WireException(
+        error,
+        "Authorization failed: requires the %s permission on %s.".formatted(operation, type));
+  }
+
+  private Collection<AclOperation> allowed(
+      Collection<AclOperation> operations, ResourceType type, String name, boolean logged) {
+    if (authorizer == null) {
+      return operations;
+    }
+    ResourcePattern resource = new ResourcePattern(type, name, PatternType.LITERAL);
+    List<Action> actions = new ArrayList<>(operations.size());
+    for (AclOperation operation : operations) {
+      actions.add(new Action(operation, resource, 1, logged, logged));
+    }
+    List<AuthorizationResult> results = authorizer.authorize(request, actions);
+    List<AclOperation> allowed = new ArrayList<>(actions.size());
+    for (int i = 0; i < actions.size(); i++) {
+      if (results.get(i) == AuthorizationResult.ALLOWED) {
+        allowed.add(actions.get(i).operation());
+      }
+    }
+    return allowed;
+  }
+}

@@ -1,0 +1,118 @@
+package dev.ritsem.broker.server;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.ConnectionMemory;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
+/**
+ * The unanswered requests of one connection, in the order of their responses. Their frames, and
+ * responses that wait for earlier ones, count as memory of the node. Used on the connection's event
+ * loop.
+ */
+final class PendingRequests {
+  private final ArrayDeque<PendingRequest> oldestFirst = new ArrayDeque<>();
+  private final ConnectionMemory memory;
+  private final RequestMetrics.Recorders metrics;
+  private final Clock clock;
+  private long frameBytes;
+  private boolean sending;
+
+  PendingRequests(ServerParts parts, ConnectionMemory memory, EventLoop loop) {
+    this.memory = memory;
+    this.metrics = parts.requests().recordersOf(loop);
+    this.clock = parts.clock();
+  }
+
+  /**
+   * @param receivedNanos when its last byte was read
+   */
+  void add(PendingRequest request, long receivedNanos) {
+    request.measure(metrics.of(request.api()), receivedNanos);
+    oldestFirst.addLast(request);
+    frameBytes += request.frameBytes();
+    memory.reserve(request.frameBytes());
+  }
+
+  /**
+   * A handler has returned from the newest request. If the response has not left, it waits for
+   * something, or for earlier ones.
+   */
+  void handled(PendingRequest request) {
+    if (oldestFirst.peekLast() == request) {
+      request.waitBegins(clock.nanoTime());
+    }
+  }
+
+  /** A response is there. It takes memory if it has to wait for earlier ones. */
+  void answered(PendingRequest request) {
+    if (oldestFirst.peekFirst() != request) {
+      memory.waiting(request.waitForEarlier());
+    }
+  }
+
+  boolean isEmpty() {
+    return oldestFirst.isEmpty();
+  }
+
+  boolean areBelow(int requests, long bytes) {
+    return oldestFirst.size() < requests && frameBytes < bytes;
+  }
+
+  PendingRequest newest() {
+    return oldestFirst.getLast();
+  }
+
+  /**
+   * Sends the responses whose turn it is. Returns false if that is being done already, because a
+   * handler has responded while an earlier response is written.
+   */
+  boolean sendReady(Consumer<PendingRequest> sender) {
+    if (sending) {
+      return false;
+    }
+    sending = true;
+    try {
+      PendingRequest oldest = oldestFirst.peekFirst();
+      while (oldest != null && oldest.isReady()) {
+        oldestFirst.removeFirst();
+        release(oldest);
+        oldest.leaves(clock.nanoTime());
+        sender.accept(oldest);
+        oldest = oldestFirst.peekFirst();
+      }
+    } finally {
+      sending = false;
+    }
+    return true;
+  }
+
+  /** The connection is closed, so this response will not be sent. */
+  void discard(PendingRequest request) {
+    if (oldestFirst.remove(request)) {
+      release(request);
+    }
+    request.discard();
+  }
+
+  /** The connection is closed, so the responses that are ready will not be sent. */
+  void discardReady() {
+    for (Iterator<PendingRequest> all = oldestFirst.iterator(); all.hasNext(); ) {
+      PendingRequest request = all.next();
+      if (request.isReady()) {
+        all.remove();
+        release(request);
+        request.discard();
+      }
+    }
+  }
+
+  private void release(PendingRequest request) {
+    request.waitEnds();
+    frameBytes -= request.frameBytes();
+    memory.release(request.frameBytes());
+    memory.waiting(-request.waitingBytes());
+  }
+}

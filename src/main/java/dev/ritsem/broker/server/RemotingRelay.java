@@ -1,0 +1,81 @@
+package dev.ritsem.broker.server;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies what one channel receives to another one, and reads no faster than that one writes. */
+final class RemotingRelay extends ChannelInboundHandlerAdapter {
+  private static final Logger log = LoggerFactory.getLogger(RemotingRelay.class);
+
+  private final Channel to;
+
+  private RemotingRelay(Channel to) {
+    this.to = to;
+  }
+
+  /**
+   * Connects an accepted channel to an address, in both directions, until either side closes.
+   *
+   * @param accepted does not read at the moment
+   * @param received what it has read before
+   */
+  static void connect(Channel accepted, ByteBuf received, InetSocketAddress target) {
+    ChannelFuture dialling =
+        new Bootstrap()
+            .group(accepted.eventLoop())
+            .channel(NioSocketChannel.class)
+            .option(ChannelOption.ALLOCATOR, accepted.alloc())
+            .option(ChannelOption.TCP_NODELAY, true)
+            .handler(new RemotingRelay(accepted))
+            .connect(target);
+    Channel dialled = dialling.channel();
+    dialling.addListener(
+        result -> {
+          if (result.isSuccess() && accepted.isActive()) {
+            accepted.pipeline().addLast(new RemotingRelay(dialled)).fireChannelRead(received);
+            accepted.config().setAutoRead(true);
+          } else {
+            received.release();
+            closeWhenWritten(accepted);
+            closeWhenWritten(dialled);
+          }
+        });
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    to.writeAndFlush(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    context.channel().config().setAutoRead(to.isWritable());
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    to.config().setAutoRead(context.channel().isWritable());
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    closeWhenWritten(to);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    log.debug("The connection with {} failed", context.channel().remoteAddress(), cause);
+    ChannelFuture unused = context.close();
+  }
+
+  private static void closeWhenWritten(Channel channel) {
+    channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+  }
+}

@@ -1,0 +1,240 @@
+package dev.ritsem.broker.server.delivery;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.wire.protocol.AbortedTransactions;
+import dev.ritsem.wire.protocol.WireIds;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.IntactBatches;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.RecordRequests;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The committed records of a partition, which any broker may lead. Thread-safe; does not block. */
+final class CommittedRecords {
+  private static final Logger log = LoggerFactory.getLogger(CommittedRecords.class);
+  private static final long EARLIEST = -2;
+  private static final int TIMEOUT_MS = 5_000;
+
+  /** Records that are wanted together may be far apart in the log. */
+  private static final int SINGLE_READ_BYTES = 1 << 16;
+
+  /** The records of one fetch in memory; a small batch may inflate to 128 MB. */
+  private static final long INFLATED_BYTES_MAX = 8 << 20;
+
+  private final TopicPartition id;
+  private final ImagePublisher images;
+  private final BrokerClient brokers;
+  private final Executor blocking;
+
+  /**
+   * Records of a partition.
+   *
+   * @param next the offset after them
+   */
+  record Fetched(List<LogRecord> records, long next) {}
+
+  /**
+   * @param blocking completes fetches, because their records are decompressed there
+   */
+  CommittedRecords(
+      TopicPartition id, ImagePublisher images, BrokerClient brokers, Executor blocking) {
+    this.id = id;
+    this.images = images;
+    this.brokers = brokers;
+    this.blocking = blocking;
+  }
+
+  /**
+   * The topic.
+   *
+   * @throws WireException if it does not exist
+   */
+  TopicImage topic() {
+    TopicImage image = TopicsImage.of(images.current()).find(id.topic());
+    if (image == null) {
+      throw new WireException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Unknown topic " + id.topic());
+    }
+    return image;
+  }
+
+  /** The id of the topic, for requests. */
+  Uuid topicId() {
+    TopicId topicId = topic().id();
+    return WireIds.uuid(topicId);
+  }
+
+  private RecordRequests requests() {
+    return new RecordRequests(id.topic(), topicId());
+  }
+
+  private CompletionStage<ApiMessage> askLeader(ApiKeys api, ApiMessage request) {
+    BrokerId leader = topic().leader(id.partition());
+    return leader == null
+        ? CompletableFuture.failedFuture(
+            new WireException(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"))
+        : brokers.send(leader, api, request);
+  }
+
+  /** The first offset that can be read. */
+  CompletionStage<Long> firstOffset() {
+    ListOffsetsPartition first =
+        new ListOffsetsPartition().setPartitionIndex(id.partition()).setTimestamp(EARLIEST);
+    return askLeader(ApiKeys.LIST_OFFSETS, requests().offsets(List.of(first), TIMEOUT_MS))
+        .thenApply(
+            response -> {
+              ListOffsetsPartitionResponse found =
+                  ((ListOffsetsResponseData) response).topics().get(0).partitions().get(0);
+              check(found.errorCode());
+              return found.offset();
+            });
+  }
+
+  /** Reads committed records from an offset on; none at the end. */
+  CompletionStage<Fetched> fetch(long offset, int maxBytes) {
+    FetchRequestData request =
+        requests().fetch(id.partition(), offset, maxBytes, IsolationLevel.READ_COMMITTED);
+    return askLeader(ApiKeys.FETCH, request)
+        .thenApply(
+            response -> {
+              try {
+                return batches((FetchResponseData) response);
+              } finally {
+                WireRecords.releaseAll(response);
+              }
+            })
+        .thenApplyAsync(batches -> fetched(batches, offset), blocking);
+  }
+
+  /**
+   * Reads records at these offsets; deleted ones are missing in the result.
+   *
+   * @return fails with OFFSET_NOT_AVAILABLE if one cannot be read yet: a new leader may not know
+   *     for a moment that the last records are committed
+   */
+  CompletionStage<Map<Long, LogRecord>> find(NavigableSet<Long> offsets) {
+    return find(new TreeSet<>(offsets), new HashMap<>());
+  }
+
+  private CompletionStage<Map<Long, LogRecord>> find(
+      NavigableSet<Long> offsets, Map<Long, LogRecord> found) {
+    if (offsets.isEmpty()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    long first = offsets.first();
+    return fetch(first, SINGLE_READ_BYTES)
+        .thenCompose(
+            read -> {
+              if (read.next() == first) {
+                throw new WireException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE, id + " ends at offset " + first);
+              }
+              for (LogRecord record : read.records()) {
+                if (offsets.contains(record.offset())) {
+                  found.put(record.offset(), record);
+                }
+              }
+              offsets.headSet(read.next()).clear();
+              return find(offsets, found);
+            });
+  }
+
+  /** Batches that stay valid after the release of their response. */
+  private record FetchedBatches(ByteBuffer bytes, AbortedTransactions aborted) {}
+
+  private static FetchedBatches batches(FetchResponseData response) {
+    check(response.errorCode());
+    PartitionData part = response.responses().get(0).partitions().get(0);
+    check(part.errorCode());
+    return new FetchedBatches(
+        WireRecords.copyOf(part.records()), new AbortedTransactions(part.abortedTransactions()));
+  }
+
+  private Fetched fetched(FetchedBatches batches, long offset) {
+    List<LogRecord> records = new ArrayList<>();
+    AbortedTransactions aborted = batches.aborted();
+    long next = offset;
+    long bytes = 0;
+    for (RecordBatch batch : IntactBatches.in(batches.bytes())) {
+      if (!aborted.leaveOut(batch)) {
+        try (RecordIterator all = RecordIterator.bounded(batch)) {
+          while (all.hasNext()) {
+            LogRecord record = all.next();
+            if (record.offset() < offset) {
+              continue;
+            }
+            if (all.isCut()) {
+              log.error(
+                  "Skipping delayed record {} of {}: too large after decompression",
+                  record.offset(),
+                  id);
+              return new Fetched(records, record.offset() + 1);
+            }
+            records.add(record);
+            bytes += record.bytesInMemory();
+            if (bytes > INFLATED_BYTES_MAX) {
+              return new Fetched(records, record.offset() + 1);
+            }
+          }
+        }
+      }
+      next = Math.max(next, batch.nextOffset());
+    }
+    return new Fetched(records, next);
+  }
+
+  /** Deletes the records below an offset. */
+  CompletionStage<ApiMessage> deleteBefore(long offset) {
+    return askLeader(
+        ApiKeys.DELETE_RECORDS,
+        new DeleteRecordsRequestData()
+            .setTimeoutMs(TIMEOUT_MS)
+            .setTopics(
+                List.of(
+                    new DeleteRecordsRequestData.DeleteRecordsTopic()
+                        .setName(id.topic())
+                        .setPartitions(
+                            List.of(
+                                new DeleteRecordsRequestData.DeleteRecordsPartition()
+                                    .setPartitionIndex(id.partition())
+                                    .setOffset(offset))))));
+  }
+
+  private static void check(short errorCode) {
+    ErrorCode error = ErrorCode.of(errorCode);
+    if (error != ErrorCode.NONE) {
+      throw new WireException(error, "Failed to read a partition");
+    }
+  }
+}

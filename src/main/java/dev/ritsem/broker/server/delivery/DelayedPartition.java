@@ -1,0 +1,365 @@
+package dev.ritsem.broker.server.delivery;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.PartitionView;
+import dev.ritsem.broker.replication.Role;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the records of one delay partition into a partition that this broker leads, each when it is
+ * due.
+ *
+ * <p><b>Each record is delivered once</b>, also for readers of uncommitted data. The {@link
+ * DeliveredRecords} is in the last record of each delivered batch, so both are stored or neither.
+ * Only the leader appends, because each append names the leader epoch. The next leader finds the
+ * state in its own log. The group of the delay topic keeps a copy with the offset from which on the
+ * log has to be searched; an old copy only makes the search longer.
+ *
+ * <p>Runs one step at a time. A step may block on file reads.
+ */
+final class DelayedPartition {
+  /** The result of a step after which there is no other one. */
+  static final long ENDED = -1;
+
+  /** How often the delay partition is checked for new records, in ms. */
+  private static final long POLL_MS = 200;
+
+  private static final long UNKNOWN = -1;
+  private static final int WAITING_MAX = 100_000;
+  private static final int LATE_MAX = 1_000;
+  private static final int RECORDS_MAX = 500;
+  private static final int READ_BYTES = 1 << 20;
+  private static final int READS_IN_A_ROW = 20;
+  private static final int APPEND_TIMEOUT_MS = 5_000;
+  private static final int ROOM_FOR_STATE_BYTES = 256;
+
+  /** How often the copy of the state is renewed, so that it does not expire. */
+  private static final long SAVE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private static final long TRIM_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final Logger log = LoggerFactory.getLogger(DelayedPartition.class);
+
+  private final DelayTopic source;
+  private final Partition target;
+  private final int leaderEpoch;
+  private final Clock clock;
+  private final Executor blocking;
+
+  /** Null before the state is known. */
+  private @Nullable DeliverySchedule schedule;
+
+  /**
+   * The target's log must be committed up to here before the state in it counts, because an earlier
+   * append may still be committed. {@link #UNKNOWN} until the next step reads the log end.
+   */
+  private long unsettledEnd = UNKNOWN;
+
+  private int readsInRow;
+  private int recordsMax = RECORDS_MAX;
+  private long savedNanos;
+  private long trimmedNanos;
+  private long trimmedTo;
+  private boolean failing;
+
+  /**
+   * @param blocking reads the target's log
+   */
+  DelayedPartition(
+      DelayTopic source, Partition target, int leaderEpoch, Clock clock, Executor blocking) {
+    this.source = source;
+    this.target = target;
+    this.leaderEpoch = leaderEpoch;
+    this.clock = clock;
+    this.blocking = blocking;
+    this.trimmedNanos = clock.nanoTime();
+  }
+
+  /** Returns after how many ms the next step is due, or {@link #ENDED}. */
+  CompletionStage<Long> step() {
+    PartitionView view = target.view();
+    LogView targetLog = view.log();
+    if (view.role() != Role.LEADER
+        || view.leaderEpoch() != leaderEpoch
+        || targetLog == null
+        || !view.config().value(TopicSettings.DELAYED_DELIVERY)
+        || !source.goesTo(target.id())) {
+      return CompletableFuture.completedFuture(ENDED);
+    }
+    DeliverySchedule known = schedule;
+    if (known == null) {
+      if (unsettledEnd == UNKNOWN) {
+        unsettledEnd = targetLog.logEndOffset();
+      }
+      return targetLog.highWatermark() >= unsettledEnd
+          ? load(targetLog)
+          : CompletableFuture.completedFuture(POLL_MS);
+    }
+    if (known.mustReadAgain()) {
+      return source
+          .records()
+          .firstOffset()
+          .thenApply(
+              start -> {
+                known.readAgain(start);
+                return 0L;
+              });
+    }
+    if (known.mayRead() && readsInRow < READS_IN_A_ROW) {
+      return source
+          .records()
+          .fetch(known.next(), READ_BYTES)
+          .thenCompose(read -> onRead(known, read));
+    }
+    readsInRow = 0;
+    return deliver(known, 0L);
+  }
+
+  private CompletionStage<Long> onRead(DeliverySchedule known, CommittedRecords.Fetched read) {
+    read.records()
+        .forEach(
+            record ->
+                known.add(
+                    new WaitingRecord(
+                        DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record))));
+    boolean more = read.next() > known.next();
+    known.readTo(read.next());
+    if (more) {
+      readsInRow++;
+      return CompletableFuture.completedFuture(0L);
+    }
+    readsInRow = 0;
+    return deliver(known, POLL_MS);
+  }
+
+  private CompletionStage<Long> load(LogView targetLog) {
+    return source
+        .savedState()
+        .thenCombine(source.records().firstOffset(), (text, start) -> begin(targetLog, text, start))
+        .thenCompose(beginning -> beginning)
+        .thenCompose(
+            begun ->
+                save(begun.state(), targetLog.highWatermark())
+                    .thenApply(
+                        saved -> {
+                          schedule =
+                              begun; // not before: without a saved state all would come again
+                          return 0L;
+                        }));
+  }
+
+  private CompletionStage<DeliverySchedule> begin(LogView targetLog, String saved, long start) {
+    // An earlier version has appended a key.
+    String text = saved.split(";", 2)[0];
+    int split = text.indexOf(',');
+    DeliveredRecords state =
+        split < 0 ? DeliveredRecords.NONE : DeliveredRecords.read(text.substring(split + 1));
+    if (state == null) {
+      throw new IllegalStateException("invalid saved state for " + source.source() + ": " + text);
+    }
+    CompletionStage<DeliveredRecords> newest =
+        split < 0
+            ? CompletableFuture.completedStage(state)
+            : newest(targetLog, Long.parseLong(text.substring(0, split)), state);
+    return newest.thenApply(found -> new DeliverySchedule(found, start, WAITING_MAX, LATE_MAX));
+  }
+
+  /** The newest state in the target's log from an offset on. */
+  private CompletionStage<DeliveredRecords> newest(
+      LogView targetLog, long from, DeliveredRecords saved) {
+    AtomicReference<DeliveredRecords> newest = new AtomicReference<>(saved);
+    return new BatchReplay(
+            targetLog,
+            blocking,
+            batch ->
+                newest.updateAndGet(
+                    before -> DeliveryHeaders.stateAfter(batch, source.source(), before)))
+        .from(from)
+        .thenApply(done -> Objects.requireNonNull(newest.get()));
+  }
+
+  /** Delivers the records that are due. */
+  private CompletionStage<Long> deliver(DeliverySchedule known, long idleMs) {
+    long nowMs = clock.nowMs();
+    List<WaitingRecord> due = known.due(nowMs, recordsMax, READ_BYTES);
+    if (due.isEmpty()) {
+      return maintain(known)
+          .thenApply(done -> Math.min(idleMs, Math.max(0, known.nextDueMs() - nowMs)));
+    }
+    TreeSet<Long> offsets = new TreeSet<>();
+    due.forEach(waiting -> offsets.add(waiting.offset()));
+    return source.records().find(offsets).thenCompose(records -> append(known, due, records));
+  }
+
+  private static int sizeOf(LogRecord record) {
+    return Math.toIntExact(
+        BatchBuilder.sizeInBytesMax(record.key(), record.value(), record.headers()));
+  }
+
+  private CompletionStage<Long> append(
+      DeliverySchedule known, List<WaitingRecord> due, Map<Long, LogRecord> records) {
+    long nowMs = clock.nowMs();
+    BatchRules rules = target.view().config().batchRules();
+    List<WaitingRecord> taken = new ArrayList<>();
+    List<LogRecord> toAppend = new ArrayList<>();
+    long bytes = RecordBatch.HEADER_BYTES + ROOM_FOR_STATE_BYTES;
+    for (WaitingRecord waiting : due) {
+      LogRecord record = records.get(waiting.offset());
+      if (record != null && !DeliveryHeaders.isExpired(record, nowMs)) {
+        bytes += sizeOf(record);
+        if (bytes > rules.maxMessageBytes() && !toAppend.isEmpty()) {
+          break;
+        }
+        toAppend.add(record);
+      }
+      taken.add(waiting);
+    }
+    DeliveredRecords after = known.stateAfter(taken);
+    ValidatedBatches batch = null;
+    try {
+      batch = toAppend.isEmpty() ? null : batch(toAppend, after, rules, nowMs);
+    } catch (BatchRejected e) {
+      if (taken.size() > 1) {
+        recordsMax = 1; // finds the one that is wrong
+        return CompletableFuture.completedFuture(0L);
+      }
+      log.error(
+          "Delayed record {} of {} cannot be delivered to {} and is skipped: {}",
+          taken.get(0).offset(),
+          source.source(),
+          target.id(),
+          e.getMessage());
+    }
+    recordsMax = RECORDS_MAX;
+    if (batch == null) {
+      return save(after, target.view().readableLog(leaderEpoch).highWatermark())
+          .thenApply(
+              saved -> {
+                known.delivered(taken);
+                return 0L;
+              });
+    }
+    CompletableFuture<AppendResult> appended = new CompletableFuture<>();
+    target.append(
+        new AppendRequest(batch, AppendRequest.ACKS_ALL, APPEND_TIMEOUT_MS, leaderEpoch),
+        appended::complete);
+    int count = toAppend.size();
+    return appended.thenCompose(result -> onAppended(known, taken, after, count, result));
+  }
+
+  private ValidatedBatches batch(
+      List<LogRecord> records, DeliveredRecords after, BatchRules limits, long nowMs) {
+    // A record that was accepted may have been compressed, and lacks the state.
+    boolean isLarge = RecordBatch.HEADER_BYTES + sizeOf(records.get(0)) > limits.maxMessageBytes();
+    BatchRules rules = DeliveryRules.atDelivery(target.view().config());
+    try (BatchBuilder builder = new BatchBuilder(isLarge ? Compression.GZIP : Compression.NONE)) {
+      for (int i = 0; i < records.size(); i++) {
+        LogRecord record = records.get(i);
+        boolean last = i == records.size() - 1;
+        builder.append(
+            nowMs,
+            record.key(),
+            record.value(),
+            DeliveryHeaders.delivered(record, last ? after : null, source.source()));
+      }
+      builder.producer(
+          RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
+      return BatchValidator.validate(builder.build(), rules, nowMs, Origin.COORDINATOR);
+    }
+  }
+
+  private CompletionStage<Long> onAppended(
+      DeliverySchedule known,
+      List<WaitingRecord> taken,
+      DeliveredRecords after,
+      int count,
+      AppendResult result) {
+    if (!result.isStored()) {
+      if (result.error() != ErrorCode.NOT_ENOUGH_REPLICAS) {
+        // The records may be in the log, also if the lease has expired: the log decides.
+        loadAgain();
+      }
+      throw new WireException(result.error(), "Failed to deliver delayed records");
+    }
+    known.delivered(taken);
+    failing = false;
+    return save(after, result.baseOffset() + count)
+        .handle(
+            (saved, failure) -> {
+              if (failure != null) {
+                log.debug("Failed to save the state of {}", source.source(), failure);
+              }
+              return 0L;
+            });
+  }
+
+  /** Saves a copy of the state; the target's log below the offset has no newer one. */
+  private CompletionStage<Void> save(DeliveredRecords state, long targetOffset) {
+    savedNanos = clock.nanoTime();
+    return source.save(state.end(), targetOffset + "," + state.write());
+  }
+
+  /** Deletes delivered records, and renews the copy of the state. */
+  private CompletionStage<Void> maintain(DeliverySchedule known) {
+    long now = clock.nanoTime();
+    if (now - savedNanos > SAVE_NANOS) {
+      return save(known.state(), target.view().readableLog(leaderEpoch).highWatermark());
+    }
+    if (now - trimmedNanos > TRIM_NANOS) {
+      trimmedNanos = now;
+      long needed = known.firstNeeded();
+      if (needed > trimmedTo) {
+        trimmedTo = needed;
+        return source.records().deleteBefore(needed).thenAccept(response -> {});
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private void loadAgain() {
+    schedule = null;
+    unsettledEnd = UNKNOWN;
+  }
+
+  /** Notes a failed step; the next one tries again. */
+  void failed(Throwable failure) {
+    Throwable cause = CompletionCause.of(failure);
+    if (cause instanceof WireException refused
+        && (refused.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+            || refused.error() == ErrorCode.OFFSET_NOT_AVAILABLE)) {
+      loadAgain(); // the log begins later or ends earlier than before
+    } else if (!failing) {
+      log.warn("Delayed delivery to {} failed; retrying", target.id(), cause);
+      failing = true;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.ritsem.broker.server.delivery;
+
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.RecordIterator;
+
+/**
+ * The batch rules at both ends of delayed delivery. A record that passes {@link #atProduce} also
+ * passes {@link #atDelivery}, so that no acknowledged record is skipped.
+ */
+public final class DeliveryRules {
+  /** A batch grows by less than this fraction of a segment through the state header and a codec. */
+  private static final int GROWTH_DIVISOR = 64;
+
+  private DeliveryRules() {}
+
+  /** The rules of a delay topic, narrowed to what the broker can read and the target accepts. */
+  public static BatchRules atProduce(BatchRules own, LogConfig target) {
+    BatchRules later = target.batchRules();
+    int storableBytes = target.segmentBytes() - target.segmentBytes() / GROWTH_DIVISOR;
+    int readableBytes = Math.min(storableBytes, RecordIterator.BOUNDED_BYTES_MAX);
+    // A larger record can be read only if it is stored without compression.
+    int batchBytes = own.compression().isPresent() ? readableBytes : storableBytes;
+    return new BatchRules(
+        Math.min(batchBytes, Math.min(own.maxMessageBytes(), later.maxMessageBytes())),
+        Math.min(
+            readableBytes,
+            Math.min(own.decompressedRecordBytesMax(), later.decompressedRecordBytesMax())),
+        own.compression(),
+        own.levels(),
+        own.timestampType(),
+        own.timestampBeforeMaxMs(),
+        own.timestampAfterMaxMs(),
+        own.compacted() || later.compacted(),
+        RecordIterator.BOUNDED_HEADERS_MAX);
+  }
+
+  /**
+   * The rules of the target without its size limits: the producer may have compressed a record
+   * better than the broker does.
+   */
+  static BatchRules atDelivery(LogConfig target) {
+    BatchRules rules = target.batchRules();
+    return new BatchRules(
+        target.segmentBytes(),
+        Integer.MAX_VALUE,
+        rules.compression(),
+        rules.levels(),
+        rules.timestampType(),
+        rules.timestampBeforeMaxMs(),
+        rules.timestampAfterMaxMs(),
+        rules.compacted());
+  }
+}

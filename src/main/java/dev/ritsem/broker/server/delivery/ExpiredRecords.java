@@ -1,0 +1,130 @@
+package dev.ritsem.broker.server.delivery;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.wire.record.BatchFilter;
+import dev.ritsem.wire.record.DecompressedBytes;
+import dev.ritsem.wire.record.IntactBatches;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.record.RecordsSlice;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes expired records from responses to consumers, for topics with {@code
+ * ritsem.record.ttl.ms}. The log keeps them until its retention time. Consumers see gaps between
+ * offsets, as in a compacted topic; control batches stay, because readers of transactions need
+ * them.
+ */
+public final class ExpiredRecords {
+  private final Clock clock;
+
+  public ExpiredRecords(Clock clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * The records that are still delivered. If there are none, the result is a batch without records,
+   * so that the consumer continues after the expired ones.
+   *
+   * @param records whole batches; the caller releases the result instead, and nothing if this fails
+   * @param config of their topic
+   */
+  public RecordsSlice removeFrom(RecordsSlice records, LogConfig config) {
+    if (config.recordTtlMs() < 0 || records.sizeInBytes() == 0) {
+      return records;
+    }
+    boolean isUnchanged = false;
+    try {
+      ByteBuffer remaining = remaining(records.toByteBuffer(), config);
+      isUnchanged = remaining == null;
+      return remaining == null ? records : new MemoryRecordsSlice(remaining);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      if (!isUnchanged) {
+        records.release();
+      }
+    }
+  }
+
+  /** The remaining batches; null if no record has expired. */
+  private @Nullable ByteBuffer remaining(ByteBuffer all, LogConfig config) {
+    long nowMs = clock.nowMs();
+    List<ByteBuffer> kept = new ArrayList<>();
+    DecompressedBytes decompressed = new DecompressedBytes();
+    boolean changed = false;
+    int position = all.position();
+    while (RecordBatch.fits(all, position)) {
+      if (decompressed.areTooMany()) {
+        // The consumer gets the rest with its next request.
+        changed = true;
+        break;
+      }
+      RecordBatch batch = RecordBatch.at(all, position);
+      position += batch.sizeInBytes();
+      RecordBatch remaining = remaining(batch, config, nowMs, decompressed);
+      changed |= remaining != batch;
+      if (remaining != null) {
+        kept.add(bytes(remaining));
+      } else if (!RecordBatch.fits(all, position)
+          || decompressed.areTooMany()
+          || (kept.isEmpty() && IntactBatches.mayHaveMoved(RecordBatch.at(all, position), batch))) {
+        // Readers trust the offset of the first batch, so the log must confirm that of the next
+        // one.
+        kept.add(bytes(BatchFilter.emptied(batch)));
+        break;
+      }
+    }
+    return changed ? joined(kept) : null;
+  }
+
+  /** The batch without its expired records: itself if there are none, null if all have expired. */
+  private static @Nullable RecordBatch remaining(
+      RecordBatch batch, LogConfig config, long nowMs, DecompressedBytes decompressed) {
+    // A damaged batch must not get a new checksum: its consumer has to notice.
+    if (batch.isControl() || batch.isEmpty() || !batch.hasValidCrc()) {
+      return batch;
+    }
+    long expiredMs = nowMs - config.recordTtlMs();
+    if (batch.maxTimestamp() >= 0 && batch.maxTimestamp() <= expiredMs) {
+      return null;
+    }
+    Set<Long> expired = new HashSet<>();
+    try (RecordIterator records = RecordIterator.outlines(batch)) {
+      while (records.hasNext()) {
+        LogRecord record = records.next();
+        boolean tooOld = record.timestamp() >= 0 && record.timestamp() <= expiredMs;
+        if (tooOld || DeliveryHeaders.isExpired(record, nowMs)) {
+          expired.add(record.offset());
+        }
+      }
+      decompressed.add(records.readBytes());
+    }
+    if (expired.isEmpty()) {
+      return batch;
+    }
+    BatchFilter filter =
+        BatchFilter.apply(batch, (offset, key, tombstone) -> !expired.contains(offset));
+    return filter.keepsNone() ? null : filter.write(config.batchRules().levels());
+  }
+
+  private static ByteBuffer bytes(RecordBatch batch) {
+    return batch.buffer().slice(batch.position(), batch.sizeInBytes());
+  }
+
+  private static ByteBuffer joined(List<ByteBuffer> batches) {
+    ByteBuffer all = ByteBuffer.allocate(batches.stream().mapToInt(ByteBuffer::remaining).sum());
+    batches.forEach(all::put);
+    return all.flip();
+  }
+}

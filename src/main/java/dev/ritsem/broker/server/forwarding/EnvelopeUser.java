@@ -1,0 +1,68 @@
+package dev.ritsem.broker.server.forwarding;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.security.access.RequestAccess;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.jspecify.annotations.Nullable;
+
+/** The user for whom a broker passes on what an Envelope request contains. */
+public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
+  private static final KafkaPrincipalSerde PRINCIPALS =
+      new DefaultKafkaPrincipalBuilder(null, null);
+
+  public static EnvelopeUser of(RequestAccess access) {
+    return new EnvelopeUser(access.request().principal(), access.request().clientAddress());
+  }
+
+  /** Writes the user into a request. */
+  public EnvelopeRequestData addTo(EnvelopeRequestData request) {
+    return request
+        .setRequestPrincipal(PRINCIPALS.serialize(principal))
+        .setClientHostAddress(address.getAddress());
+  }
+
+  /**
+   * Reads the user of a request; null if the sender has sent it for itself.
+   *
+   * @param sender must be a broker if the request is for another user
+   * @throws WireException if it may not send it, or the user cannot be read
+   */
+  // Kafka's generated readers throw a plain RuntimeException for malformed fields.
+  @SuppressWarnings("IllegalCatch")
+  public static @Nullable EnvelopeUser in(EnvelopeRequestData request, RequestAccess sender) {
+    byte[] principal = request.requestPrincipal();
+    if (principal == null) {
+      return null;
+    }
+    sender.requireOnCluster(AclOperation.CLUSTER_ACTION);
+    try {
+      return new EnvelopeUser(
+          PRINCIPALS.deserialize(principal), InetAddress.getByAddress(request.clientHostAddress()));
+    } catch (RuntimeException | UnknownHostException e) {
+      throw new WireException(
+          ErrorCode.INVALID_REQUEST, "The envelope has no valid principal: " + e.getMessage());
+    }
+  }
+
+  /**
+   * What the user of a request may do.
+   *
+   * @param sender of the envelope, who must be a broker if it is for another user
+   * @throws WireException if it may not send it, or the user cannot be read
+   */
+  public static RequestAccess access(EnvelopeRequestData request, RequestAccess sender) {
+    EnvelopeUser user = in(request, sender);
+    return user == null
+        ? sender
+        : new RequestAccess(
+            new ForwardedUser(sender.request(), user.principal(), user.address()),
+            sender.authorizer());
+  }
+}

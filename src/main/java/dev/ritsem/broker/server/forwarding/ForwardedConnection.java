@@ -1,0 +1,36 @@
+package dev.ritsem.broker.server.forwarding;
+
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.RequestServices;
+import java.net.InetAddress;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * The connection of a user whose request a broker has passed on, as handlers see it.
+ *
+ * @param sender the connection of that broker
+ * @param services of this node: those of a sender in the same JVM check no permissions
+ */
+record ForwardedConnection(Connection sender, EnvelopeUser user, RequestServices services)
+    implements Connection {
+  @Override
+  public KafkaPrincipal principal() {
+    return user.principal();
+  }
+
+  @Override
+  public InetAddress remoteAddress() {
+    return user.address();
+  }
+
+  @Override
+  public String listenerName() {
+    return sender.listenerName();
+  }
+
+  @Override
+  public ScheduledExecutorService eventLoop() {
+    return sender.eventLoop();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.ritsem.broker.server.forwarding;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.wire.protocol.EncodedResponse;
+import dev.ritsem.wire.protocol.ResponseEncoder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the response to a forwarded request in an Envelope response. */
+record ForwardedReply(ApiKeys api, short version, Reply envelope) implements Reply {
+  private static final Logger log = LoggerFactory.getLogger(ForwardedReply.class);
+
+  @Override
+  public void send(ApiMessage response) {
+    EncodedResponse encoded = ResponseEncoder.encode(api, version, 0, response);
+    try {
+      envelope.send(
+          new EnvelopeResponseData()
+              .setResponseData(bytesOf(encoded).position(Integer.BYTES).slice()));
+    } catch (IOException e) {
+      closeConnection("its records cannot be read: " + e.getMessage());
+    } finally {
+      encoded.release();
+    }
+  }
+
+  /** All bytes in their order: records lie outside of the others. */
+  private static ByteBuffer bytesOf(EncodedResponse response) throws IOException {
+    if (response.slices().isEmpty()) {
+      return response.inline();
+    }
+    ByteBuffer all = ByteBuffer.allocate(response.sizeInBytes());
+    ByteBuffer inline = response.inline().duplicate();
+    int end = inline.limit();
+    for (int i = 0; i < response.slices().size(); i++) {
+      all.put(inline.limit(response.inlineBytesBefore(i)));
+      all.put(response.slices().get(i).toByteBuffer());
+    }
+    return all.put(inline.limit(end)).flip();
+  }
+
+  @Override
+  public void sendNothing() {
+    fail(ErrorCode.INVALID_REQUEST);
+  }
+
+  /** The connection belongs to a broker, which has other users. */
+  @Override
+  public void closeConnection(String reason) {
+    log.warn("No response to a forwarded {} request: {}", api.name, reason);
+    fail(ErrorCode.UNKNOWN_SERVER_ERROR);
+  }
+
+  private void fail(ErrorCode error) {
+    envelope.send(new EnvelopeResponseData().setErrorCode(error.code()));
+  }
+}

@@ -1,0 +1,98 @@
+package dev.ritsem.broker.server.handler;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.wire.calls.RitsemCalls;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * The proof that a leader had no successor, like Raft's ReadIndex. The lease is not enough for
+ * that: a broker can still hold it when another one has been elected. Thread-safe.
+ */
+public final class LeaderConfirmation {
+  /** The answers of a witness that has not taken its role in the claimed epoch yet. */
+  private static final Set<ErrorCode> LAGGING =
+      EnumSet.of(
+          ErrorCode.UNKNOWN_LEADER_EPOCH,
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.UNKNOWN_TOPIC_ID,
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
+  private final PartitionLookup partitions;
+  private final BrokerClient brokers;
+
+  public LeaderConfirmation(PartitionLookup partitions, BrokerClient brokers) {
+    this.partitions = partitions;
+    this.brokers = brokers;
+  }
+
+  /** Asks all witnesses. Fails with NOT_LEADER_OR_FOLLOWER unless each of them confirms. */
+  public CompletableFuture<Void> confirm(LeaderClaim claim) {
+    return askAll(claim, RitsemCalls.CONFIRM_LEADER::result);
+  }
+
+  /**
+   * Like {@link #confirm}, but a witness need not follow yet. It only has to answer, and know of no
+   * newer leader epoch.
+   */
+  public CompletableFuture<Void> ruleOutSuccessor(LeaderClaim claim) {
+    return askAll(
+        claim,
+        answer -> {
+          if (LAGGING.stream().noneMatch(error -> error.code() == answer.errorCode())) {
+            var unused = RitsemCalls.CONFIRM_LEADER.result(answer);
+          }
+        });
+  }
+
+  /**
+   * @param check throws if an answer is not enough
+   */
+  private CompletableFuture<Void> askAll(LeaderClaim claim, Consumer<EnvelopeResponseData> check) {
+    RitsemCalls.LeaderQuestion question =
+        new RitsemCalls.LeaderQuestion(
+            claim.partition().topicId(), claim.partition().partition(), claim.leaderEpoch());
+    return CompletableFuture.allOf(
+        claim.witnesses().stream()
+            .map(witness -> ask(witness, question, check))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<?> ask(
+      BrokerId witness, RitsemCalls.LeaderQuestion question, Consumer<EnvelopeResponseData> check) {
+    return brokers
+        .send(witness, ApiKeys.ENVELOPE, RitsemCalls.CONFIRM_LEADER.request(question))
+        .thenAccept(response -> check.accept((EnvelopeResponseData) response))
+        .exceptionally(
+            failure -> {
+              throw new WireException(
+                  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                  "Broker %s did not confirm that this broker is still the leader: %s"
+                      .formatted(witness, CompletionCause.of(failure).getMessage()));
+            })
+        .toCompletableFuture();
+  }
+
+  /**
+   * Answers as a witness.
+   *
+   * @throws WireException unless the replica here is online in that leader epoch
+   */
+  public RitsemCalls.Empty answer(RitsemCalls.LeaderQuestion question) {
+    var unused =
+        partitions
+            .byId(question.topicId(), question.partition())
+            .view()
+            .readableLog(question.leaderEpoch());
+    return new RitsemCalls.Empty();
+  }
+}

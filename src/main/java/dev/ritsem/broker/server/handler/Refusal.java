@@ -1,0 +1,34 @@
+package dev.ritsem.broker.server.handler;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The error in the response to a request or a part of it.
+ *
+ * @param message null for the default message of the error code
+ */
+public record Refusal(ErrorCode error, @Nullable String message) {
+  private static final Logger log = LoggerFactory.getLogger(Refusal.class);
+
+  /**
+   * The error for a failure. A failure that is not meant for clients is logged and becomes
+   * UNKNOWN_SERVER_ERROR.
+   */
+  public static Refusal of(Throwable failure) {
+    Throwable cause = CompletionCause.of(failure);
+    if (cause instanceof WireException refused) {
+      return new Refusal(refused.error(), refused.getMessage());
+    }
+    log.error("A request failed", cause);
+    return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, null);
+  }
+
+  public short code() {
+    return error.code();
+  }
+}

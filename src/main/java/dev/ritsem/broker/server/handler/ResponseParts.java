@@ -1,0 +1,67 @@
+package dev.ritsem.broker.server.handler;
+
+import dev.ritsem.broker.server.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The parts of one response that are completed in any order and on any thread; the response is sent
+ * when all are there.
+ *
+ * @param <T> a part
+ */
+public final class ResponseParts<T> {
+  private final AtomicReferenceArray<T> parts;
+  private final AtomicInteger missing;
+  private final Function<List<T>, ? extends ApiMessage> response;
+  private final Reply client;
+
+  private ResponseParts(int count, Function<List<T>, ? extends ApiMessage> response, Reply client) {
+    this.parts = new AtomicReferenceArray<>(count);
+    this.missing = new AtomicInteger(count);
+    this.response = response;
+    this.client = client;
+  }
+
+  /**
+   * Begins a response; one without parts is sent at once.
+   *
+   * @param response made of the parts in the order of their places
+   */
+  public static <T> ResponseParts<T> of(
+      int count, Function<List<T>, ? extends ApiMessage> response, Reply client) {
+    ResponseParts<T> gathering = new ResponseParts<>(count, response, client);
+    if (count == 0) {
+      client.send(response.apply(List.of()));
+    }
+    return gathering;
+  }
+
+  /** A reply that completes one part. */
+  public <R> CoordinatorReply<R, T> at(
+      int place, Function<? super R, ? extends T> answer, Function<Refusal, ? extends T> refused) {
+    return new CoordinatorReply<>(answer, refused, part -> put(place, part), client);
+  }
+
+  /** Completes a part, once. */
+  public void put(int place, T part) {
+    if (!parts.compareAndSet(place, null, part)) {
+      throw new IllegalStateException("duplicate result for index " + place);
+    }
+    if (missing.decrementAndGet() == 0) {
+      client.send(response.apply(all()));
+    }
+  }
+
+  private List<T> all() {
+    List<T> all = new ArrayList<>(parts.length());
+    for (int place = 0; place < parts.length(); place++) {
+      all.add(parts.get(place));
+    }
+    return all;
+  }
+}

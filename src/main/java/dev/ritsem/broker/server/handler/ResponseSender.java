@@ -1,0 +1,37 @@
+package dev.ritsem.broker.server.handler;
+
+import dev.ritsem.broker.server.Reply;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Sends the response to a request once its result is known. */
+public final class ResponseSender {
+  private ResponseSender() {}
+
+  /**
+   * Replies when the stage completes, in any way: a request without a reply would block all later
+   * ones of its connection.
+   *
+   * @param answer converts the result into a response
+   * @param refused makes the response if the whole request failed
+   */
+  public static <T> void sendWhenDone(
+      CompletionStage<T> result,
+      Function<T, ApiMessage> answer,
+      Function<Refusal, ApiMessage> refused,
+      Reply reply) {
+    result
+        .handle(
+            (value, failure) ->
+                value == null ? refused.apply(Refusal.of(failure)) : answer.apply(value))
+        .whenComplete(
+            (response, fault) -> {
+              if (response == null) {
+                reply.closeConnection("the request failed: " + fault);
+              } else {
+                reply.send(response);
+              }
+            });
+  }
+}

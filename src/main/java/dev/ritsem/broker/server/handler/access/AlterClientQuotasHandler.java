@@ -1,0 +1,188 @@
+package dev.ritsem.broker.server.handler.access;
+
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
+import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
+import dev.ritsem.broker.metadata.quota.QuotaKey;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.ResponseSender;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.AlterClientQuotasRequest;
+import org.apache.kafka.common.requests.AlterClientQuotasResponse;
+import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets and removes client quotas (KIP-546, KIP-612). Versions 0 and 1. Each entity has its own
+ * result.
+ */
+public final class AlterClientQuotasHandler
+    implements RequestHandler<AlterClientQuotasRequestData> {
+  private static final double FRACTION_MIN = 1e-6;
+
+  private final Controller controller;
+
+  private final Executor blockingIo;
+
+  /**
+   * @param blockingIo where host names are looked up
+   */
+  public AlterClientQuotasHandler(Controller controller, Executor blockingIo) {
+    this.controller = controller;
+    this.blockingIo = blockingIo;
+  }
+
+  @Override
+  public void handle(AlterClientQuotasRequestData request, RequestContext context, Reply reply) {
+    AlterClientQuotasRequest decoded = new AlterClientQuotasRequest(request, context.version());
+    if (!context.access().allowsOnCluster(AclOperation.ALTER_CONFIGS)) {
+      reply.send(
+          decoded.getErrorResponse(0, Errors.CLUSTER_AUTHORIZATION_FAILED.exception()).data());
+      return;
+    }
+    List<ClientQuotaAlteration> alterations = decoded.entries();
+    ResponseSender.sendWhenDone(
+        CompletableFuture.supplyAsync(() -> check(alterations), blockingIo)
+            .thenCompose(
+                checked ->
+                    apply(
+                        checked,
+                        request.validateOnly(),
+                        controller.onBehalfOf(context.access().client()))),
+        results -> AlterClientQuotasResponse.fromQuotaEntities(results, 0).data(),
+        refusal -> {
+          ApiError error = new ApiError(refusal.code(), refusal.message());
+          Map<ClientQuotaEntity, ApiError> results = new HashMap<>();
+          alterations.forEach(alteration -> results.put(alteration.entity(), error));
+          return AlterClientQuotasResponse.fromQuotaEntities(results, 0).data();
+        },
+        reply);
+  }
+
+  private record Checked(
+      List<ClientQuotasChanged> accepted, Map<ClientQuotaEntity, ApiError> results) {}
+
+  private static CompletionStage<Map<ClientQuotaEntity, ApiError>> apply(
+      Checked checked, boolean validateOnly, Controller controller) {
+    return validateOnly || checked.accepted().isEmpty()
+        ? CompletableFuture.completedFuture(checked.results())
+        : controller
+            .ask(new AlterClientQuotas(checked.accepted()))
+            .thenApply(changed -> checked.results());
+  }
+
+  private static Checked check(List<ClientQuotaAlteration> alterations) {
+    Checked checked = new Checked(new ArrayList<>(), new LinkedHashMap<>());
+    for (ClientQuotaAlteration alteration : alterations) {
+      ClientQuotaEntity entity = alteration.entity();
+      ApiError result = ApiError.NONE;
+      try {
+        if (checked.results().containsKey(entity)) {
+          throw WireException.invalidRequest("Ignoring duplicate entity " + entity);
+        }
+        checked.accepted().add(change(alteration));
+      } catch (WireException e) {
+        result = new ApiError(e.error().code(), e.getMessage());
+      }
+      checked.results().put(entity, result);
+    }
+    return checked;
+  }
+
+  private static ClientQuotasChanged change(ClientQuotaAlteration alteration) {
+    ClientQuotaEntity entity = alteration.entity();
+    Set<String> keys = new HashSet<>();
+    for (ClientQuotaAlteration.Op op : alteration.ops()) {
+      if (!keys.add(op.key())) {
+        throw WireException.invalidRequest(
+            "Duplicate quota key %s not updating quota for this entity %s"
+                .formatted(op.key(), entity));
+      }
+    }
+    checkEntity(entity.entries());
+    Map<String, Double> set = new HashMap<>();
+    List<String> removed = new ArrayList<>();
+    for (ClientQuotaAlteration.Op op : alteration.ops()) {
+      Double value = op.value();
+      if (value == null) {
+        removed.add(op.key());
+      } else {
+        checkValue(op.key(), value, entity.entries().containsKey(ClientQuotaEntity.IP));
+        set.put(op.key(), value);
+      }
+    }
+    return new ClientQuotasChanged(QuotaEntities.of(entity.entries()), set, removed);
+  }
+
+  private static void checkEntity(Map<String, @Nullable String> names) {
+    if (names.isEmpty()) {
+      throw WireException.invalidRequest("Invalid empty client quota entity");
+    }
+    names.forEach(
+        (type, name) -> {
+          if (!ClientQuotaEntity.isValidEntityType(type)) {
+            throw WireException.invalidRequest("Unhandled client quota entity type: " + type);
+          }
+          if (name != null && name.isEmpty()) {
+            throw WireException.invalidRequest("Empty " + type + " not supported");
+          }
+        });
+    String address = names.get(ClientQuotaEntity.IP);
+    if (names.containsKey(ClientQuotaEntity.IP) && names.size() > 1) {
+      // Kafka's text to the letter.
+      throw WireException.invalidRequest(
+          "Invalid quota entity combination, IP entity shouldnot be combined with User or"
+              + " ClientId");
+    }
+    if (address != null) {
+      checkAddress(address);
+    }
+  }
+
+  private static void checkAddress(String address) {
+    try {
+      InetAddress.getByName(address);
+    } catch (UnknownHostException e) {
+      throw WireException.invalidRequest(address + " is not a valid IP or resolvable host.");
+    }
+  }
+
+  private static void checkValue(String key, double value, boolean ofAddress) {
+    QuotaKey known =
+        QuotaKey.of(key, ofAddress)
+            .orElseThrow(() -> WireException.invalidRequest("Invalid configuration key " + key));
+    if (Double.isNaN(value) || value <= 0) {
+      throw WireException.invalidRequest("Quota " + key + " must be greater than 0");
+    }
+    if (Double.isInfinite(known.highest())) {
+      return;
+    }
+    if (value > known.highest()) {
+      throw WireException.invalidRequest(
+          "Proposed value for %s is too large for %s."
+              .formatted(key, known.highest() == Integer.MAX_VALUE ? "an INT" : "a LONG"));
+    }
+    if (value % 1 > FRACTION_MIN) {
+      throw WireException.invalidRequest(key + " cannot be a fractional value.");
+    }
+  }
+}

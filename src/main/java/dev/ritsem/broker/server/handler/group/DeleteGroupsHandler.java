@@ -1,0 +1,87 @@
+package dev.ritsem.broker.server.handler.group;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.group.GroupCoordinator;
+import dev.ritsem.broker.coordinator.group.offset.DeleteGroup;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.CoordinatorReply;
+import dev.ritsem.broker.server.handler.KeyedResults;
+import dev.ritsem.broker.server.handler.NamedGroups;
+import dev.ritsem.broker.server.handler.Refusal;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Handles DeleteGroups for groups without members. Versions 0 to 3; from 3 on with error messages.
+ */
+public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsRequestData> {
+  private final GroupCoordinator groups;
+
+  /** Deletes what other coordinators store for a group; may be set once. */
+  private volatile Function<String, CompletionStage<ErrorCode>> before =
+      group -> CompletableFuture.completedFuture(ErrorCode.NONE);
+
+  public DeleteGroupsHandler(GroupCoordinator groups) {
+    this.groups = groups;
+  }
+
+  /**
+   * Sets what happens before a group is deleted.
+   *
+   * @param deletion completes with an error if the group must stay
+   */
+  public void before(Function<String, CompletionStage<ErrorCode>> deletion) {
+    before = deletion;
+  }
+
+  @Override
+  public void handle(DeleteGroupsRequestData request, RequestContext context, Reply reply) {
+    NamedGroups.of(
+            request.groupsNames().stream().distinct().toList(),
+            context.access(),
+            AclOperation.DELETE,
+            ResourceType.GROUP)
+        .answer(reply, DeleteGroupsHandler::response, DeleteGroupsHandler::result, this::delete);
+  }
+
+  private void delete(NamedGroups.Part<DeletableGroupResult> part) {
+    CoordinatorReply<ErrorCode, DeletableGroupResult> result =
+        part.with(error -> result(part.id(), new Refusal(error, null)));
+    before
+        .apply(part.id())
+        .thenAccept(
+            error -> {
+              if (error == ErrorCode.NONE) {
+                groups.tell(new DeleteGroup(part.id(), result));
+              } else {
+                result.refuse(error, null);
+              }
+            });
+  }
+
+  private static DeleteGroupsResponseData response(List<DeletableGroupResult> deleted) {
+    return new DeleteGroupsResponseData()
+        .setResults(KeyedResults.of(deleted, DeletableGroupResultCollection::new));
+  }
+
+  private static DeletableGroupResult result(String group, Refusal refusal) {
+    return new DeletableGroupResult()
+        .setGroupId(group)
+        .setErrorCode(refusal.code())
+        .setErrorMessage(
+            refusal.error() == ErrorCode.NON_EMPTY_GROUP
+                    || refusal.error() == ErrorCode.GROUP_ID_NOT_FOUND
+                ? null
+                : refusal.message());
+  }
+}

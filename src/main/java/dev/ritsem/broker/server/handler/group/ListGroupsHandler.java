@@ -1,0 +1,74 @@
+package dev.ritsem.broker.server.handler.group;
+
+import dev.ritsem.broker.coordinator.group.GroupCoordinator;
+import dev.ritsem.broker.coordinator.group.type.GroupListing;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.ResponseSender;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Handles ListGroups for the groups that this broker coordinates. Versions 0 to 5: from 4 on with a
+ * filter for states (KIP-518), from 5 on for types (KIP-848). Filters ignore case.
+ */
+public final class ListGroupsHandler implements RequestHandler<ListGroupsRequestData> {
+  private final GroupCoordinator groups;
+
+  public ListGroupsHandler(GroupCoordinator groups) {
+    this.groups = groups;
+  }
+
+  @Override
+  public void handle(ListGroupsRequestData request, RequestContext context, Reply reply) {
+    Predicate<String> states = anyOf(request.statesFilter());
+    Predicate<String> types = anyOf(request.typesFilter());
+    RequestAccess access = context.access();
+    boolean all = access.allowsQuietlyOnCluster(AclOperation.DESCRIBE);
+    ResponseSender.sendWhenDone(
+        groups.list(),
+        listings ->
+            new ListGroupsResponseData()
+                .setGroups(
+                    listings.stream()
+                        .filter(
+                            group -> states.test(group.state()) && types.test(group.type().text()))
+                        .filter(
+                            group ->
+                                all
+                                    || access.allowsQuietly(
+                                        AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()))
+                        .map(ListGroupsHandler::line)
+                        .toList()),
+        refusal -> new ListGroupsResponseData().setErrorCode(refusal.code()),
+        reply);
+  }
+
+  /** Whether a value is in the filter; an empty filter accepts all. */
+  private static Predicate<String> anyOf(Collection<String> wanted) {
+    if (wanted.isEmpty()) {
+      return text -> true;
+    }
+    Set<String> lower =
+        wanted.stream().map(text -> text.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
+    return text -> lower.contains(text.toLowerCase(Locale.ROOT));
+  }
+
+  private static ListedGroup line(GroupListing group) {
+    return new ListedGroup()
+        .setGroupId(group.groupId())
+        .setProtocolType(group.protocolType())
+        .setGroupState(group.state())
+        .setGroupType(group.type().text());
+  }
+}

@@ -1,0 +1,61 @@
+package dev.ritsem.broker.server.handler.record;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.metrics.MetricsSource;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.delivery.ExpiredRecords;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import org.apache.kafka.common.message.FetchRequestData;
+
+/**
+ * Reads committed records, and waits for them up to the client's maximum wait time. Versions 4 to
+ * 18: sessions from 7 on (KIP-227), leader epochs from 9 (KIP-320), divergence from 12, topic ids
+ * from 13 (KIP-516), endpoints of leaders from 16 (KIP-951).
+ *
+ * <p>Only committed records are returned, even if the request has a replica id: brokers replicate
+ * over separate connections.
+ */
+public final class FetchHandler implements RequestHandler<FetchRequestData> {
+  private final PartitionLookup partitions;
+  private final FetchSettings settings;
+  private final Clock clock;
+  private final FetchSessions sessions;
+  private final ExpiredRecords expired;
+  private final Executor blockingIo;
+
+  /**
+   * @param blockingIo where old records are fetched from the disk, before the event loop sends them
+   * @param random where the ids of fetch sessions come from
+   */
+  public FetchHandler(
+      PartitionLookup partitions,
+      FetchSettings settings,
+      Executor blockingIo,
+      Clock clock,
+      RandomGenerator random) {
+    this.partitions = partitions;
+    this.settings = settings;
+    this.blockingIo = blockingIo;
+    this.clock = clock;
+    this.expired = new ExpiredRecords(clock);
+    this.sessions = new FetchSessions(settings.sessionsMax(), random, clock);
+  }
+
+  /** The metrics of the fetch sessions. */
+  public MetricsSource metrics() {
+    return sessions;
+  }
+
+  @Override
+  public void handle(FetchRequestData request, RequestContext context, Reply reply) {
+    FetchContext fetch = FetchContext.of(request, context.version(), sessions, clock.nowMs());
+    FetchOperation operation =
+        new FetchOperation(
+            request, context, reply, partitions, expired, fetch, settings, blockingIo);
+    operation.start();
+  }
+}

@@ -1,0 +1,151 @@
+package dev.ritsem.broker.server.handler.record;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.metrics.MetricName;
+import dev.ritsem.broker.metrics.MetricTable;
+import dev.ritsem.broker.metrics.MetricsSource;
+import dev.ritsem.broker.metrics.RateMeter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fetch sessions of this broker, with a maximum number. A new session replaces one that was not
+ * used for two minutes, or a smaller one that is older than two minutes. If there is none, the
+ * client gets no session and sends all its partitions with each request (KIP-227).
+ *
+ * <p>Thread-safe. Its metrics have the names of Kafka's FetchSessionCache.
+ */
+final class FetchSessions implements MetricsSource {
+  /** After so long a session may be put out. */
+  static final long EVICTION_MS = 120_000;
+
+  /**
+   * Partitions of all sessions together. Clients decide how many they name, so the number of
+   * sessions alone would not bound their memory, some 100 bytes each.
+   */
+  static final int PARTITIONS_MAX = 1_000_000;
+
+  static final int NO_SESSION = 0;
+
+  private final int sessionsMax;
+  private final RandomGenerator random;
+  private final Clock clock;
+  private final LongAdder evictions = new LongAdder();
+  private final RateMeter evictionRate = new RateMeter(evictions::sum);
+  private final List<MetricTable<?>> tables =
+      List.of(
+          MetricTable.ofOne(this)
+              .gauge(bean("NumIncrementalFetchSessions"), FetchSessions::count)
+              .gauge(bean("NumIncrementalFetchPartitionsCached"), FetchSessions::totalPartitions)
+              .meter(bean("IncrementalFetchSessionEvictionsPerSec"), one -> evictionRate));
+
+  /** At most {@link #sessionsMax}; keys are from 1. */
+  private final Map<Integer, FetchSession> sessions = new HashMap<>();
+
+  /**
+   * @param random where session ids come from; a client must not be able to guess another's
+   */
+  FetchSessions(int sessionsMax, RandomGenerator random, Clock clock) {
+    this.sessionsMax = sessionsMax;
+    this.random = random;
+    this.clock = clock;
+  }
+
+  private static MetricName bean(String name) {
+    return MetricName.of("kafka.server", "FetchSessionCache", "Value").tagged("name", name);
+  }
+
+  @Override
+  public List<MetricTable<?>> tables() {
+    return tables;
+  }
+
+  @Override
+  public void sample() {
+    evictionRate.sample(clock.nanoTime());
+  }
+
+  synchronized @Nullable FetchSession find(int id) {
+    return sessions.get(id);
+  }
+
+  synchronized void remove(int id) {
+    sessions.remove(id);
+  }
+
+  synchronized int count() {
+    return sessions.size();
+  }
+
+  /** A new session, or null if there is no place for it. */
+  synchronized @Nullable FetchSession create(
+      boolean usesTopicIds, Map<FetchedPartition.Key, FetchedPartition> partitions, long nowMs) {
+    int size = partitions.size();
+    if (sessionsMax == 0 || !hasRoomFor(size, nowMs)) {
+      return null;
+    }
+    if (sessions.size() >= sessionsMax && !evict(size, nowMs)) {
+      return null;
+    }
+    int id = newId();
+    FetchSession session = new FetchSession(id, usesTopicIds, partitions, nowMs);
+    sessions.put(id, session);
+    return session;
+  }
+
+  /** Whether the partitions of all sessions, and more, are within the limit without unused ones. */
+  synchronized boolean hasRoomFor(int partitions, long nowMs) {
+    if (totalPartitions() + partitions <= PARTITIONS_MAX) {
+      return true;
+    }
+    int before = sessions.size();
+    sessions.values().removeIf(session -> nowMs - session.lastUsedMs() > EVICTION_MS);
+    evictions.add(before - sessions.size());
+    return totalPartitions() + partitions <= PARTITIONS_MAX;
+  }
+
+  private synchronized long totalPartitions() {
+    long total = 0;
+    for (FetchSession session : sessions.values()) {
+      total += session.size();
+    }
+    return total;
+  }
+
+  private boolean evict(int newSize, long nowMs) {
+    FetchSession stalest = null;
+    FetchSession smallest = null;
+    for (FetchSession session : sessions.values()) {
+      if (stalest == null || session.lastUsedMs() < stalest.lastUsedMs()) {
+        stalest = session;
+      }
+      if (nowMs - session.createdMs() > EVICTION_MS
+          && (smallest == null || session.size() < smallest.size())) {
+        smallest = session;
+      }
+    }
+    if (stalest != null && nowMs - stalest.lastUsedMs() > EVICTION_MS) {
+      sessions.remove(stalest.id());
+      evictions.increment();
+      return true;
+    }
+    if (smallest != null && smallest.size() < newSize) {
+      sessions.remove(smallest.id());
+      evictions.increment();
+      return true;
+    }
+    return false;
+  }
+
+  private int newId() {
+    int id;
+    do {
+      id = 1 + random.nextInt(Integer.MAX_VALUE - 1);
+    } while (sessions.containsKey(id));
+    return id;
+  }
+}

@@ -1,0 +1,303 @@
+package dev.ritsem.broker.server.handler.record;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.log.read.TimestampAndOffset;
+import dev.ritsem.broker.replication.PartitionView;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.TopicPermissions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds offsets by time or by name: earliest, latest, of the largest timestamp. Versions 1 to 11:
+ * isolation from 2 on, leader epochs from 4, the largest timestamp from 7 (KIP-734), and from 8, 9
+ * and 11 names that only differ from others where a log is tiered (KIP-405, 1005, 1023).
+ *
+ * <p>A search by time reads files, so it runs where blocking is allowed. For records that only the
+ * remote storage has, the response waits without a thread.
+ */
+public final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData> {
+  private static final short FIRST_VERSION_WITH_UNAVAILABLE_OFFSET = 5;
+  private static final short FIRST_VERSION_WITH_LEADER_EPOCH = 4;
+  private static final Logger log = LoggerFactory.getLogger(ListOffsetsHandler.class);
+
+  private static final long LATEST = -1;
+  private static final long EARLIEST = -2;
+  private static final long MAX_TIMESTAMP = -3;
+  private static final long EARLIEST_LOCAL = -4;
+  private static final long LATEST_TIERED = -5;
+  private static final long EARLIEST_PENDING_UPLOAD = -6;
+
+  private static final int DEBUGGING_REPLICA = -2;
+  private static final byte READ_COMMITTED = 1;
+  private static final int NO_EPOCH = -1;
+  private static final long UNKNOWN = -1;
+  private static final int UNKNOWN_EPOCH = -1;
+
+  private final PartitionLookup partitions;
+  private final Executor blocking;
+
+  /**
+   * @param blocking where files may be read
+   */
+  public ListOffsetsHandler(PartitionLookup partitions, Executor blocking) {
+    this.partitions = partitions;
+    this.blocking = blocking;
+  }
+
+  @Override
+  public void handle(ListOffsetsRequestData request, RequestContext context, Reply reply) {
+    if (readsFiles(request)) {
+      RequestTask.run(blocking, context, reply, () -> answer(request, context, reply));
+    } else {
+      // A fetch before this request may still wait. An end offset read now could be older than its
+      // records, and the consumer would compute a negative lag. There are no searches to wait for.
+      reply.sendLazily(() -> answer(request, context, List.of()));
+    }
+  }
+
+  private static boolean readsFiles(ListOffsetsRequestData request) {
+    for (ListOffsetsTopic topic : request.topics()) {
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        if (partition.timestamp() >= 0 || partition.timestamp() == MAX_TIMESTAMP) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private void answer(ListOffsetsRequestData request, RequestContext context, Reply reply) {
+    List<CompletableFuture<Void>> searches = new ArrayList<>();
+    ListOffsetsResponseData response = answer(request, context, searches);
+    if (searches.isEmpty()) {
+      reply.send(response);
+    } else {
+      CompletableFuture<Void> unused =
+          CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new))
+              .thenRun(() -> reply.send(response));
+    }
+  }
+
+  /**
+   * @param searches gets those that have not ended; none fails
+   */
+  private ListOffsetsResponseData answer(
+      ListOffsetsRequestData request,
+      RequestContext context,
+      List<CompletableFuture<Void>> searches) {
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
+    ListOffsetsResponseData response = new ListOffsetsResponseData();
+    Set<TopicPartition> repeated = repeatedPartitions(request);
+    for (ListOffsetsTopic topic : request.topics()) {
+      ListOffsetsTopicResponse results = new ListOffsetsTopicResponse().setName(topic.name());
+      response.topics().add(results);
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        ListOffsetsPartitionResponse result =
+            new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
+        results.partitions().add(result);
+        boolean twice =
+            partition.partitionIndex() >= 0
+                && repeated.contains(new TopicPartition(topic.name(), partition.partitionIndex()));
+        if (!permissions.allow(topic.name())) {
+          result.setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+        } else if (twice) {
+          result.setErrorCode(ErrorCode.INVALID_REQUEST.code());
+        } else {
+          CompletableFuture<Void> search =
+              find(topic.name(), partition, request, context.version(), result);
+          if (!search.isDone()) {
+            searches.add(search);
+          }
+        }
+      }
+    }
+    return response;
+  }
+
+  private static Set<TopicPartition> repeatedPartitions(ListOffsetsRequestData request) {
+    Set<TopicPartition> seen = new HashSet<>();
+    Set<TopicPartition> repeated = new HashSet<>();
+    for (ListOffsetsTopic topic : request.topics()) {
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        if (partition.partitionIndex() >= 0) {
+          TopicPartition named = new TopicPartition(topic.name(), partition.partitionIndex());
+          if (!seen.add(named)) {
+            repeated.add(named);
+          }
+        }
+      }
+    }
+    return repeated;
+  }
+
+  // A fault in one log is that partition's answer, and a request always gets one.
+  @SuppressWarnings("IllegalCatch")
+  private CompletableFuture<Void> find(
+      String topic,
+      ListOffsetsPartition wanted,
+      ListOffsetsRequestData request,
+      short version,
+      ListOffsetsPartitionResponse result) {
+    CompletionStage<Optional<TimestampAndOffset>> found;
+    try {
+      found = find(topic, wanted, request, version);
+    } catch (RuntimeException e) {
+      found = CompletableFuture.failedFuture(e);
+    }
+    return found
+        .thenAccept(record -> fill(result, record, version))
+        .exceptionally(
+            failure -> {
+              result.setErrorCode(
+                  errorOf(topic, wanted.partitionIndex(), CompletionCause.of(failure)).code());
+              return null;
+            })
+        .toCompletableFuture();
+  }
+
+  private static ErrorCode errorOf(String topic, int partition, Throwable failure) {
+    if (failure instanceof WireException refused) {
+      return refused.error();
+    }
+    if (failure instanceof LogIoException) {
+      log.warn("Offset lookup for {}-{} failed", topic, partition, failure);
+      return ErrorCode.KAFKA_STORAGE_ERROR;
+    }
+    log.error("Offset lookup for {}-{} failed", topic, partition, failure);
+    return ErrorCode.UNKNOWN_SERVER_ERROR;
+  }
+
+  private CompletionStage<Optional<TimestampAndOffset>> find(
+      String topic, ListOffsetsPartition wanted, ListOffsetsRequestData request, short version) {
+    if (!isKnown(wanted.timestamp(), version)) {
+      throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unsupported timestamp");
+    }
+    PartitionView partition = partitions.byName(topic, wanted.partitionIndex()).view();
+    LogView view =
+        request.replicaId() == DEBUGGING_REPLICA
+            ? partition.readableLog(wanted.currentLeaderEpoch())
+            : partition.leaderLog(wanted.currentLeaderEpoch());
+    boolean searches = wanted.timestamp() >= 0 || wanted.timestamp() == MAX_TIMESTAMP;
+    CompletableFuture<Void> opening = searches ? view.opening(view.logStartOffset()) : null;
+    if (opening != null) {
+      return opening.thenComposeAsync(open -> find(topic, wanted, request, version), blocking);
+    }
+    boolean readCommitted = request.isolationLevel() == READ_COMMITTED;
+    long end = readCommitted ? view.lastStableOffset() : view.highWatermark();
+    return (wanted.timestamp() >= 0
+            ? view.offsetForTimestamp(wanted.timestamp(), request.timeoutMs(), blocking)
+                .thenApply(found -> found.filter(record -> record.offset() < end))
+            : CompletableFuture.completedFuture(
+                named(view, wanted.timestamp(), end, partition.config().isTiered())))
+        .thenApply(
+            found -> {
+              if (mayBeBehind(partition, view, wanted.timestamp(), found)) {
+                throw new WireException(
+                    version < FIRST_VERSION_WITH_UNAVAILABLE_OFFSET
+                        ? ErrorCode.LEADER_NOT_AVAILABLE
+                        : ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the new leader's high watermark has not caught up yet");
+              }
+              return found;
+            });
+  }
+
+  /**
+   * Whether a new leader would give an end that lies before what consumers have read from the one
+   * before it (KIP-207).
+   */
+  private static boolean mayBeBehind(
+      PartitionView partition, LogView view, long timestamp, Optional<TimestampAndOffset> found) {
+    boolean asksForEnd = timestamp == LATEST || (timestamp >= 0 && found.isEmpty());
+    return asksForEnd && view.highWatermark() < partition.epochStart();
+  }
+
+  private static boolean isKnown(long timestamp, short version) {
+    if (timestamp >= EARLIEST) {
+      return true;
+    }
+    if (timestamp == MAX_TIMESTAMP) {
+      return version >= 7;
+    }
+    if (timestamp == EARLIEST_LOCAL) {
+      return version >= 8;
+    }
+    if (timestamp == LATEST_TIERED) {
+      return version >= 9;
+    }
+    return timestamp == EARLIEST_PENDING_UPLOAD && version >= 11;
+  }
+
+  private static Optional<TimestampAndOffset> named(
+      LogView view, long name, long end, boolean tiered) {
+    if (name == LATEST) {
+      return Optional.of(new TimestampAndOffset(UNKNOWN, end, view.latestEpoch()));
+    }
+    if (name == EARLIEST) {
+      return Optional.of(named(view, view.logStartOffset()));
+    }
+    if (name == EARLIEST_LOCAL) {
+      return Optional.of(named(view, view.localLogStartOffset()));
+    }
+    if (name == MAX_TIMESTAMP) {
+      return view.maxTimestampOffset().filter(record -> record.offset() < end);
+    }
+    return tiered ? copied(view, name) : Optional.empty();
+  }
+
+  private static TimestampAndOffset named(LogView view, long offset) {
+    return new TimestampAndOffset(UNKNOWN, offset, view.epochAt(offset));
+  }
+
+  /** Empty for the last copied record if none was copied, and for the next one in an empty log. */
+  private static Optional<TimestampAndOffset> copied(LogView view, long timestamp) {
+    long copiedUpTo = view.remote().endOffset();
+    if (timestamp == EARLIEST_PENDING_UPLOAD) {
+      return view.logStartOffset() == view.logEndOffset()
+          ? Optional.empty()
+          : Optional.of(named(view, Math.max(view.logStartOffset(), copiedUpTo)));
+    }
+    if (copiedUpTo > view.logStartOffset()) {
+      return Optional.of(named(view, copiedUpTo - 1));
+    }
+    long deletedUpTo = Math.min(view.remote().highestEndOffset(), view.logStartOffset());
+    return deletedUpTo > 0
+        ? Optional.of(new TimestampAndOffset(UNKNOWN, deletedUpTo - 1, NO_EPOCH))
+        : Optional.empty();
+  }
+
+  private static void fill(
+      ListOffsetsPartitionResponse result, Optional<TimestampAndOffset> found, short version) {
+    TimestampAndOffset record =
+        found.orElse(new TimestampAndOffset(UNKNOWN, UNKNOWN, UNKNOWN_EPOCH));
+    result.setTimestamp(record.timestampMs()).setOffset(record.offset());
+    if (version >= FIRST_VERSION_WITH_LEADER_EPOCH) {
+      result.setLeaderEpoch(record.leaderEpoch());
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.ritsem.broker.server.handler.record;
+
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.LeaderConfirmation;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.TransactionVerification;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ProduceRequestData;
+
+/**
+ * Appends records. Versions 3 to 13: from 8 on errors name single records (KIP-467), from 10 on
+ * they name the leader (KIP-951), from 11 on transactions may get an abortable error, from 12 on
+ * the broker adds partitions to transactions (KIP-890), from 13 on topics have ids (KIP-516).
+ *
+ * <p>Batches are checked on the connection's event loop and passed to the partitions; the response
+ * is sent when the last of them is done. Only batches whose schemas have to be looked up or read
+ * wait before that, and those behind them. With acks=0 there is none, and an error closes the
+ * connection, because the client would not notice it otherwise.
+ */
+public final class ProduceHandler implements RequestHandler<ProduceRequestData> {
+  private final PartitionLookup partitions;
+  private final TransactionVerification verification;
+  private final TopicSchemas schemas;
+  private final LeaderConfirmation confirmation;
+  private final Supplier<Settings> settings;
+  private final Clock clock;
+  private final ProduceOrder order = new ProduceOrder();
+
+  /**
+   * @param brokers confirm the leadership before a sequence conflict is reported
+   * @param schemas for topics that demand them of their records
+   */
+  public ProduceHandler(
+      PartitionLookup partitions,
+      BrokerClient brokers,
+      TransactionVerifier verifier,
+      TopicSchemas schemas,
+      Supplier<Settings> settings,
+      Clock clock) {
+    this.partitions = partitions;
+    this.verification = new TransactionVerification(verifier);
+    this.schemas = schemas;
+    this.confirmation = new LeaderConfirmation(partitions, brokers);
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  @Override
+  public void handle(ProduceRequestData request, RequestContext context, Reply reply) {
+    ProduceOperation operation =
+        new ProduceOperation(
+            request, context, reply, partitions, confirmation, verification, schemas, settings);
+    order.run(new ProduceOrder.Task(context, reply, () -> operation.run(clock.nowMs())));
+  }
+}

@@ -1,0 +1,520 @@
+package dev.ritsem.broker.server.handler.record;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.broker.replication.role.VerificationGuard;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.delivery.DelayedDelivery;
+import dev.ritsem.broker.server.delivery.DeliveryRules;
+import dev.ritsem.broker.server.handler.LeaderConfirmation;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.TopicPermissions;
+import dev.ritsem.broker.server.handler.TransactionVerification;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.protocol.WireIds;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.BatchRejected.Fault;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.DecompressedBytes;
+import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.SchemaScan;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One produce request. Partitions are handled on the connection's event loop; each fills its own
+ * part of the response, on any thread, and the last one sends it.
+ */
+final class ProduceOperation {
+  private static final Logger log = LoggerFactory.getLogger(ProduceOperation.class);
+
+  private static final short ACKS_NONE = 0;
+  private static final short ACKS_LEADER = 1;
+  private static final short FIRST_VERSION_WITH_LEADER = 10;
+  private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
+  private static final long NO_OFFSET = -1;
+
+  private static final Set<ErrorCode> ELSEWHERE =
+      EnumSet.of(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          ErrorCode.UNKNOWN_TOPIC_ID);
+
+  /** The client by which Kafka's own tools write into internal topics. */
+  private static final String ADMIN_CLIENT_ID = "__admin_client";
+
+  private final ProduceRequestData request;
+  private final RequestContext context;
+  private final Reply reply;
+  private final PartitionLookup partitions;
+  private final TransactionVerification verification;
+  private final TopicSchemas schemas;
+  private final LeaderConfirmation confirmation;
+  private final Supplier<Settings> settings;
+  private final TopicPermissions permissions;
+  private final ProduceResponseData response = new ProduceResponseData();
+
+  /** A small compressed request can contain millions of rejected records. */
+  private final AtomicInteger recordErrorsLeft = new AtomicInteger(KeySequences.BATCH_RECORDS_MAX);
+
+  /** The parts that were not passed on yet. Used on the event loop. */
+  private List<Part> parts = new ArrayList<>();
+
+  /** Parts without a result. */
+  private final AtomicInteger unfinished;
+
+  ProduceOperation(
+      ProduceRequestData request,
+      RequestContext context,
+      Reply reply,
+      PartitionLookup partitions,
+      LeaderConfirmation confirmation,
+      TransactionVerification verification,
+      TopicSchemas schemas,
+      Supplier<Settings> settings) {
+    this.request = request;
+    this.context = context;
+    this.reply = reply;
+    this.partitions = partitions;
+    this.verification = verification;
+    this.schemas = schemas;
+    this.confirmation = confirmation;
+    this.settings = settings;
+    this.permissions = new TopicPermissions(context.access(), AclOperation.WRITE);
+    for (TopicProduceData topic : request.topicData()) {
+      List<PartitionProduceResponse> results = new ArrayList<>(topic.partitionData().size());
+      response
+          .responses()
+          .add(
+              new TopicProduceResponse()
+                  .setName(topic.name())
+                  .setTopicId(topic.topicId())
+                  .setPartitionResponses(results));
+      for (PartitionProduceData partition : topic.partitionData()) {
+        Part part = new Part(topic, partition);
+        results.add(part.response);
+        parts.add(part);
+      }
+    }
+    this.unfinished = new AtomicInteger(parts.size());
+  }
+
+  /**
+   * Passes the batches on to their partitions.
+   *
+   * @return what some batches wait for, and then this has to be called again; null if none waits
+   */
+  @Nullable CompletionStage<?> run(long nowMs) {
+    if (parts.isEmpty()) {
+      finish();
+      return null;
+    }
+    boolean mayUseId = mayUseTransactionalId();
+    Round round =
+        new Round(
+            nowMs,
+            new TransactionalProduce(verification, request.transactionalId(), context.version()),
+            new DecompressedBytes(),
+            new ArrayList<>(0));
+    List<Part> waiting = new ArrayList<>(0);
+    for (Part part : parts) {
+      if (!mayUseId) {
+        part.reject(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null, List.of());
+      } else if (!produce(part, round)) {
+        waiting.add(part);
+      }
+    }
+    parts = waiting;
+    round.transaction.run();
+    return waiting.isEmpty()
+        ? null
+        : CompletableFuture.allOf(round.ends.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /**
+   * One pass over the parts.
+   *
+   * @param ends what parts wait for
+   */
+  private record Round(
+      long nowMs,
+      TransactionalProduce transaction,
+      DecompressedBytes decompressed,
+      List<CompletableFuture<?>> ends) {}
+
+  private boolean mayUseTransactionalId() {
+    String id = request.transactionalId();
+    return id == null
+        || !hasTransactionalRecords()
+        || context.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
+  }
+
+  private boolean hasTransactionalRecords() {
+    for (TopicProduceData topic : request.topicData()) {
+      for (PartitionProduceData partition : topic.partitionData()) {
+        ByteBuffer records = WireRecords.bytesOf(partition.records());
+        if (records.remaining() >= RecordBatch.HEADER_BYTES
+            && RecordBatch.at(records, records.position()).isTransactional()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Passes a batch on, or rejects it; false if it waits for its schemas. */
+  // Not left to the dispatcher, for example if an authorizer's plugin fails: it replies at once,
+  // and then the frame is used again while other partitions still append records from it.
+  @SuppressWarnings("IllegalCatch")
+  private boolean produce(Part part, Round round) {
+    try {
+      Partition partition = find(part.topic, part.response.index());
+      part.metrics = partition.metrics();
+      ByteBuffer records = WireRecords.bytesOf(part.data.records());
+      part.bytes = records.remaining();
+      BatchValidator.checkForm(records, context.version());
+      RecordBatch batch = RecordBatch.at(records, records.position());
+      if (batch.isTransactional() && batch.hasProducerId()) {
+        Supplier<ValidatedBatches> validated = later(partition, records, part, round);
+        round.transaction.add(
+            partition, batch, new InTransaction(partition, batch, validated, part));
+      } else {
+        append(partition, validate(partition, records, part, round), null, part);
+      }
+    } catch (SchemaCheck.Waiting e) {
+      round.ends.add(e.end().toCompletableFuture());
+      return false;
+    } catch (BatchRejected e) {
+      part.reject(e);
+    } catch (WireException e) {
+      part.reject(e.error(), null, List.of());
+    } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
+      log.error(
+          "Failed to produce to partition {} of {}", part.response.index(), part.topic.name(), e);
+      part.reject(ErrorCode.UNKNOWN_SERVER_ERROR, null, List.of());
+    }
+    return true;
+  }
+
+  private ValidatedBatches validate(
+      Partition partition, ByteBuffer records, Part part, Round round) {
+    checkAcks();
+    RecordBatch batch = RecordBatch.at(records, records.position());
+    partition.checkAppendable(batch);
+    if (batch.isCompressed() && round.decompressed.areTooMany()) {
+      // A retriable error: the next request has fewer batches.
+      partition.refused(batch, ErrorCode.REQUEST_TIMED_OUT);
+      throw new WireException(ErrorCode.REQUEST_TIMED_OUT);
+    }
+    LogConfig config = partition.view().config();
+    BatchRules rules = rulesOf(partition.id().topic(), config.batchRules());
+    SchemaCheck check = part.schemaCheck(partition, config);
+    if (check == null) {
+      return validate(records, rules, round, null);
+    }
+    try {
+      return check.validate(scan -> validate(records, rules, round, scan));
+    } catch (BatchRejected e) {
+      partition.refused(batch, e.error());
+      throw e;
+    }
+  }
+
+  private BatchRules rulesOf(String topic, BatchRules own) {
+    return DelayedDelivery.targetOf(topic)
+        .map(partitions::topic)
+        .filter(DelayedDelivery::isOn)
+        .map(target -> DeliveryRules.atProduce(own, LogConfig.of(target.configs(), settings.get())))
+        .orElse(own);
+  }
+
+  private static ValidatedBatches validate(
+      ByteBuffer records, BatchRules rules, Round round, @Nullable SchemaScan schemas) {
+    return BatchValidator.validate(
+        records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+  }
+
+  /** The result of {@link #validate}, which counts only after the transaction is verified. */
+  private Supplier<ValidatedBatches> later(
+      Partition partition, ByteBuffer records, Part part, Round round) {
+    try {
+      ValidatedBatches batches = validate(partition, records, part, round);
+      return () -> batches;
+    } catch (BatchRejected | WireException refusal) {
+      return () -> {
+        throw refusal;
+      };
+    }
+  }
+
+  private void append(
+      Partition partition, ValidatedBatches batches, @Nullable VerificationGuard guard, Part part) {
+    partition.append(
+        new AppendRequest(
+            batches,
+            request.acks(),
+            Math.max(0, request.timeoutMs()),
+            AppendRequest.ANY_EPOCH,
+            guard,
+            /* markerVersion= */ (short) 0),
+        part);
+  }
+
+  /** A batch that waits for the transaction's coordinator, perhaps. */
+  private final class InTransaction implements TransactionalProduce.Verdict {
+    private final Partition partition;
+    private final RecordBatch batch;
+    private final Supplier<ValidatedBatches> validated;
+    private final Part part;
+
+    InTransaction(
+        Partition partition, RecordBatch batch, Supplier<ValidatedBatches> validated, Part part) {
+      this.partition = partition;
+      this.batch = batch;
+      this.validated = validated;
+      this.part = part;
+    }
+
+    @Override
+    public void append(@Nullable VerificationGuard guard) {
+      try {
+        ProduceOperation.this.append(partition, validated.get(), guard, part);
+      } catch (BatchRejected e) {
+        part.reject(e);
+      } catch (WireException e) {
+        part.reject(e.error(), null, List.of());
+      }
+    }
+
+    @Override
+    public void refuse(ErrorCode error, String message) {
+      partition.refused(batch, error);
+      part.reject(error, error == ErrorCode.INVALID_TXN_STATE ? message : null, List.of());
+    }
+  }
+
+  private Partition find(TopicProduceData topic, int index) {
+    if (context.version() >= FIRST_VERSION_WITH_TOPIC_IDS) {
+      TopicId id = WireIds.topicId(topic.topicId());
+      permissions.require(id, partitions);
+      Partition found = partitions.byId(id, index);
+      refuseProtected(found.id().topic());
+      return found;
+    }
+    permissions.require(topic.name());
+    Partition found = partitions.byName(topic.name(), index);
+    refuseProtected(topic.name());
+    return found;
+  }
+
+  private void refuseProtected(String topic) {
+    if (SystemTopics.isInternal(topic) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
+      throw new WireException(
+          ErrorCode.INVALID_TOPIC_EXCEPTION, "Cannot append to internal topic " + topic);
+    }
+    if (!context.access().isTrustedWith(topic)
+        || !DelayedDelivery.mayFeed(context.access(), topic, partitions::topic)) {
+      throw RequestAccess.refusal(AclOperation.WRITE, ResourceType.TOPIC);
+    }
+  }
+
+  private void checkAcks() {
+    short acks = request.acks();
+    if (acks != AppendRequest.ACKS_ALL && acks != ACKS_NONE && acks != ACKS_LEADER) {
+      throw new WireException(
+          ErrorCode.INVALID_REQUIRED_ACKS,
+          "Produce request specified an invalid value for required acks.");
+    }
+  }
+
+  /** As many record errors as the response has room for, but always the first. */
+  private List<RecordError> errorsToName(BatchRejected rejection) {
+    List<RecordError> errors = rejection.recordErrors();
+    int room = recordErrorsLeft.getAndUpdate(left -> Math.max(1, left - errors.size()));
+    return errors.stream().limit(room).toList();
+  }
+
+  private void finishOne() {
+    if (unfinished.decrementAndGet() == 0) {
+      finish();
+    }
+  }
+
+  private void finish() {
+    if (request.acks() == ACKS_NONE) {
+      endWithoutAnswer();
+    } else {
+      if (context.version() >= FIRST_VERSION_WITH_LEADER) {
+        new CurrentLeaders(partitions, context.connection()).addTo(response);
+      }
+      reply.send(response);
+    }
+  }
+
+  private void endWithoutAnswer() {
+    for (TopicProduceResponse topic : response.responses()) {
+      for (PartitionProduceResponse partition : topic.partitionResponses()) {
+        if (partition.errorCode() != ErrorCode.NONE.code()) {
+          reply.closeConnection(
+              "produce with acks=0 failed for %s-%d: %s"
+                  .formatted(topic.name(), partition.index(), ErrorCode.of(partition.errorCode())));
+          return;
+        }
+      }
+    }
+    reply.sendNothing();
+  }
+
+  /** One partition of the request: takes its result into its own part of the response. */
+  private final class Part implements Consumer<AppendResult> {
+    private final TopicProduceData topic;
+    private final PartitionProduceData data;
+    private final PartitionProduceResponse response;
+
+    /** Null if the topic demands no schemas. */
+    private @Nullable SchemaCheck schemaCheck;
+
+    /** Null until the partition was found on this broker. */
+    private @Nullable BrokerTopicMetrics metrics;
+
+    private int bytes;
+
+    Part(TopicProduceData topic, PartitionProduceData data) {
+      this.topic = topic;
+      this.data = data;
+      this.response =
+          new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(NO_OFFSET);
+    }
+
+    @Nullable SchemaCheck schemaCheck(Partition partition, LogConfig config) {
+      if (schemaCheck == null) {
+        schemaCheck =
+            SchemaCheck.of(
+                partition.id().topic(), config.schemaValidation(), partitions, schemas, context);
+      }
+      return schemaCheck;
+    }
+
+    void reject(BatchRejected refusal) {
+      if (metrics != null) {
+        metrics.count(Event.PRODUCE_REQUESTS);
+        if (refusal.error() == ErrorCode.MESSAGE_TOO_LARGE) {
+          metrics.count(Event.BYTES_REJECTED, bytes);
+        }
+        switch (refusal.fault()) {
+          case CHECKSUM -> metrics.count(Event.RECORDS_WITH_WRONG_CHECKSUM);
+          case OFFSETS_OR_SEQUENCE -> metrics.count(Event.RECORDS_OUT_OF_ORDER);
+          case MISSING_KEYS ->
+              metrics.count(Event.RECORDS_WITHOUT_KEY, refusal.recordErrors().size());
+          case SCHEMAS ->
+              metrics.count(Event.RECORDS_WITH_WRONG_SCHEMA, refusal.recordErrors().size());
+          case OTHER -> {}
+        }
+      }
+      reject(
+          refusal.error(),
+          refusal.recordErrors().isEmpty() && refusal.fault() != Fault.SCHEMAS
+              ? null
+              : refusal.getMessage(),
+          errorsToName(refusal));
+    }
+
+    /**
+     * @param message null but for errors of single records and of the transaction's state, as in
+     *     Kafka
+     */
+    void reject(ErrorCode error, @Nullable String message, List<RecordError> records) {
+      countFailure(error);
+      response.setErrorCode(error.code()).setErrorMessage(message);
+      for (RecordError record : records) {
+        response
+            .recordErrors()
+            .add(
+                new BatchIndexAndErrorMessage()
+                    .setBatchIndex(record.batchIndex())
+                    .setBatchIndexErrorMessage(record.message()));
+      }
+      finishOne();
+    }
+
+    /** Errors after which the client only looks for another leader are no failures in Kafka. */
+    private void countFailure(ErrorCode error) {
+      if (metrics != null && error != ErrorCode.NONE && !ELSEWHERE.contains(error)) {
+        metrics.count(Event.FAILED_PRODUCE_REQUESTS);
+      }
+    }
+
+    /** A deposed leader would report conflicts with outdated sequence numbers. */
+    private void rejectIfConfirmed(BatchRejected rejection, @Nullable LeaderClaim claim) {
+      // The omitted errors must not stay on the heap during the confirmation.
+      List<RecordError> named = errorsToName(rejection);
+      ErrorCode error = rejection.error();
+      String message = rejection.getMessage();
+      CompletableFuture<Void> confirmed =
+          claim == null ? CompletableFuture.completedFuture(null) : confirmation.confirm(claim);
+      var unused =
+          confirmed.whenComplete(
+              (nothing, failure) -> {
+                if (failure == null) {
+                  reject(error, message, named);
+                } else {
+                  reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, List.of());
+                }
+              });
+    }
+
+    @Override
+    public void accept(AppendResult result) {
+      if (result.rejection() != null) {
+        rejectIfConfirmed(result.rejection(), result.claim());
+        return;
+      }
+      countFailure(result.error());
+      response
+          .setErrorCode(result.error().code())
+          .setBaseOffset(result.baseOffset())
+          .setLogAppendTimeMs(result.logAppendTimeMs())
+          .setLogStartOffset(result.logStartOffset());
+      finishOne();
+    }
+  }
+}

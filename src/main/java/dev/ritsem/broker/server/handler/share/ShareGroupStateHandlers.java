@@ -1,0 +1,314 @@
+package dev.ritsem.broker.server.handler.share;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.Coordinators;
+import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.share.DeliveryState;
+import dev.ritsem.broker.coordinator.share.ShareCoordinatorMetrics;
+import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.coordinator.share.ShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateMachine;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.DeleteShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.DescribeShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.InitializeShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.ReadShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
+import dev.ritsem.broker.coordinator.share.StateBatch;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.Refusal;
+import dev.ritsem.broker.server.handler.ResponseParts;
+import dev.ritsem.wire.protocol.WireIds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.DeleteStateResult;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.InitializeStateResult;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData.ReadStateResult;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The handlers of the five APIs for the stored state of share partitions, which only brokers use
+ * (KIP-932). Each asks the coordinators of all partitions in the request, and responds when all
+ * have answered.
+ */
+public final class ShareGroupStateHandlers {
+  private static final Refusal NEGATIVE_PARTITION =
+      new Refusal(ErrorCode.INVALID_REQUEST, "The partition index is negative.");
+
+  private final Coordinators<ShareStateRequest, ShareStateMachine> states;
+
+  public ShareGroupStateHandlers(Coordinators<ShareStateRequest, ShareStateMachine> states) {
+    this.states = states;
+  }
+
+  /** Creates or resets the state, for group coordinators. Version 0. */
+  public RequestHandler<InitializeShareGroupStateRequestData> initialize() {
+    return (request, context, reply) -> {
+      Calls calls = new Calls(request.groupId(), context);
+      var response = new InitializeShareGroupStateResponseData();
+      for (var topic : request.topics()) {
+        if (request.groupId().isEmpty() || topic.partitions().isEmpty()) {
+          continue; // as in Kafka
+        }
+        var results = new InitializeStateResult().setTopicId(topic.topicId());
+        response.results().add(results);
+        for (var partition : topic.partitions()) {
+          var result = new InitializeShareGroupStateResponseData.PartitionResult();
+          results.partitions().add(result.setPartition(partition.partition()));
+          calls.add(
+              topic.topicId(),
+              partition.partition(),
+              (key, to) ->
+                  new InitializeShareState(
+                      key, partition.stateEpoch(), partition.startOffset(), to),
+              error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
+        }
+      }
+      calls.send(response, reply);
+    };
+  }
+
+  /** Reads the state, for new leaders of the partitions. Version 0. */
+  public RequestHandler<ReadShareGroupStateRequestData> read() {
+    return (request, context, reply) -> {
+      Calls calls = new Calls(request.groupId(), context);
+      var response = new ReadShareGroupStateResponseData();
+      for (var topic : calls.complete(request.topics(), topic -> topic.partitions())) {
+        var results = new ReadStateResult().setTopicId(topic.topicId());
+        response.results().add(results);
+        for (var partition : topic.partitions()) {
+          var result = new ReadShareGroupStateResponseData.PartitionResult();
+          results.partitions().add(result.setPartition(partition.partition()));
+          calls.add(
+              topic.topicId(),
+              partition.partition(),
+              (key, to) -> new ReadShareState(key, partition.leaderEpoch(), to),
+              (ShareState state) ->
+                  result
+                      .setStateEpoch(state.stateEpoch())
+                      .setStartOffset(state.startOffset())
+                      .setStateBatches(
+                          state.batches().stream().map(ShareGroupStateHandlers::batch).toList()),
+              error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
+        }
+      }
+      calls.send(response, reply);
+    };
+  }
+
+  /**
+   * Stores changes, for the leaders of the partitions. Versions 0 and 1; from 1 on with the number
+   * of finished records.
+   */
+  public RequestHandler<WriteShareGroupStateRequestData> write(ShareCoordinatorMetrics metrics) {
+    return (request, context, reply) -> {
+      Calls calls = new Calls(request.groupId(), context);
+      long startNanos = metrics.now();
+      var response = new WriteShareGroupStateResponseData();
+      for (var topic : calls.complete(request.topics(), topic -> topic.partitions())) {
+        var results = new WriteStateResult().setTopicId(topic.topicId());
+        response.results().add(results);
+        for (var partition : topic.partitions()) {
+          var result = new WriteShareGroupStateResponseData.PartitionResult();
+          results.partitions().add(result.setPartition(partition.partition()));
+          List<StateBatch> batches =
+              partition.stateBatches().stream().map(ShareGroupStateHandlers::batch).toList();
+          calls.add(
+              topic.topicId(),
+              partition.partition(),
+              (key, to) ->
+                  new WriteShareState(
+                      key,
+                      partition.stateEpoch(),
+                      partition.leaderEpoch(),
+                      partition.startOffset(),
+                      partition.deliveryCompleteCount(),
+                      batches,
+                      to),
+              (ErrorCode error) -> {
+                metrics.written(startNanos);
+                result.setErrorCode(error.code());
+              },
+              error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
+        }
+      }
+      calls.send(response, reply);
+    };
+  }
+
+  /** Deletes the state, for group coordinators. Version 0. */
+  public RequestHandler<DeleteShareGroupStateRequestData> delete() {
+    return (request, context, reply) -> {
+      Calls calls = new Calls(request.groupId(), context);
+      var response = new DeleteShareGroupStateResponseData();
+      for (var topic : calls.complete(request.topics(), topic -> topic.partitions())) {
+        var results = new DeleteStateResult().setTopicId(topic.topicId());
+        response.results().add(results);
+        for (var partition : topic.partitions()) {
+          var result = new DeleteShareGroupStateResponseData.PartitionResult();
+          results.partitions().add(result.setPartition(partition.partition()));
+          calls.add(
+              topic.topicId(),
+              partition.partition(),
+              DeleteShareState::new,
+              error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
+        }
+      }
+      calls.send(response, reply);
+    };
+  }
+
+  /**
+   * Reads the start offsets, for administrators. Versions 0 and 1; from 1 on with the number of
+   * finished records.
+   */
+  public RequestHandler<ReadShareGroupStateSummaryRequestData> summarize(
+      PartitionLookup partitions) {
+    return (request, context, reply) -> {
+      Calls calls = new Calls(request.groupId(), context);
+      var response = new ReadShareGroupStateSummaryResponseData();
+      for (var topic : calls.complete(request.topics(), topic -> topic.partitions())) {
+        var results = new ReadStateSummaryResult().setTopicId(topic.topicId());
+        response.results().add(results);
+        for (var partition : topic.partitions()) {
+          var result = new ReadShareGroupStateSummaryResponseData.PartitionResult();
+          results.partitions().add(result.setPartition(partition.partition()));
+          TopicId topicId = WireIds.topicId(topic.topicId());
+          if (partitions.registration(topicId, null, partition.partition()) == null) {
+            result.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+            continue;
+          }
+          calls.add(
+              topic.topicId(),
+              partition.partition(),
+              DescribeShareState::new,
+              (ShareState state) ->
+                  result
+                      .setStateEpoch(state.stateEpoch())
+                      .setLeaderEpoch(state.leaderEpoch())
+                      .setStartOffset(state.startOffset())
+                      .setDeliveryCompleteCount(state.deliveryCompleteCount()),
+              error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
+        }
+      }
+      calls.send(response, reply);
+    };
+  }
+
+  private static ReadShareGroupStateResponseData.StateBatch batch(StateBatch batch) {
+    return new ReadShareGroupStateResponseData.StateBatch()
+        .setFirstOffset(batch.firstOffset())
+        .setLastOffset(batch.lastOffset())
+        .setDeliveryState(batch.state().number())
+        .setDeliveryCount(batch.deliveryCount());
+  }
+
+  private static StateBatch batch(WriteShareGroupStateRequestData.StateBatch batch) {
+    if (batch.deliveryState() < 0 || batch.deliveryState() > DeliveryState.ARCHIVED.number()) {
+      throw new WireException(ErrorCode.INVALID_REQUEST, "Unknown delivery state.");
+    }
+    return new StateBatch(
+        batch.firstOffset(),
+        batch.lastOffset(),
+        DeliveryState.of(batch.deliveryState()),
+        batch.deliveryCount());
+  }
+
+  /** The partitions of one request, which the coordinators are asked for together. */
+  private final class Calls {
+    private final String groupId;
+    private final List<ObjIntConsumer<ResponseParts<ErrorCode>>> calls = new ArrayList<>();
+
+    Calls(String groupId, RequestContext context) {
+      context.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
+      this.groupId = groupId;
+    }
+
+    /**
+     * The topics of the request. None, as in Kafka, if it lacks a group id or the partitions of a
+     * topic.
+     */
+    <T> List<T> complete(List<T> topics, Function<T, List<?>> partitions) {
+      return groupId.isEmpty() || topics.stream().map(partitions).anyMatch(List::isEmpty)
+          ? List.of()
+          : topics;
+    }
+
+    /** Adds a partition whose coordinator responds with an error code only. */
+    void add(
+        Uuid topicId,
+        int partition,
+        BiFunction<SharePartitionKey, ResponseCallback<ErrorCode>, ShareStateRequest> request,
+        Consumer<Refusal> refused) {
+      add(
+          topicId,
+          partition,
+          request,
+          (ErrorCode error) -> refused.accept(new Refusal(error, null)),
+          refused);
+    }
+
+    /**
+     * @param answered receives the coordinator's answer
+     * @param refused receives the error if there is none
+     */
+    <R> void add(
+        Uuid topicId,
+        int partition,
+        BiFunction<SharePartitionKey, ResponseCallback<R>, ShareStateRequest> request,
+        Consumer<R> answered,
+        Consumer<Refusal> refused) {
+      if (partition < 0) {
+        refused.accept(NEGATIVE_PARTITION);
+        return;
+      }
+      SharePartitionKey key = new SharePartitionKey(groupId, WireIds.topicId(topicId), partition);
+      calls.add(
+          (parts, place) ->
+              states.tell(
+                  request.apply(
+                      key,
+                      parts.at(
+                          place,
+                          (R answer) -> {
+                            answered.accept(answer);
+                            return ErrorCode.NONE;
+                          },
+                          refusal -> {
+                            refused.accept(refusal);
+                            return refusal.error();
+                          }))));
+    }
+
+    /** Asks the coordinators; the response is complete when all have answered. */
+    void send(ApiMessage response, Reply reply) {
+      ResponseParts<ErrorCode> parts = ResponseParts.of(calls.size(), all -> response, reply);
+      for (int place = 0; place < calls.size(); place++) {
+        calls.get(place).accept(parts, place);
+      }
+    }
+  }
+}

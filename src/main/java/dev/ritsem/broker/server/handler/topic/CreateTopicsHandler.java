@@ -1,0 +1,163 @@
+package dev.ritsem.broker.server.handler.topic;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.ReplicaAssignment;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicResult;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.delivery.DelayedDelivery;
+import dev.ritsem.broker.server.handler.ConfigDescriptions;
+import dev.ritsem.broker.server.handler.Refusal;
+import dev.ritsem.broker.server.handler.ResponseSender;
+import dev.ritsem.wire.protocol.WireIds;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates topics. Versions 2 to 7: from 4 on counts may be left to the cluster (KIP-464), from 5 on
+ * the response has the configs of the created topic (KIP-525), from 7 on its id (KIP-516).
+ */
+public final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestData> {
+  private static final int FIRST_VERSION_WITH_STRICT_QUOTA = 6;
+
+  private final Controller controller;
+  private final ConfigDescriptions descriptions;
+
+  public CreateTopicsHandler(Controller controller, ConfigDescriptions descriptions) {
+    this.controller = controller;
+    this.descriptions = descriptions;
+  }
+
+  @Override
+  public void handle(CreateTopicsRequestData request, RequestContext context, Reply reply) {
+    RequestAccess access = context.access();
+    boolean mayCreateAll = access.allowsQuietlyOnCluster(AclOperation.CREATE);
+    List<NewTopic> topics = new ArrayList<>();
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
+    for (CreatableTopic topic : request.topics()) {
+      try {
+        if (!mayCreateAll) {
+          access.require(AclOperation.CREATE, ResourceType.TOPIC, topic.name());
+        }
+        topic
+            .configs()
+            .forEach(
+                one -> DelayedDelivery.checkConfig(access, topic.name(), one.name(), one.value()));
+        topics.add(newTopic(topic));
+      } catch (WireException e) {
+        refused(response, List.of(newTopic(topic)), Refusal.of(e));
+      }
+    }
+    if (topics.isEmpty() && !response.topics().isEmpty()) {
+      reply.send(response);
+      return;
+    }
+    ResponseSender.sendWhenDone(
+        ControllerTimeout.within(
+            request.timeoutMs(),
+            timeout ->
+                controller
+                    .onBehalfOf(context.access().client())
+                    .ask(
+                        new CreateTopics(
+                            topics,
+                            request.validateOnly(),
+                            context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA)),
+                        timeout)),
+        results -> answer(response, results, access),
+        refusal -> refused(response, topics, refusal),
+        reply);
+  }
+
+  private static NewTopic newTopic(CreatableTopic topic) {
+    Map<String, @Nullable String> configs = new LinkedHashMap<>();
+    for (CreatableTopicConfig config : topic.configs()) {
+      configs.put(config.name(), config.value());
+    }
+    return new NewTopic(
+        topic.name(),
+        topic.numPartitions(),
+        topic.replicationFactor(),
+        topic.assignments().stream()
+            .map(
+                assignment ->
+                    new ReplicaAssignment(assignment.partitionIndex(), assignment.brokerIds()))
+            .toList(),
+        configs);
+  }
+
+  private CreateTopicsResponseData answer(
+      CreateTopicsResponseData response, List<TopicResult> results, RequestAccess access) {
+    response.setThrottleTimeMs(TopicResult.throttleMs(results));
+    // Most topics of a request have the same overrides.
+    Map<Map<String, String>, List<CreatableTopicConfigs>> configs = new HashMap<>();
+    for (TopicResult result : results) {
+      CreatableTopicResult topic =
+          new CreatableTopicResult()
+              .setName(result.name())
+              .setTopicId(WireIds.uuid(result.id()))
+              .setErrorCode(result.error().code())
+              .setErrorMessage(result.message());
+      if (result.succeeded() && !maySeeConfigs(result, access)) {
+        topic.setTopicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+      } else if (result.succeeded()) {
+        topic
+            .setNumPartitions(result.partitions())
+            .setReplicationFactor((short) result.replicationFactor())
+            .setConfigs(configs.computeIfAbsent(result.configs(), this::configs));
+      }
+      response.topics().add(topic);
+    }
+    return response;
+  }
+
+  private static boolean maySeeConfigs(TopicResult result, RequestAccess access) {
+    return access.allowsQuietly(
+        AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, String.valueOf(result.name()));
+  }
+
+  private List<CreatableTopicConfigs> configs(Map<String, String> overrides) {
+    return descriptions.topic(overrides).stream()
+        .map(
+            config ->
+                new CreatableTopicConfigs()
+                    .setName(config.name())
+                    .setValue(config.value())
+                    .setReadOnly(config.readOnly())
+                    .setConfigSource(config.source().id())
+                    .setIsSensitive(config.sensitive()))
+        .toList();
+  }
+
+  private static CreateTopicsResponseData refused(
+      CreateTopicsResponseData response, List<NewTopic> topics, Refusal refusal) {
+    for (NewTopic topic : topics) {
+      response
+          .topics()
+          .add(
+              new CreatableTopicResult()
+                  .setName(topic.name())
+                  .setErrorCode(refusal.code())
+                  .setErrorMessage(refusal.message()));
+    }
+    return response;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.ritsem.broker.server.handler.topic;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicResult;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.delivery.DelayedDelivery;
+import dev.ritsem.broker.server.handler.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the internal topics of streams groups with the permissions and quotas of the member whose
+ * heartbeat needs them. A failure is remembered for a while, and later heartbeats show it.
+ * Thread-safe; does not block.
+ */
+public final class InternalTopicCreation {
+  private static final Logger log = LoggerFactory.getLogger(InternalTopicCreation.class);
+  private static final Duration CREATION_LIMIT = Duration.ofSeconds(10);
+
+  /** How long a topic is not created again after a failure. */
+  private static final Duration FAILURE_PAUSE = Duration.ofSeconds(10);
+
+  /** Topics with a running or failed creation; more wait for a later heartbeat. */
+  private static final int TOPICS_MAX = 10_000;
+
+  private static final int ANY_VERSION = 0;
+
+  private final Controller controller;
+  private final Clock clock;
+  private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
+
+  /**
+   * A creation that runs or has failed.
+   *
+   * @param failure null while it runs
+   */
+  private record Attempt(long endNanos, @Nullable String failure) {}
+
+  public InternalTopicCreation(Controller controller, Clock clock) {
+    this.controller = controller;
+    this.clock = clock;
+  }
+
+  /** Creates the topics, and returns why some could not be created; null without failures. */
+  public @Nullable String create(List<InternalTopic> topics, RequestContext context) {
+    RequestAccess access = context.access();
+    if (!access.allowsQuietlyOnCluster(AclOperation.CREATE)) {
+      List<String> denied =
+          topics.stream()
+              .map(InternalTopic::name)
+              .filter(name -> !access.allows(AclOperation.CREATE, ResourceType.TOPIC, name))
+              .toList();
+      if (!denied.isEmpty()) {
+        return "Unauthorized to CREATE on topics %s.".formatted(String.join(", ", denied));
+      }
+    }
+    try {
+      for (InternalTopic topic : topics) {
+        topic
+            .configs()
+            .forEach(
+                (name, value) -> DelayedDelivery.checkConfig(access, topic.name(), name, value));
+      }
+    } catch (WireException refused) {
+      return "Creation failed: %s.".formatted(refused.getMessage());
+    }
+    long now = clock.nanoTime();
+    attempts.values().removeIf(attempt -> attempt.endNanos() - now < 0);
+    List<NewTopic> missing = new ArrayList<>();
+    Map<String, String> failures = new LinkedHashMap<>();
+    for (InternalTopic topic : topics) {
+      Attempt running = new Attempt(now + CREATION_LIMIT.toNanos(), null);
+      Attempt before =
+          attempts.size() < TOPICS_MAX ? attempts.putIfAbsent(topic.name(), running) : running;
+      if (before == null) {
+        missing.add(newTopic(topic));
+      } else if (before.failure() != null) {
+        failures.put(topic.name(), before.failure());
+      }
+    }
+    if (!missing.isEmpty()) {
+      controller
+          .ask(
+              new CreateTopics(missing, false, context.mutationClient(ANY_VERSION)), CREATION_LIMIT)
+          .whenComplete((results, failure) -> ended(missing, results, failure));
+    }
+    return failures.isEmpty()
+        ? null
+        : "Creation failed: "
+            + String.join(
+                ", ",
+                failures.entrySet().stream()
+                    .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
+                    .toList())
+            + ".";
+  }
+
+  private static NewTopic newTopic(InternalTopic topic) {
+    Map<String, @Nullable String> configs = new LinkedHashMap<>(topic.configs());
+    int replicas = topic.replicationFactor();
+    return new NewTopic(
+        topic.name(), topic.partitions(), replicas == 0 ? NewTopic.USE_DEFAULT : replicas, configs);
+  }
+
+  private void ended(
+      List<NewTopic> topics, @Nullable List<TopicResult> results, @Nullable Throwable failure) {
+    if (results == null) {
+      topics.forEach(
+          topic ->
+              failed(
+                  topic.name(),
+                  Refusal.of(failure == null ? new IllegalStateException("no result") : failure)
+                      .toString()));
+      return;
+    }
+    for (TopicResult result : results) {
+      String name = String.valueOf(result.name());
+      if (result.succeeded() || result.error() == ErrorCode.TOPIC_ALREADY_EXISTS) {
+        attempts.remove(name);
+      } else {
+        failed(name, result.error() + ": " + result.message());
+      }
+    }
+  }
+
+  private void failed(String topic, String why) {
+    log.warn("Internal topic {} was not created: {}", topic, why);
+    attempts.put(topic, new Attempt(clock.nanoTime() + FAILURE_PAUSE.toNanos(), why));
+  }
+}

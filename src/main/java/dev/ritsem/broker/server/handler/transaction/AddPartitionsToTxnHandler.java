@@ -1,0 +1,259 @@
+package dev.ritsem.broker.server.handler.transaction;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.transaction.AddPartitions;
+import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.KeyedResults;
+import dev.ritsem.broker.server.handler.ResponseParts;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResultCollection;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResultCollection;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Handles AddPartitionsToTxn: adds partitions to transactions before their first write (KIP-98).
+ * Clients send versions 0 to 3, with one transaction; brokers send 4 and 5, with several, and may
+ * only verify partitions (KIP-890).
+ *
+ * <p>If one partition of a transaction cannot be added, none is; the others fail with
+ * OPERATION_NOT_ATTEMPTED.
+ */
+public final class AddPartitionsToTxnHandler
+    implements RequestHandler<AddPartitionsToTxnRequestData> {
+  private static final short FIRST_VERSION_WITH_PRODUCER_FENCED = 2;
+  private static final short FIRST_VERSION_OF_BROKERS = 4;
+
+  /** Per request; larger transactions need several requests. */
+  private static final int PARTITIONS_MAX = 100_000;
+
+  private final TransactionCoordinator transactions;
+  private final ImagePublisher images;
+
+  public AddPartitionsToTxnHandler(TransactionCoordinator transactions, ImagePublisher images) {
+    this.transactions = transactions;
+    this.images = images;
+  }
+
+  /** A transaction in a request of any version. */
+  private record Requested(
+      String transactionalId,
+      long producerId,
+      short producerEpoch,
+      boolean verifyOnly,
+      Iterable<AddPartitionsToTxnTopic> topics) {
+    static Requested of(AddPartitionsToTxnTransaction transaction) {
+      return new Requested(
+          transaction.transactionalId(),
+          transaction.producerId(),
+          transaction.producerEpoch(),
+          transaction.verifyOnly(),
+          transaction.topics());
+    }
+
+    /** Of its partitions, with repetitions. */
+    long count() {
+      long count = 0;
+      for (AddPartitionsToTxnTopic topic : topics) {
+        count += topic.partitions().size();
+      }
+      return count;
+    }
+
+    Set<TopicPartition> partitions() {
+      Set<TopicPartition> partitions = new HashSet<>();
+      topics.forEach(
+          topic ->
+              topic
+                  .partitions()
+                  .forEach(
+                      partition -> {
+                        if (partition >= 0) {
+                          partitions.add(new TopicPartition(topic.name(), partition));
+                        }
+                      }));
+      return partitions;
+    }
+  }
+
+  @Override
+  public void handle(AddPartitionsToTxnRequestData request, RequestContext context, Reply reply) {
+    short version = context.version();
+    if (version >= FIRST_VERSION_OF_BROKERS) {
+      context.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
+    }
+    List<Requested> all =
+        version < FIRST_VERSION_OF_BROKERS
+            ? List.of(
+                new Requested(
+                    request.v3AndBelowTransactionalId(),
+                    request.v3AndBelowProducerId(),
+                    request.v3AndBelowProducerEpoch(),
+                    /* verifyOnly= */ false,
+                    request.v3AndBelowTopics()))
+            : request.transactions().stream().map(Requested::of).toList();
+    ResponseParts<AddPartitionsToTxnResult> results =
+        ResponseParts.of(all.size(), done -> response(done, version), reply);
+    for (int place = 0; place < all.size(); place++) {
+      add(all.get(place), place, results, context);
+    }
+  }
+
+  private void add(
+      Requested requested,
+      int place,
+      ResponseParts<AddPartitionsToTxnResult> results,
+      RequestContext context) {
+    short version = context.version();
+    if (version < FIRST_VERSION_OF_BROKERS
+        && !context
+            .access()
+            .allows(
+                AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requested.transactionalId())) {
+      // Kafka's own response to a refusal takes long for a partition that is named often.
+      results.put(
+          place, result(requested, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+      return;
+    }
+    Set<String> refused =
+        version < FIRST_VERSION_OF_BROKERS ? refused(requested, context) : Set.of();
+    Set<TopicPartition> partitions = requested.partitions();
+    Set<TopicPartition> missing = missing(requested, images.current());
+    if (requested.count() > PARTITIONS_MAX) {
+      results.put(place, result(requested, partition -> ErrorCode.INVALID_REQUEST));
+    } else if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(requested)) {
+      results.put(
+          place,
+          result(
+              requested,
+              partition -> {
+                if (refused.contains(partition.topic())) {
+                  return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+                }
+                return missing.contains(partition)
+                    ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                    : ErrorCode.OPERATION_NOT_ATTEMPTED;
+              }));
+    } else {
+      boolean hasProducerFenced = version >= FIRST_VERSION_WITH_PRODUCER_FENCED;
+      transactions.tell(
+          new AddPartitions(
+              requested.transactionalId(),
+              requested.producerId(),
+              requested.producerEpoch(),
+              partitions,
+              requested.verifyOnly(),
+              version < FIRST_VERSION_OF_BROKERS
+                  ? TransactionVersions.FIRST
+                  : TransactionVersions.SECOND,
+              results.at(
+                  place,
+                  answer ->
+                      result(
+                          requested,
+                          partition ->
+                              TransactionVersions.clientError(
+                                  answer
+                                      .errors()
+                                      .getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR),
+                                  hasProducerFenced)),
+                  refusal ->
+                      result(
+                          requested,
+                          partition ->
+                              TransactionVersions.clientError(
+                                  refusal.error(), hasProducerFenced)))));
+    }
+  }
+
+  /** The topics that a client may not write to; internal ones belong to coordinators. */
+  private static Set<String> refused(Requested requested, RequestContext context) {
+    Set<String> refused = new HashSet<>();
+    for (AddPartitionsToTxnTopic topic : requested.topics()) {
+      if (SystemTopics.isInternal(topic.name())
+          || !context.access().allows(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
+        refused.add(topic.name());
+      }
+    }
+    return refused;
+  }
+
+  private static boolean namesImpossiblePartition(Requested requested) {
+    for (AddPartitionsToTxnTopic topic : requested.topics()) {
+      if (topic.partitions().stream().anyMatch(partition -> partition < 0)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Set<TopicPartition> missing(Requested requested, ClusterImage image) {
+    Set<TopicPartition> missing = new HashSet<>();
+    for (TopicPartition partition : requested.partitions()) {
+      TopicImage topic = TopicsImage.of(image).find(partition.topic());
+      if (topic == null || topic.partition(partition.partition()) == null) {
+        missing.add(partition);
+      }
+    }
+    return missing;
+  }
+
+  private static AddPartitionsToTxnResult result(
+      Requested requested, Function<TopicPartition, ErrorCode> errors) {
+    AddPartitionsToTxnTopicResultCollection topics = new AddPartitionsToTxnTopicResultCollection();
+    for (AddPartitionsToTxnTopic topic : requested.topics()) {
+      List<AddPartitionsToTxnPartitionResult> partitions = new ArrayList<>();
+      for (int partition : topic.partitions()) {
+        ErrorCode error =
+            partition < 0
+                ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                : errors.apply(new TopicPartition(topic.name(), partition));
+        partitions.add(
+            new AddPartitionsToTxnPartitionResult()
+                .setPartitionIndex(partition)
+                .setPartitionErrorCode(error.code()));
+      }
+      topics.add(
+          new AddPartitionsToTxnTopicResult()
+              .setName(topic.name())
+              .setResultsByPartition(
+                  KeyedResults.of(partitions, AddPartitionsToTxnPartitionResultCollection::new)));
+    }
+    return new AddPartitionsToTxnResult()
+        .setTransactionalId(requested.transactionalId())
+        .setTopicResults(topics);
+  }
+
+  private static AddPartitionsToTxnResponseData response(
+      List<AddPartitionsToTxnResult> results, short version) {
+    if (version < FIRST_VERSION_OF_BROKERS) {
+      return new AddPartitionsToTxnResponseData()
+          .setResultsByTopicV3AndBelow(results.get(0).topicResults());
+    }
+    AddPartitionsToTxnResultCollection all =
+        new AddPartitionsToTxnResultCollection(KeyedResults.capacity(results.size()));
+    all.addAll(results);
+    return new AddPartitionsToTxnResponseData().setResultsByTransaction(all);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.ritsem.broker.server.share;
+
+import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.replication.Partition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the dead letters of one share partition, one request at a time, and repeats it until it
+ * succeeds. Thread-safe; does not block.
+ */
+final class DeadLetterSender {
+  private static final Logger logger = LoggerFactory.getLogger(DeadLetterSender.class);
+  private static final long RETRY_MS_MIN = 1_000;
+  private static final long RETRY_MS_MAX = 30_000;
+
+  private final SharePartitionKey key;
+  private final Partition partition;
+  private final SharePartitions.Parts parts;
+  private final Supplier<List<GivenUpRecord>> next;
+  private final Consumer<List<GivenUpRecord>> written;
+  private final AtomicBoolean isSending = new AtomicBoolean();
+
+  /**
+   * @param next the first dead letters that are not written yet
+   * @param written receives those that are written now
+   */
+  DeadLetterSender(
+      SharePartitionKey key,
+      Partition partition,
+      SharePartitions.Parts parts,
+      Supplier<List<GivenUpRecord>> next,
+      Consumer<List<GivenUpRecord>> written) {
+    this.key = key;
+    this.partition = partition;
+    this.parts = parts;
+    this.next = next;
+    this.written = written;
+  }
+
+  /** There may be dead letters. */
+  void send() {
+    while (!next.get().isEmpty() && isSending.compareAndSet(false, true)) {
+      List<GivenUpRecord> letters = next.get();
+      if (!letters.isEmpty()) {
+        send(letters, RETRY_MS_MIN);
+        return;
+      }
+      isSending.set(false);
+    }
+  }
+
+  private void send(List<GivenUpRecord> letters, long retryMs) {
+    CompletionStage<Integer> done =
+        CompletableFuture.supplyAsync(() -> write(letters), parts.blockingIo())
+            .thenCompose(count -> count);
+    done.whenComplete((count, fault) -> ended(letters, count, fault, retryMs));
+  }
+
+  private CompletionStage<Integer> write(List<GivenUpRecord> letters) {
+    return parts
+        .deadLetters()
+        .write(key, parts.values().deadLetterTarget(key.groupId()), partition, letters);
+  }
+
+  private void ended(
+      List<GivenUpRecord> letters,
+      @Nullable Integer count,
+      @Nullable Throwable fault,
+      long retryMs) {
+    if (count != null) {
+      written.accept(letters.subList(0, count));
+      isSending.set(false);
+      send();
+      return;
+    }
+    logger.warn(
+        "{}: failed to write {} dead letters; retrying in {} ms",
+        key,
+        letters.size(),
+        retryMs,
+        fault);
+    parts
+        .timer()
+        .runIn(
+            retryMs,
+            () -> {
+              // None if another broker leads now, which sends them.
+              List<GivenUpRecord> again = next.get();
+              if (again.isEmpty()) {
+                isSending.set(false);
+              } else {
+                send(again, Math.min(2 * retryMs, RETRY_MS_MAX));
+              }
+            });
+  }
+}

@@ -1,0 +1,133 @@
+package dev.ritsem.broker.server.share;
+
+import dev.ritsem.broker.coordinator.share.DeliveryState;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records in flight of one share partition, as ranges ordered by offset. Offsets without a
+ * range have never been acquired. Invariant: ranges do not overlap, and none lies below the start
+ * offset.
+ */
+final class InFlightRecords {
+  private final NavigableMap<Long, InFlightRange> ranges = new TreeMap<>();
+  private long startOffset;
+
+  /** No offset below it may be acquired; a hint that saves searching from the start. */
+  private long searchFrom;
+
+  InFlightRecords(long startOffset) {
+    this.startOffset = startOffset;
+    this.searchFrom = startOffset;
+  }
+
+  /** All records below are final, and the share coordinator knows it. */
+  long startOffset() {
+    return startOffset;
+  }
+
+  /** The offset after the last record in flight. */
+  long endOffset() {
+    return ranges.isEmpty() ? startOffset : ranges.lastEntry().getValue().last + 1;
+  }
+
+  /** How many offsets lie between start and end; finished ones in between count too. */
+  long span() {
+    return endOffset() - startOffset;
+  }
+
+  Collection<InFlightRange> all() {
+    return ranges.values();
+  }
+
+  void add(InFlightRange range) {
+    ranges.put(range.first, range);
+  }
+
+  /** The range that contains an offset, or null. */
+  @Nullable InFlightRange at(long offset) {
+    Map.Entry<Long, InFlightRange> floor = ranges.floorEntry(offset);
+    return floor == null || floor.getValue().last < offset ? null : floor.getValue();
+  }
+
+  /** The first offset from here on that has a range; {@link Long#MAX_VALUE} if none has. */
+  long nextRangeFrom(long offset) {
+    Long next = ranges.ceilingKey(offset);
+    return next == null ? Long.MAX_VALUE : next;
+  }
+
+  /** Splits ranges so that one begins at the offset, if any contains it. */
+  void splitAt(long offset) {
+    InFlightRange range = at(offset);
+    if (range != null && range.first < offset) {
+      InFlightRange tail = range.tail(offset);
+      range.last = offset - 1;
+      add(tail);
+    }
+  }
+
+  /** The ranges that lie within two offsets, after splitting those at the borders. */
+  Collection<InFlightRange> within(long first, long last) {
+    splitAt(first);
+    splitAt(last + 1);
+    return ranges.subMap(first, true, last, true).values();
+  }
+
+  /** The first offset that may be acquired: never acquired before, or available again. */
+  long firstAvailable() {
+    long next = Math.max(searchFrom, startOffset);
+    for (InFlightRange range = at(next); range != null; range = at(next)) {
+      if (range.isAvailable()) {
+        break;
+      }
+      next = range.last + 1;
+    }
+    searchFrom = next;
+    return next;
+  }
+
+  /** An offset may be acquired again. */
+  void becameAvailable(long offset) {
+    searchFrom = Math.min(searchFrom, offset);
+  }
+
+  /** Where the unbroken run of final records ends that begins at the start offset. */
+  long finalUpTo() {
+    long end = startOffset;
+    for (InFlightRange range = at(end); range != null && range.state.isFinal(); range = at(end)) {
+      end = range.last + 1;
+    }
+    return end;
+  }
+
+  /** Moves the start offset up and removes all records below it. */
+  void moveStart(long offset) {
+    if (offset > startOffset) {
+      splitAt(offset);
+      ranges.headMap(offset, false).clear();
+      startOffset = offset;
+    }
+  }
+
+  /** Joins neighbours whose final state is stored, because it does not change any more. */
+  void joinSettled() {
+    InFlightRange before = null;
+    for (Iterator<InFlightRange> all = ranges.values().iterator(); all.hasNext(); ) {
+      InFlightRange range = all.next();
+      if (before != null
+          && before.isSettled()
+          && range.isSettled()
+          && before.last + 1 == range.first) {
+        before.last = range.last;
+        before.state = DeliveryState.ARCHIVED;
+        all.remove();
+      } else {
+        before = range;
+      }
+    }
+  }
+}

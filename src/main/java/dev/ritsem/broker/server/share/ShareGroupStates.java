@@ -1,0 +1,159 @@
+package dev.ritsem.broker.server.share;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.group.GroupCoordinator;
+import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
+import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and deletes the delivery state of share groups, in steps between the group's coordinator
+ * and the share coordinator. If a step fails, the group remembers what was begun, and the request
+ * can be repeated. Thread-safe.
+ */
+public final class ShareGroupStates {
+  private final GroupCoordinator groups;
+  private final SharePersister persister;
+
+  public ShareGroupStates(GroupCoordinator groups, SharePersister persister) {
+    this.groups = groups;
+    this.persister = persister;
+  }
+
+  /** The results of one request for several partitions. */
+  private record Results(Map<SharePartitionKey, ErrorCode> errors) {
+    Map<TopicId, Set<Integer>> partitions(boolean succeeded) {
+      Map<TopicId, Set<Integer>> partitions = new HashMap<>();
+      errors.forEach(
+          (key, error) -> {
+            if (error == ErrorCode.NONE == succeeded) {
+              partitions
+                  .computeIfAbsent(key.topicId(), first -> new TreeSet<>())
+                  .add(key.partition());
+            }
+          });
+      return partitions;
+    }
+  }
+
+  /**
+   * Creates or resets state, and reports it to the group.
+   *
+   * @param startOffset of each partition
+   * @return the error of each partition
+   */
+  public CompletionStage<Map<SharePartitionKey, ErrorCode>> initialize(
+      String groupId, ShareStateChange change, ToLongFunction<SharePartitionKey> startOffset) {
+    return forEach(
+            groupId,
+            change.partitions(),
+            key -> persister.initialize(key, change.stateEpoch(), startOffset.applyAsLong(key)))
+        .thenCompose(
+            results -> {
+              AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
+              groups.tell(
+                  new ShareStateInitialized(
+                      groupId, results.partitions(true), results.partitions(false), noted));
+              return noted.thenApply(done -> results.errors());
+            });
+  }
+
+  /**
+   * Deletes the state of topics of an empty group.
+   *
+   * @param topics null for all
+   * @return the error of each topic that had state
+   */
+  public CompletionStage<Map<TopicId, ErrorCode>> delete(
+      String groupId, @Nullable Set<TopicId> topics) {
+    AwaitedResponse<Map<TopicId, TopicPartitions>> marked = new AwaitedResponse<>();
+    groups.tell(new DeleteShareStates(groupId, topics, marked));
+    return marked.thenCompose(
+        partitions ->
+            forEach(groupId, partitions, persister::delete)
+                .thenCompose(results -> deleted(groupId, partitions.keySet(), results)));
+  }
+
+  /**
+   * Deletes all state of a group that is about to be deleted. A group of another type has none.
+   *
+   * @return NONE, or why the group must stay
+   */
+  public CompletionStage<ErrorCode> deleteAll(String groupId) {
+    return delete(groupId, null)
+        .thenApply(
+            errors ->
+                errors.values().stream()
+                    .filter(error -> error != ErrorCode.NONE)
+                    .findFirst()
+                    .orElse(ErrorCode.NONE))
+        .exceptionally(
+            fault -> {
+              ErrorCode error = SharePersister.errorOf(fault);
+              return error == ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.NONE : error;
+            });
+  }
+
+  private CompletionStage<Map<TopicId, ErrorCode>> deleted(
+      String groupId, Set<TopicId> topics, Results results) {
+    Map<TopicId, ErrorCode> errors = new HashMap<>();
+    topics.forEach(topic -> errors.put(topic, ErrorCode.NONE));
+    results
+        .errors()
+        .forEach(
+            (key, error) -> {
+              if (error != ErrorCode.NONE) {
+                errors.put(key.topicId(), error);
+              }
+            });
+    Set<TopicId> gone = new TreeSet<>(errors.keySet());
+    gone.removeIf(topic -> errors.get(topic) != ErrorCode.NONE);
+    AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
+    groups.tell(new ShareStateDeleted(groupId, gone, noted));
+    return noted.thenApply(done -> errors);
+  }
+
+  private static CompletionStage<Results> forEach(
+      String groupId,
+      Map<TopicId, TopicPartitions> topics,
+      Function<SharePartitionKey, CompletionStage<ErrorCode>> request) {
+    Map<SharePartitionKey, CompletableFuture<ErrorCode>> sent = new HashMap<>();
+    topics.forEach(
+        (id, topic) ->
+            topic
+                .partitions()
+                .forEach(
+                    partition -> {
+                      SharePartitionKey key = new SharePartitionKey(groupId, id, partition);
+                      sent.put(
+                          key,
+                          request
+                              .apply(key)
+                              .exceptionally(SharePersister::errorOf)
+                              .toCompletableFuture());
+                    }));
+    List<CompletableFuture<ErrorCode>> all = new ArrayList<>(sent.values());
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done -> {
+              Map<SharePartitionKey, ErrorCode> errors = new HashMap<>();
+              sent.forEach((key, result) -> errors.put(key, result.join()));
+              return new Results(errors);
+            });
+  }
+}

@@ -1,0 +1,81 @@
+package dev.ritsem.broker.server.share;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.replication.Partition;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The share partitions of the partitions that this broker leads. They are loaded when the first
+ * member fetches, and dropped when a group has no session left here. Thread-safe.
+ */
+public final class SharePartitions {
+  private final Parts parts;
+  private final Map<SharePartitionKey, SharePartition> all = new ConcurrentHashMap<>();
+
+  /**
+   * What all share partitions need.
+   *
+   * @param blockingIo looks up offsets by time
+   */
+  public record Parts(
+      SharePersister persister,
+      DeadLetterQueue deadLetters,
+      ShareGroupValues values,
+      ShareMetrics metrics,
+      ShareTimer timer,
+      Clock clock,
+      Executor blockingIo) {}
+
+  public SharePartitions(Parts parts) {
+    this.parts = parts;
+  }
+
+  /** All share partitions in memory. */
+  Collection<SharePartition> all() {
+    return all.values();
+  }
+
+  /** The share partition in memory, or null. */
+  public @Nullable SharePartition find(SharePartitionKey key) {
+    return all.get(key);
+  }
+
+  /** The share partition of a partition that this broker leads; loads it if necessary. */
+  public SharePartition of(SharePartitionKey key, Partition partition) {
+    SharePartition known = all.get(key);
+    if (known != null && known.leaderEpoch() == partition.view().leaderEpoch()) {
+      return known;
+    }
+    SharePartition[] fresh = new SharePartition[1];
+    SharePartition current =
+        all.compute(
+            key,
+            (same, before) -> {
+              if (before != null && before.leaderEpoch() == partition.view().leaderEpoch()) {
+                return before;
+              }
+              fresh[0] =
+                  new SharePartition(key, partition, parts, failed -> all.remove(key, failed));
+              return fresh[0];
+            });
+    if (fresh[0] != null) {
+      fresh[0].load();
+    }
+    return current;
+  }
+
+  /** A group has no session left on this broker. */
+  void unused(String groupId) {
+    all.forEach(
+        (key, one) -> {
+          if (key.groupId().equals(groupId)) {
+            one.closeIfIdle();
+          }
+        });
+  }
+}

@@ -1,0 +1,141 @@
+package dev.ritsem.broker.server.share;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.server.Connection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The share sessions on this broker, one per group and member, like Kafka's ShareSessionCache. A
+ * session ends with its connection; then the records that the member holds are released.
+ * Thread-safe.
+ */
+public final class ShareSessions {
+  /** The session epoch that opens a session. */
+  public static final int OPEN_EPOCH = 0;
+
+  /** The session epoch that ends a session. */
+  public static final int FINAL_EPOCH = -1;
+
+  /** Of all sessions together; a client may name partitions that do not exist. */
+  private static final int PARTITIONS_MAX = 1_000_000;
+
+  private final SharePartitions partitions;
+  private final int sizeMax;
+  private final Map<Member, ShareSession> sessions = new ConcurrentHashMap<>();
+
+  /** Connections whose end is watched. */
+  private final Set<Connection> watched = ConcurrentHashMap.newKeySet();
+
+  /** Sessions that ended with their connection. */
+  private final LongAdder evictions = new LongAdder();
+
+  private record Member(String groupId, String memberId) {}
+
+  /**
+   * @param sizeMax maximum number of sessions
+   */
+  public ShareSessions(SharePartitions partitions, int sizeMax) {
+    this.partitions = partitions;
+    this.sizeMax = sizeMax;
+  }
+
+  int count() {
+    return sessions.size();
+  }
+
+  long evictionCount() {
+    return evictions.sum();
+  }
+
+  /**
+   * Opens a session. It replaces an earlier one of the member, which keeps its records.
+   *
+   * @throws WireException SHARE_SESSION_LIMIT_REACHED
+   */
+  public ShareSession open(String groupId, String memberId, Connection connection) {
+    Member member = new Member(groupId, memberId);
+    if (sessions.size() >= sizeMax && !sessions.containsKey(member)) {
+      throw new WireException(
+          ErrorCode.SHARE_SESSION_LIMIT_REACHED, "Too many share sessions on this broker.");
+    }
+    ShareSession session = new ShareSession(groupId, memberId, connection);
+    sessions.put(member, session);
+    if (watched.add(connection)) {
+      connection.onClose(() -> closed(connection));
+    }
+    return session;
+  }
+
+  /**
+   * The session of a request, which then expects the next epoch.
+   *
+   * @throws WireException SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH
+   */
+  public ShareSession require(String groupId, String memberId, int epoch) {
+    ShareSession session = sessions.get(new Member(groupId, memberId));
+    if (session == null) {
+      throw new WireException(
+          ErrorCode.SHARE_SESSION_NOT_FOUND, "The member has no share session on this broker.");
+    }
+    if (epoch != FINAL_EPOCH) {
+      session.advance(epoch);
+    }
+    return session;
+  }
+
+  /**
+   * Adds partitions to a session.
+   *
+   * @throws WireException INVALID_REQUEST if it has too many; SHARE_SESSION_LIMIT_REACHED if all
+   *     have too many, and it is ended
+   */
+  public void add(ShareSession session, List<SharePartitionKey> keys) {
+    int before = session.size();
+    session.addAll(keys);
+    if (session.size() > before && partitionCount() > PARTITIONS_MAX) {
+      end(session);
+      throw new WireException(
+          ErrorCode.SHARE_SESSION_LIMIT_REACHED,
+          "Too many partitions in the share sessions of this broker.");
+    }
+  }
+
+  private long partitionCount() {
+    return sessions.values().stream().mapToLong(ShareSession::size).sum();
+  }
+
+  /** Ends a session and releases the records that its member holds. */
+  public void end(ShareSession session) {
+    if (!sessions.remove(new Member(session.groupId(), session.memberId()), session)) {
+      return;
+    }
+    session.end();
+    for (SharePartitionKey key : session.partitions()) {
+      SharePartition partition = partitions.find(key);
+      if (partition != null) {
+        partition.release(session.memberId());
+      }
+    }
+    if (sessions.keySet().stream().noneMatch(one -> one.groupId().equals(session.groupId()))) {
+      partitions.unused(session.groupId());
+    }
+  }
+
+  private void closed(Connection connection) {
+    watched.remove(connection);
+    sessions.values().stream()
+        .filter(session -> session.connection().equals(connection))
+        .toList()
+        .forEach(
+            session -> {
+              evictions.increment();
+              end(session);
+            });
+  }
+}

@@ -1,0 +1,39 @@
+package dev.ritsem.broker.server.share;
+
+import dev.ritsem.broker.coordinator.group.share.ShareGroupSettings;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.log.read.TimestampAndOffset;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Where a share group begins in a partition that it has not read yet. */
+final class StartOffset {
+  private StartOffset() {}
+
+  /**
+   * Blocks if it is found by time.
+   *
+   * @param blocking where files may be read
+   */
+  static CompletionStage<Long> of(String offsetReset, LogView log, long nowMs, Executor blocking) {
+    return switch (offsetReset) {
+      case ShareGroupSettings.LATEST -> CompletableFuture.completedFuture(log.highWatermark());
+      case ShareGroupSettings.EARLIEST -> CompletableFuture.completedFuture(log.logStartOffset());
+      default ->
+          log.offsetForTimestamp(
+                  before(nowMs, ShareGroupSettings.durationOf(offsetReset)), 0, blocking)
+              .thenApply(
+                  found ->
+                      found
+                          .map(TimestampAndOffset::offset)
+                          .filter(offset -> offset < log.highWatermark())
+                          .orElse(log.highWatermark()));
+    };
+  }
+
+  private static long before(long nowMs, Duration age) {
+    return age.compareTo(Duration.ofMillis(nowMs)) < 0 ? nowMs - age.toMillis() : 0;
+  }
+}

@@ -1,0 +1,278 @@
+package dev.ritsem.broker.server.telemetry;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.metrics.MetricsObserver.Kind;
+import dev.ritsem.broker.metrics.PrometheusText;
+import dev.ritsem.wire.record.Compression;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the newest metrics of each client. They are forgotten when the client has missed two
+ * pushes, and earlier if memory is short and their owner has pushed the most. Thread-safe.
+ */
+public final class ClientMetricsReceiver {
+  /** Series of one client; further ones are left out. */
+  static final int SERIES_MAX = 2_000;
+
+  /** Labels of one series; Kafka's clients send a dozen. Each series has those of its resource. */
+  static final int LABELS_MAX = 30;
+
+  private static final int LABEL_CHARS_MAX = 200;
+  private static final int INTERVALS_KEPT = 3;
+
+  /** What a series and a label take beside their characters. */
+  private static final long SERIES_BYTES = 200;
+
+  private static final long LABEL_BYTES = 150;
+
+  private final Clock clock;
+  private final int bytesMax;
+  private final SharedBudget<Object> memory;
+  private final Executor worker;
+
+  /** By the client's instance id, the oldest push first. Guarded by this. */
+  private final Map<Uuid, Push> pushes = new LinkedHashMap<>();
+
+  private record Series(String name, Kind kind, Map<String, String> labels) {
+    long bytes() {
+      long bytes = SERIES_BYTES + name.length();
+      for (Map.Entry<String, String> label : labels.entrySet()) {
+        bytes += LABEL_BYTES + label.getKey().length() + 2L * label.getValue().length();
+      }
+      return bytes;
+    }
+  }
+
+  /**
+   * What a client has sent.
+   *
+   * @param owner to whom its memory belongs
+   * @param intervalMs the time to the client's next push
+   */
+  public record Request(
+      Uuid instance,
+      Object owner,
+      TelemetryClient client,
+      byte compression,
+      ByteBuffer bytes,
+      int intervalMs) {}
+
+  /** The metrics of a client, from their arrival until newer ones come. */
+  private final class Push {
+    private final Uuid instance;
+    private final long expiryNanos;
+    private final SharedBudget<Object>.Claim claim;
+
+    /** Whether the memory was needed for others. */
+    private volatile boolean lost;
+
+    /** Empty until they are read. */
+    private volatile Map<Series, Double> values = Map.of();
+
+    Push(Request request) {
+      this.instance = request.instance();
+      this.expiryNanos =
+          clock.nanoTime()
+              + TimeUnit.MILLISECONDS.toNanos((long) INTERVALS_KEPT * request.intervalMs());
+      this.claim = memory.claim(request.owner(), request.bytes().remaining(), this::lose);
+    }
+
+    private void lose() {
+      lost = true;
+      synchronized (ClientMetricsReceiver.this) {
+        pushes.remove(instance, this);
+      }
+    }
+
+    ErrorCode read(Request request) {
+      if (!lost) {
+        try {
+          values = valuesOf(request);
+        } catch (WireException e) {
+          claim.release();
+          return e.error();
+        }
+        long bytes = values.keySet().stream().mapToLong(Series::bytes).sum();
+        claim.add(bytes - request.bytes().remaining());
+        store(this);
+      }
+      return lost ? ErrorCode.THROTTLING_QUOTA_EXCEEDED : ErrorCode.NONE;
+    }
+  }
+
+  /**
+   * @param bytesMax the largest push
+   * @param memoryBytes of the metrics of all clients
+   * @param worker reads one push at a time, because a small one may have a million elements;
+   *     rejects pushes if too many wait
+   */
+  public ClientMetricsReceiver(Clock clock, int bytesMax, long memoryBytes, Executor worker) {
+    this.clock = clock;
+    this.bytesMax = bytesMax;
+    this.memory = new SharedBudget<>(memoryBytes);
+    this.worker = worker;
+  }
+
+  /**
+   * Stores a push, on another thread.
+   *
+   * @return INVALID_RECORD if it cannot be read, THROTTLING_QUOTA_EXCEEDED if there is no memory
+   *     for it
+   */
+  public CompletionStage<ErrorCode> receive(Request request) {
+    Push push = new Push(request);
+    try {
+      return CompletableFuture.supplyAsync(() -> push.read(request), worker);
+    } catch (RejectedExecutionException e) {
+      push.claim.release();
+      return CompletableFuture.completedFuture(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+    }
+  }
+
+  private Map<Series, Double> valuesOf(Request request) {
+    Map<Series, Double> values = new HashMap<>();
+    MetricsData metrics = parse(request.compression(), request.bytes());
+    for (ResourceMetrics resource : metrics.getResourceMetricsList()) {
+      Map<String, String> common = new TreeMap<>();
+      request
+          .client()
+          .attributes()
+          .forEach(
+              (name, value) -> {
+                if (!name.startsWith("client_source")) {
+                  common.put(name, shortened(value));
+                }
+              });
+      addLabels(resource.getResource().getAttributesList(), common);
+      for (ScopeMetrics scope : resource.getScopeMetricsList()) {
+        scope.getMetricsList().forEach(metric -> add(metric, common, values));
+      }
+    }
+    return values;
+  }
+
+  // Not by Kafka's own method: hostile bytes make it allocate gigabytes, or fail with an Error.
+  private MetricsData parse(byte compression, ByteBuffer bytes) {
+    Compression codec =
+        Compression.ofId(compression)
+            .orElseThrow(() -> unreadable("unknown compression type " + compression));
+    try (InputStream plain = codec.decompress(bytes.duplicate(), bytesMax)) {
+      return MetricsData.parseFrom(plain.readAllBytes());
+    } catch (IOException e) {
+      throw unreadable(e.getMessage());
+    }
+  }
+
+  private static WireException unreadable(@Nullable String reason) {
+    return new WireException(ErrorCode.INVALID_RECORD, "The metrics cannot be read: " + reason);
+  }
+
+  private static void add(Metric metric, Map<String, String> common, Map<Series, Double> values) {
+    boolean counter = metric.hasSum() && metric.getSum().getIsMonotonic();
+    List<NumberDataPoint> points =
+        metric.hasSum()
+            ? metric.getSum().getDataPointsList()
+            : metric.getGauge().getDataPointsList();
+    for (NumberDataPoint point : points) {
+      if (values.size() >= SERIES_MAX) {
+        return;
+      }
+      Map<String, String> labels = new TreeMap<>(common);
+      addLabels(point.getAttributesList(), labels);
+      values.put(
+          new Series(nameOf(metric.getName()), counter ? Kind.COUNT : Kind.GAUGE, labels),
+          point.hasAsDouble() ? point.getAsDouble() : point.getAsInt());
+    }
+  }
+
+  /**
+   * {@code org.apache.kafka.producer.record.send.total} becomes kafka_producer_record_send_total.
+   */
+  private static String nameOf(String metric) {
+    String name =
+        metric.startsWith("org.apache.") ? metric.substring("org.apache.".length()) : metric;
+    return plain(name);
+  }
+
+  private static String plain(String name) {
+    String plain = shortened(name).replaceAll("[^a-zA-Z0-9_]", "_");
+    return plain.isEmpty() || Character.isDigit(plain.charAt(0)) ? "_" + plain : plain;
+  }
+
+  private static String shortened(String text) {
+    return text.length() <= LABEL_CHARS_MAX ? text : text.substring(0, LABEL_CHARS_MAX);
+  }
+
+  private static void addLabels(List<KeyValue> attributes, Map<String, String> labels) {
+    for (KeyValue attribute : attributes) {
+      if (labels.size() >= LABELS_MAX) {
+        return;
+      }
+      labels.putIfAbsent(
+          plain(attribute.getKey()), shortened(attribute.getValue().getStringValue()));
+    }
+  }
+
+  private synchronized void store(Push push) {
+    Push old = pushes.remove(push.instance);
+    if (old != null) {
+      old.claim.release();
+    }
+    if (!push.lost) {
+      pushes.put(push.instance, push);
+    }
+  }
+
+  /**
+   * The newest values in Prometheus's format.
+   *
+   * @param shown whether a label with this name and value may be shown
+   */
+  public PrometheusText text(BiPredicate<String, String> shown) {
+    List<Push> known;
+    synchronized (this) {
+      long now = clock.nanoTime();
+      pushes
+          .values()
+          .removeIf(
+              push -> {
+                boolean expired = now - push.expiryNanos > 0;
+                if (expired) {
+                  push.claim.release();
+                }
+                return expired;
+              });
+      known = List.copyOf(pushes.values());
+    }
+    PrometheusText text = new PrometheusText(shown);
+    for (Push push : known) {
+      push.values.forEach(
+          (series, value) -> text.add(series.name(), series.kind(), series.labels(), value));
+    }
+    return text;
+  }
+}

@@ -1,0 +1,171 @@
+package dev.ritsem.broker.server.transaction;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.CoordinatorLocator;
+import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
+import dev.ritsem.broker.server.transaction.BrokerBatches.Batch;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of AddPartitionsToTxn between brokers (KIP-890): requests the coordinator of a
+ * transaction to add partitions to it, or to verify that they were added. The coordinator's side is
+ * {@code AddPartitionsToTxnHandler}. Thread-safe.
+ */
+public final class AddPartitionsToTxnSender implements TransactionVerifier {
+  /** The maximum number of transactions that wait for their coordinators; more are rejected. */
+  private static final int WAITING_MAX = 10_000;
+
+  private final CoordinatorLocator coordinators;
+  private final BrokerClient brokers;
+  private final AtomicInteger waitingCount = new AtomicInteger();
+
+  /** Guarded by the collection's own lock. */
+  private final BrokerBatches<Question> batches = new BrokerBatches<>(one -> 1, one -> true);
+
+  public AddPartitionsToTxnSender(CoordinatorLocator coordinators, BrokerClient brokers) {
+    this.coordinators = coordinators;
+    this.brokers = brokers;
+  }
+
+  /** One transaction of a request. */
+  private record Question(
+      AddPartitionsToTxnTransaction transaction,
+      Set<TopicPartition> partitions,
+      CompletableFuture<Map<TopicPartition, ErrorCode>> answer) {
+    void answer(ErrorCode error) {
+      answer.complete(all(partitions, error));
+    }
+
+    void answer(AddPartitionsToTxnResult result) {
+      // The leader may know a new topic earlier than the coordinator: the producer must retry.
+      Map<TopicPartition, ErrorCode> errors = all(partitions, ErrorCode.NETWORK_EXCEPTION);
+      result
+          .topicResults()
+          .forEach(
+              topic ->
+                  topic
+                      .resultsByPartition()
+                      .forEach(
+                          partition ->
+                              errors.replace(
+                                  new TopicPartition(topic.name(), partition.partitionIndex()),
+                                  retriableIfUnknown(
+                                      ErrorCode.of(partition.partitionErrorCode())))));
+      answer.complete(errors);
+    }
+
+    private static ErrorCode retriableIfUnknown(ErrorCode error) {
+      return switch (error) {
+        case UNKNOWN_TOPIC_OR_PARTITION, OPERATION_NOT_ATTEMPTED ->
+            ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+        default -> error;
+      };
+    }
+  }
+
+  private static Map<TopicPartition, ErrorCode> all(
+      Set<TopicPartition> partitions, ErrorCode error) {
+    Map<TopicPartition, ErrorCode> errors = new HashMap<>();
+    partitions.forEach(partition -> errors.put(partition, error));
+    return errors;
+  }
+
+  @Override
+  public CompletionStage<Map<TopicPartition, ErrorCode>> addOrVerify(
+      String transactionalId,
+      long producerId,
+      short producerEpoch,
+      Set<TopicPartition> partitions,
+      boolean verifyOnly) {
+    AddPartitionsToTxnTransaction transaction =
+        new AddPartitionsToTxnTransaction()
+            .setTransactionalId(transactionalId)
+            .setProducerId(producerId)
+            .setProducerEpoch(producerEpoch)
+            .setVerifyOnly(verifyOnly);
+    for (TopicPartition partition : partitions) {
+      AddPartitionsToTxnTopic topic = transaction.topics().find(partition.topic());
+      if (topic == null) {
+        topic = new AddPartitionsToTxnTopic().setName(partition.topic());
+        transaction.topics().add(topic);
+      }
+      topic.partitions().add(partition.partition());
+    }
+    Question question = new Question(transaction, partitions, new CompletableFuture<>());
+    return coordinators
+        .locate(transactionalId)
+        .thenCompose(coordinator -> ask(coordinator.id(), question))
+        .exceptionally(failure -> all(partitions, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+  }
+
+  private CompletionStage<Map<TopicPartition, ErrorCode>> ask(
+      BrokerId coordinator, Question question) {
+    if (waitingCount.incrementAndGet() > WAITING_MAX) {
+      waitingCount.decrementAndGet();
+      question.answer(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+      return question.answer();
+    }
+    synchronized (batches) {
+      batches.offer(coordinator, question);
+    }
+    sendWaiting();
+    return question.answer();
+  }
+
+  private void sendWaiting() {
+    List<Batch<Question>> taken;
+    synchronized (batches) {
+      taken = batches.take();
+    }
+    taken.forEach(this::send);
+  }
+
+  private void send(Batch<Question> batch) {
+    AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
+    batch.items().forEach(question -> request.transactions().add(question.transaction()));
+    brokers
+        .send(batch.to(), ApiKeys.ADD_PARTITIONS_TO_TXN, request)
+        .whenComplete(
+            (response, failure) -> {
+              synchronized (batches) {
+                batches.ended(batch);
+              }
+              waitingCount.addAndGet(-batch.items().size());
+              answer(batch.items(), response);
+              sendWaiting();
+            });
+  }
+
+  // By place and not by transactional id: a producer may have two questions in one request.
+  private static void answer(List<Question> questions, @Nullable ApiMessage response) {
+    Iterator<AddPartitionsToTxnResult> results =
+        response instanceof AddPartitionsToTxnResponseData answered
+            ? answered.resultsByTransaction().iterator()
+            : List.<AddPartitionsToTxnResult>of().iterator();
+    for (Question question : questions) {
+      if (results.hasNext()) {
+        question.answer(results.next());
+      } else {
+        question.answer(ErrorCode.NETWORK_EXCEPTION);
+      }
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package dev.ritsem.broker.tier;
+
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordsSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Downloaded parts of remote segments. They are in memory outside of the heap, of which there is a
+ * fixed amount: what responses still send counts, too. They keep at most half of it, so that
+ * clients who do not read their responses cannot stop the downloads of others. Parts that a
+ * consumer has read to the end make room first, because those that were downloaded ahead of a
+ * consumer are needed soon. Thread-safe.
+ */
+final class RemoteBatchCache {
+  /**
+   * Bytes of a part. A batch can be larger, and then is a part of its own. A consumer requests 1 MB
+   * by default and gets whole batches, so a little less: four responses of 4 MB would leave a small
+   * rest, which needs a fifth.
+   */
+  static final int PART_BYTES = (4 << 20) - (256 << 10);
+
+  private final long bytesMax;
+  private final Map<Uuid, NavigableMap<Long, RemoteBatches>> parts = new HashMap<>();
+
+  /** Parts that a consumer has read to the end, and the others; least recently used first. */
+  private final Map<RemoteBatches, Uuid> finished = new LinkedHashMap<>();
+
+  private final Map<RemoteBatches, Uuid> unfinished = new LinkedHashMap<>();
+
+  private final Deque<ByteBuffer> free = new ArrayDeque<>();
+  private long bytes;
+
+  /** Bytes of the parts that have readers. */
+  private long bytesInUse;
+
+  RemoteBatchCache(long bytesMax) {
+    this.bytesMax = Math.max(2L * PART_BYTES, bytesMax);
+  }
+
+  /**
+   * Memory for a download; null if others use too much of it at the moment.
+   *
+   * @param keep a part that must not make room for it
+   * @throws IOException if there is never as much
+   */
+  synchronized @Nullable ByteBuffer allocate(int size, @Nullable RemoteBatches keep)
+      throws IOException {
+    int capacity = Math.max(PART_BYTES, size);
+    if (!canHold(size)) {
+      throw new IOException(
+          "a batch of %,d bytes does not fit into the remote record cache of %,d bytes; increase the heap size"
+              .formatted(size, bytesMax));
+    }
+    while (bytes + capacity > bytesMax) {
+      if (!removeOldest(finished, keep) && !removeOldest(unfinished, keep)) {
+        return null;
+      }
+    }
+    ByteBuffer used = capacity == PART_BYTES ? free.pollFirst() : null;
+    ByteBuffer memory = used == null ? ByteBuffer.allocateDirect(capacity) : used.clear();
+    bytes += capacity;
+    return memory;
+  }
+
+  boolean canHold(int size) {
+    return size <= bytesMax;
+  }
+
+  /** Gives memory back that was not {@link #add added}. */
+  synchronized void free(ByteBuffer memory) {
+    bytes -= memory.capacity();
+    if (memory.capacity() == PART_BYTES) {
+      free.addFirst(memory);
+    }
+  }
+
+  private boolean removeOldest(Map<RemoteBatches, Uuid> byAge, @Nullable RemoteBatches keep) {
+    Iterator<Map.Entry<RemoteBatches, Uuid>> all = byAge.entrySet().iterator();
+    while (all.hasNext()) {
+      Map.Entry<RemoteBatches, Uuid> oldest = all.next();
+      if (!oldest.getKey().hasReaders() && !oldest.getKey().equals(keep)) {
+        all.remove();
+        remove(oldest.getValue(), oldest.getKey());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void remove(Uuid segment, RemoteBatches part) {
+    NavigableMap<Long, RemoteBatches> ofSegment = parts.get(segment);
+    if (ofSegment != null) {
+      ofSegment.remove(part.startOffset(), part);
+      if (ofSegment.isEmpty()) {
+        parts.remove(segment);
+      }
+    }
+    free(part.memory());
+  }
+
+  /** Adds a part that has a batch. Of two parts with the same start, readers get the longer one. */
+  synchronized void add(Uuid segment, RemoteBatches part) {
+    NavigableMap<Long, RemoteBatches> ofSegment =
+        parts.computeIfAbsent(segment, first -> new TreeMap<>());
+    RemoteBatches before = ofSegment.get(part.startOffset());
+    if (before == null || before.endOffset() < part.endOffset()) {
+      ofSegment.put(part.startOffset(), part);
+      unfinished.put(part, segment);
+    } else {
+      free(part.memory());
+    }
+  }
+
+  /** The part with an offset, of several the one that reaches furthest; null if none is here. */
+  synchronized @Nullable RemoteBatches find(Uuid segment, long offset) {
+    NavigableMap<Long, RemoteBatches> ofSegment = parts.get(segment);
+    RemoteBatches found = null;
+    if (ofSegment != null) {
+      for (RemoteBatches part : ofSegment.headMap(offset, true).values()) {
+        if (part.covers(offset) && (found == null || part.endOffset() > found.endOffset())) {
+          found = part;
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
+   * As {@link #find}, for a consumer that is about to read the part: it is the last to make room.
+   */
+  synchronized @Nullable RemoteBatches use(Uuid segment, long offset) {
+    RemoteBatches part = find(segment, offset);
+    if (part != null) {
+      finished.remove(part);
+      unfinished.remove(part);
+      unfinished.put(part, segment);
+    }
+    return part;
+  }
+
+  /** The part that begins at a position of a segment; null if it is not here. */
+  synchronized @Nullable RemoteBatches partAt(Uuid segment, int position) {
+    NavigableMap<Long, RemoteBatches> ofSegment = parts.get(segment);
+    return ofSegment == null
+        ? null
+        : ofSegment.values().stream()
+            .filter(part -> part.position() == position)
+            .findFirst()
+            .orElse(null);
+  }
+
+  /** Whether parts that no consumer has read to the end take half of the memory. */
+  synchronized boolean isCrowded() {
+    return (long) unfinished.size() * PART_BYTES > bytesMax / 2;
+  }
+
+  /** Where the batch with an offset begins, if the part before it is here; else -1. */
+  synchronized int positionAfter(Uuid segment, long offset) {
+    NavigableMap<Long, RemoteBatches> ofSegment = parts.get(segment);
+    Map.Entry<Long, RemoteBatches> before = ofSegment == null ? null : ofSegment.lowerEntry(offset);
+    return before != null && before.getValue().endOffset() == offset
+        ? before.getValue().endPosition()
+        : -1;
+  }
+
+  /**
+   * Reads a part; the memory is in use until the records are released. If responses use much of it,
+   * the records are a copy on the heap, which counts as memory of the client's connection.
+   *
+   * @return null if the part is not here
+   */
+  @Nullable LogRead read(
+      Uuid segment, long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset) {
+    LogRead read;
+    boolean copied;
+    synchronized (this) {
+      RemoteBatches part = find(segment, offset);
+      if (part == null) {
+        return null;
+      }
+      copied = !part.hasReaders() && bytesInUse + part.memory().capacity() > bytesMax / 2;
+      if (!part.hasReaders()) {
+        bytesInUse += part.memory().capacity();
+      }
+      part.readerCame();
+      read = part.read(offset, maxBytes, atLeastOneBatch, upToOffset, () -> released(part));
+      finished.remove(part);
+      unfinished.remove(part);
+      (read.upToOffset() < part.endOffset() ? unfinished : finished).put(part, segment);
+    }
+    if (!copied || !(read.records() instanceof HeldRecordsSlice held)) {
+      return read;
+    }
+    RecordsSlice copy = new MemoryRecordsSlice(held.toByteBuffer());
+    held.release();
+    return new LogRead(copy, read.fetchOffset(), read.upToOffset());
+  }
+
+  private synchronized void released(RemoteBatches part) {
+    part.readerLeft();
+    if (!part.hasReaders()) {
+      bytesInUse -= part.memory().capacity();
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package dev.ritsem.broker.tier;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.broker.log.read.TimestampAndOffset;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordIterator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+
+/**
+ * Finds records of remote segments by their timestamps, on threads of its own, because a search
+ * waits for downloads. Thread-safe; does not block.
+ */
+final class RemoteTimeSearches {
+
+  private final RemoteReader reader;
+  private final RemoteIndexes indexes;
+  private final FairExecutor queue;
+  private final ScheduledExecutorService timer;
+  private final LongSupplier limitMs;
+  private final Waits waits;
+
+  /**
+   * @param threads refuses a search if too many wait
+   * @param limitMs for searches without a time limit
+   */
+  RemoteTimeSearches(
+      RemoteReader reader,
+      RemoteIndexes indexes,
+      Executor threads,
+      ScheduledExecutorService timer,
+      LongSupplier limitMs,
+      Waits waits) {
+    this.reader = reader;
+    this.indexes = indexes;
+    this.queue = FairExecutor.inOrder(threads);
+    this.timer = timer;
+    this.limitMs = limitMs;
+    this.waits = waits;
+  }
+
+  /** See {@link dev.ritsem.broker.log.read.RemoteLog#firstAtOrAfter}. */
+  CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
+      RemoteSegments segments, long timestampMs, long fromOffset, int givenLimitMs) {
+    CompletableFuture<Optional<TimestampAndOffset>> search = new CompletableFuture<>();
+    queue.executeOrShed(
+        topicOf(segments),
+        () -> run(search, segments, timestampMs, fromOffset),
+        () ->
+            search.completeExceptionally(
+                new WireException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "Too many offset lookups are waiting for remote storage")));
+    long limit = givenLimitMs > 0 ? givenLimitMs : limitMs.getAsLong();
+    Future<?> end =
+        timer.schedule(
+            () -> {
+              if (search.completeExceptionally(
+                  new WireException(
+                      ErrorCode.REQUEST_TIMED_OUT,
+                      "The offset lookup in remote storage timed out after %d ms"
+                          .formatted(limit)))) {
+                reader.searchWasLate();
+              }
+            },
+            limit,
+            TimeUnit.MILLISECONDS);
+    return search.whenComplete((found, failure) -> end.cancel(false));
+  }
+
+  private static Uuid topicOf(RemoteSegments segments) {
+    return segments.all().stream()
+        .findFirst()
+        .map(segment -> segment.topicIdPartition().topicId())
+        .orElse(Uuid.ZERO_UUID);
+  }
+
+  // A plugin may throw anything, and the request needs a response.
+  @SuppressWarnings("IllegalCatch")
+  private void run(
+      CompletableFuture<Optional<TimestampAndOffset>> search,
+      RemoteSegments segments,
+      long timestampMs,
+      long fromOffset) {
+    try {
+      search.complete(first(search, segments, timestampMs, fromOffset));
+    } catch (Throwable e) {
+      HeapExhaustion.report(e);
+      search.completeExceptionally(
+          new WireException(
+              ErrorCode.UNKNOWN_SERVER_ERROR, "The remote storage failed: " + e.getMessage()));
+    }
+  }
+
+  /** Ends early if the search has, because its time is up. */
+  private Optional<TimestampAndOffset> first(
+      Future<?> search, RemoteSegments segments, long timestampMs, long fromOffset)
+      throws IOException, RemoteStorageException, InterruptedException {
+    for (RemoteLogSegmentMetadata segment : segments.all()) {
+      if (search.isDone()) {
+        break;
+      }
+      if (segment.maxTimestampMs() < timestampMs || segment.endOffset() < fromOffset) {
+        continue;
+      }
+      long offset =
+          Math.max(
+              Math.max(fromOffset, segment.startOffset()),
+              indexes.offsetBefore(segment, timestampMs));
+      long end = segments.abandonedFrom(segment);
+      while (offset <= segment.endOffset() && offset < end && !search.isDone()) {
+        waits.await(
+            reader.fetch(segments, segment, offset),
+            StorageCalls.limit(segment.segmentSizeInBytes()),
+            "the download failed");
+        LogRead read =
+            reader.read(
+                segment, offset, RemoteBatchCache.PART_BYTES, /* atLeastOneBatch= */ true, end);
+        if (read == null) {
+          throw new IOException("other readers are using the memory for remote records");
+        }
+        ByteBuffer batches = read.records().toByteBuffer();
+        read.records().release();
+        Optional<TimestampAndOffset> found = firstIn(batches, timestampMs, fromOffset);
+        if (found.isPresent()) {
+          return found;
+        }
+        offset = read.upToOffset();
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<TimestampAndOffset> firstIn(
+      ByteBuffer batches, long timestampMs, long fromOffset) {
+    for (int at = 0; RecordBatch.fits(batches, at); ) {
+      RecordBatch batch = RecordBatch.at(batches, at);
+      if (batch.newestRecordTimestamp() >= timestampMs && batch.lastOffset() >= fromOffset) {
+        try (RecordIterator records = RecordIterator.outlines(batch)) {
+          while (records.hasNext()) {
+            LogRecord record = records.next();
+            if (record.timestamp() >= timestampMs && record.offset() >= fromOffset) {
+              return Optional.of(
+                  new TimestampAndOffset(
+                      record.timestamp(), record.offset(), batch.partitionLeaderEpoch()));
+            }
+          }
+        }
+      }
+      at += batch.sizeInBytes();
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,94 @@
+package dev.ritsem.broker.tier.metadata;
+
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
+
+/**
+ * The segments that some user partitions have left in the remote storage, read from a partition of
+ * the metadata topic by its leader. Needs memory only for those that are not deleted.
+ */
+public final class LeftSegments {
+  private static final int READ_BYTES = 1 << 20;
+
+  private final Predicate<TopicIdPartition> wanted;
+  private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> left = new LinkedHashMap<>();
+
+  private LeftSegments(Predicate<TopicIdPartition> wanted) {
+    this.wanted = wanted;
+  }
+
+  /**
+   * Reads the whole log. Blocks.
+   *
+   * @param partition the number of the log's partition
+   * @param wanted which user partitions count
+   */
+  public static List<RemoteLogSegmentMetadata> in(
+      LogView log, int partition, Predicate<TopicIdPartition> wanted) throws IOException {
+    LeftSegments segments = new LeftSegments(wanted);
+    MetadataBatches batches = new MetadataBatches();
+    long offset = log.logStartOffset();
+    while (offset < log.highWatermark()) {
+      long from = offset;
+      for (RecordBatch batch : BatchIterator.over(read(log, from))) {
+        // Gaps are accepted: a segment that this search misses is not deleted.
+        if (!MetadataBatches.isIntact(batch, offset, /* compacted= */ true)) {
+          throw new IOException(
+              "%s-%d has a damaged batch at offset %d"
+                  .formatted(MetadataTopic.NAME, partition, offset));
+        }
+        batches.decode(partition, batch).forEach(one -> segments.apply(one.metadata()));
+        offset = batch.nextOffset();
+      }
+      if (offset <= from) {
+        throw new IOException("no records can be read at offset " + from);
+      }
+    }
+    return new ArrayList<>(segments.left.values());
+  }
+
+  private static ByteBuffer read(LogView log, long offset) throws IOException {
+    LogRead read = log.read(offset, READ_BYTES, /* atLeastOneBatch= */ true, log.highWatermark());
+    try {
+      return read.records().toByteBuffer();
+    } finally {
+      read.records().release();
+    }
+  }
+
+  private void apply(RemoteLogMetadata metadata) {
+    if (!wanted.test(metadata.topicIdPartition())) {
+      return;
+    }
+    if (metadata instanceof RemoteLogSegmentMetadata started) {
+      left.put(started.remoteLogSegmentId(), started);
+    } else if (metadata instanceof RemoteLogSegmentMetadataUpdate update) {
+      if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
+        left.remove(update.remoteLogSegmentId());
+      } else {
+        left.computeIfPresent(
+            update.remoteLogSegmentId(), (id, known) -> known.createWithUpdates(update));
+      }
+    } else if (metadata instanceof RemotePartitionDeleteMetadata deletion
+        && deletion.state() == RemotePartitionDeleteState.DELETE_PARTITION_FINISHED) {
+      left.keySet().removeIf(id -> id.topicIdPartition().equals(deletion.topicIdPartition()));
+    }
+  }
+}

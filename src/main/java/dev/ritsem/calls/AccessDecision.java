@@ -1,8 +1,0 @@
-package dev.ritsem.calls;
-
-/**
- * Whether a user may perform an operation on a resource.
- *
- * @param rule explains the decision to operators
- */
-public record AccessDecision(boolean allowed, String rule) {}

@@ -1,0 +1,44 @@
+package dev.ritsem.client.internal.browse;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
+import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.wire.registryclient.SchemaDecoder;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The source of record searches in one cluster. Thread-safe. */
+public final class RecordBrowser {
+  /** Shared by all searches, because it remembers which brokers do not respond. */
+  private final ClusterReader reader;
+
+  private final Clock clock;
+
+  /**
+   * @param any the broker to ask for metadata
+   * @param threads decode and filter the records
+   */
+  public RecordBrowser(BrokerClient brokers, BrokerId any, Executor threads, Clock clock) {
+    this.reader = new ClusterReader(brokers, any, threads);
+    this.clock = clock;
+  }
+
+  /**
+   * Creates a search without starting it.
+   *
+   * @param schemas decodes keys and values; null without a schema registry
+   */
+  public RecordSearch search(
+      RecordSearch.Query query, @Nullable SchemaDecoder schemas, Timers timers) {
+    return new RecordSearch(reader, query, schemas, clock, timers);
+  }
+
+  /** Creates the search for one page without starting it. */
+  public RecordPager pager(
+      ClusterState state, PageQuery query, @Nullable SchemaDecoder schemas, Timers timers) {
+    return new RecordPager(reader, state, query, schemas, timers);
+  }
+}

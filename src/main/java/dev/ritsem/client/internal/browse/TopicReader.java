@@ -1,0 +1,123 @@
+package dev.ritsem.client.internal.browse;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.client.internal.diagnostics.RecordFetch;
+import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.LocalMetadata;
+import dev.ritsem.wire.routing.TopicLeaders;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Reads committed records from the leaders. Thread-safe; does not block. */
+public final class TopicReader {
+  /** In place of a timestamp: the end of the log. */
+  public static final long END = ClusterReader.END;
+
+  /** In place of a timestamp: the start of the log. */
+  public static final long START = ClusterReader.START;
+
+  /** In place of an offset: there is no record at or after the timestamp. */
+  public static final long NONE = ClusterReader.NONE;
+
+  private static final int FETCH_BYTES_MAX = 1_000_000;
+
+  private final ClusterReader reader;
+  private final LocalMetadata metadata;
+
+  /**
+   * @param threads process the responses
+   */
+  public TopicReader(
+      BrokerClient brokers, BrokerId self, Executor threads, LocalMetadata metadata) {
+    this.reader = new ClusterReader(brokers, self, threads);
+    this.metadata = metadata;
+  }
+
+  /**
+   * Reads some records; none at the end of the partition. Where the first ones were deleted, it
+   * goes on with those that are left.
+   *
+   * @param bytesMax ends with the record that reaches this size
+   * @return fails with a retriable exception if there is no leader now
+   */
+  public CompletionStage<ReadRecords> read(TopicPartition partition, long offset, int bytesMax) {
+    TopicLeaders topic = topic(partition.topic());
+    BrokerId leader = topic.leader(partition.partition());
+    if (leader == null) {
+      throw new LeaderNotAvailableException(partition + " has no leader now");
+    }
+    return RecordFetch.read(
+            reader,
+            new RecordFetch.Source(topic.name(), topic.id(), partition.partition(), leader.value()),
+            offset,
+            FETCH_BYTES_MAX,
+            IsolationLevel.READ_COMMITTED)
+        .thenApply(
+            fetched ->
+                ReadRecords.of(fetched.records().buffer(), offset, fetched.aborted(), bytesMax))
+        .handle(
+            (read, failure) ->
+                failure == null
+                    ? CompletableFuture.completedStage(read)
+                    : afterFailure(partition, offset, CompletionCause.of(failure)))
+        .thenCompose(read -> read);
+  }
+
+  private CompletionStage<ReadRecords> afterFailure(
+      TopicPartition partition, long offset, Throwable cause) {
+    if (!(cause instanceof OffsetOutOfRangeException)) {
+      return CompletableFuture.failedFuture(cause);
+    }
+    return offsets(List.of(partition), START)
+        .thenApply(
+            starts ->
+                new ReadRecords(
+                    List.of(), Math.max(0, starts.getOrDefault(partition, offset)), false));
+  }
+
+  private TopicLeaders topic(String name) {
+    TopicLeaders topic = metadata.topic(name);
+    if (topic == null) {
+      throw new UnknownTopicOrPartitionException("Topic %s does not exist".formatted(name));
+    }
+    return topic;
+  }
+
+  public boolean exists(TopicPartition partition) {
+    return metadata.topic(partition.topic()) != null;
+  }
+
+  /**
+   * Looks up offsets.
+   *
+   * @param timestamp a time in ms, {@link #END} or {@link #START}
+   * @return {@link #NONE} if there is no record from this time on; partitions that cannot be read
+   *     are missing
+   */
+  public CompletionStage<Map<TopicPartition, Long>> offsets(
+      Collection<TopicPartition> partitions, long timestamp) {
+
+    Map<BrokerId, List<TopicPartition>> byLeader = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      TopicLeaders topic = metadata.topic(partition.topic());
+      BrokerId leader = topic == null ? null : topic.leader(partition.partition());
+      if (leader != null) {
+        byLeader.computeIfAbsent(leader, first -> new ArrayList<>()).add(partition);
+      }
+    }
+    return reader.offsets(byLeader, timestamp);
+  }
+}

@@ -1,0 +1,163 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
+import dev.ritsem.wire.routing.ClusterClient;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the coordinators where groups continue. */
+final class GroupOffsetReader {
+  /** Groups in one request, so that no event loop is busy for long. */
+  static final int GROUPS_PER_REQUEST_MAX = 100;
+
+  private final ClusterReader reader;
+
+  GroupOffsetReader(ClusterReader reader) {
+    this.reader = reader;
+  }
+
+  /**
+   * Where a group continues in a partition.
+   *
+   * @param unfinished records of a share group; null for other groups, or if not known
+   */
+  record GroupOffset(long offset, @Nullable Long unfinished) {}
+
+  /**
+   * The offsets of one group.
+   *
+   * @param unknown why they are not known; null if they are
+   */
+  record GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {}
+
+  CompletionStage<Map<String, GroupOffsets>> read(ClusterState state, Collection<Listed> groups) {
+    Map<Uuid, String> names =
+        state.topics().values().stream().collect(Collectors.toMap(Topic::id, Topic::name));
+    List<CompletionStage<Map<String, GroupOffsets>>> found = new ArrayList<>();
+    groups.stream()
+        .collect(Collectors.groupingBy(one -> List.of(one.coordinator(), one.isShare())))
+        .values()
+        .forEach(
+            own -> {
+              for (List<Listed> some : ClusterClient.parts(own, GROUPS_PER_REQUEST_MAX)) {
+                int coordinator = some.get(0).coordinator();
+                found.add(
+                    (some.get(0).isShare()
+                            ? reader
+                                .askOne(
+                                    coordinator,
+                                    ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                                    shareOffsetsOf(some),
+                                    DescribeShareGroupOffsetsResponseData.class)
+                                .thenApply(GroupOffsetReader::offsets)
+                            : reader
+                                .askOne(
+                                    coordinator,
+                                    ApiKeys.OFFSET_FETCH,
+                                    offsetsOf(some),
+                                    OffsetFetchResponseData.class)
+                                .thenApply(response -> offsets(response, names)))
+                        .exceptionally(failure -> unknown(some, coordinator, failure)));
+              }
+            });
+    return ClusterReader.merged(found);
+  }
+
+  private static Map<String, GroupOffsets> unknown(
+      List<Listed> groups, int coordinator, Throwable failure) {
+    GroupOffsets unknown =
+        new GroupOffsets(
+            Map.of(),
+            "its coordinator, node %d: %s".formatted(coordinator, ClusterReader.reason(failure)));
+    return groups.stream().collect(Collectors.toMap(Listed::group, one -> unknown));
+  }
+
+  private static OffsetFetchRequestData offsetsOf(List<Listed> groups) {
+    return new OffsetFetchRequestData()
+        .setGroups(
+            groups.stream()
+                .map(one -> new OffsetFetchRequestGroup().setGroupId(one.group()).setTopics(null))
+                .toList());
+  }
+
+  private static DescribeShareGroupOffsetsRequestData shareOffsetsOf(List<Listed> groups) {
+    return new DescribeShareGroupOffsetsRequestData()
+        .setGroups(
+            groups.stream()
+                .map(
+                    one ->
+                        new DescribeShareGroupOffsetsRequestGroup()
+                            .setGroupId(one.group())
+                            .setTopics(null))
+                .toList());
+  }
+
+  private static Map<String, GroupOffsets> offsets(
+      OffsetFetchResponseData response, Map<Uuid, String> names) {
+    Map<String, GroupOffsets> groups = new HashMap<>();
+    for (var group : response.groups()) {
+      Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
+      for (var topic : group.topics()) {
+        // Newer versions have ids, older ones names.
+        String name = names.getOrDefault(topic.topicId(), topic.name());
+        for (var partition : topic.partitions()) {
+          if (partition.committedOffset() >= 0) {
+            offsets.put(
+                new TopicPartition(name, partition.partitionIndex()),
+                new GroupOffset(partition.committedOffset(), null));
+          }
+        }
+      }
+      groups.put(group.groupId(), new GroupOffsets(offsets, refusal(group.errorCode(), null)));
+    }
+    return groups;
+  }
+
+  /** Partitions in which a share group has not begun have no start offset. */
+  private static Map<String, GroupOffsets> offsets(DescribeShareGroupOffsetsResponseData response) {
+    Map<String, GroupOffsets> groups = new HashMap<>();
+    for (var group : response.groups()) {
+      Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
+      String unknown = refusal(group.errorCode(), group.errorMessage());
+      for (var topic : group.topics()) {
+        for (var partition : topic.partitions()) {
+          if (partition.errorCode() != ErrorCode.NONE.code()) {
+            unknown = refusal(partition.errorCode(), partition.errorMessage());
+          } else if (partition.startOffset() >= 0) {
+            offsets.put(
+                new TopicPartition(topic.topicName(), partition.partitionIndex()),
+                new GroupOffset(
+                    partition.startOffset(), partition.lag() < 0 ? null : partition.lag()));
+          }
+        }
+      }
+      groups.put(group.groupId(), new GroupOffsets(offsets, unknown));
+    }
+    return groups;
+  }
+
+  private static @Nullable String refusal(short code, @Nullable String message) {
+    return code == ErrorCode.NONE.code()
+        ? null
+        : Objects.requireNonNullElse(message, Errors.forCode(code).message());
+  }
+}

@@ -1,0 +1,354 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
+import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffset;
+import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffsets;
+import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
+import dev.ritsem.client.internal.diagnostics.UnreadRecords.Position;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads how far the groups of a cluster are behind. Keeps the previous reading, from which follows
+ * whether a group catches up. Thread-safe.
+ */
+public final class GroupReader {
+  /** Transactions and lags that are shorter are normal, and need no cause. */
+  private static final long HELD_S_MIN = 5;
+
+  private final ClusterReader reader;
+  private final ListedGroups listing;
+  private final GroupOffsetReader offsetReader;
+  private final Clock clock;
+  private final UnreadRecords unread;
+  private final HoldingTransactions transactions;
+
+  /** By group. */
+  private final Map<String, LagTrend> trends = new ConcurrentHashMap<>();
+
+  public GroupReader(ClusterReader reader, Clock clock) {
+    this.reader = reader;
+    this.listing = new ListedGroups(reader);
+    this.offsetReader = new GroupOffsetReader(reader);
+    this.clock = clock;
+    this.unread = new UnreadRecords(reader, clock);
+    this.transactions = new HoldingTransactions(reader, clock);
+  }
+
+  /** All groups, the one that is most behind first. */
+  public CompletionStage<GroupLags> read(ClusterState state) {
+    return read(
+        state, any -> true, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+  }
+
+  /**
+   * All groups, the one that is most behind first.
+   *
+   * @param ends the end offsets of all partitions
+   */
+  public CompletionStage<GroupLags> read(ClusterState state, Map<TopicPartition, Long> ends) {
+    return read(state, any -> true, partitions -> CompletableFuture.completedFuture(ends));
+  }
+
+  /** One group; none if it is not found, with the reasons why it may exist all the same. */
+  public CompletionStage<GroupLags> read(ClusterState state, String group) {
+    return read(
+        state, group::equals, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+  }
+
+  private CompletionStage<GroupLags> read(
+      ClusterState state,
+      Predicate<String> wanted,
+      Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
+    return listing
+        .read(state)
+        .thenCompose(
+            found -> {
+              trends.keySet().retainAll(found.groups().keySet());
+              List<Listed> groups =
+                  found.groups().values().stream().filter(one -> wanted.test(one.group())).toList();
+              return offsetReader
+                  .read(state, groups)
+                  .thenCompose(positions -> lags(state, groups, positions, ends))
+                  .thenCompose(lags -> withRecords(state, lags))
+                  .thenApply(
+                      lags ->
+                          new GroupLags(
+                              lags.stream().sorted(GroupLag.BY_LAG).toList(), found.missing()));
+            });
+  }
+
+  /**
+   * The names of groups.
+   *
+   * @param missing why there may be others
+   */
+  public record Names(List<String> known, List<String> missing) {
+    /** For those who do not ask. */
+    public static final Names NONE = new Names(List.of(), List.of());
+  }
+
+  /** The names of all groups. */
+  public CompletionStage<Names> names(ClusterState state) {
+    return listing
+        .read(state)
+        .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
+  }
+
+  private CompletionStage<List<GroupLag>> lags(
+      ClusterState state,
+      Collection<Listed> groups,
+      Map<String, GroupOffsets> offsets,
+      Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
+    Set<TopicPartition> all = new HashSet<>();
+    Set<TopicPartition> withoutOffset = new HashSet<>();
+    for (GroupOffsets own : offsets.values()) {
+      for (TopicPartition partition : partitionsOf(state, own)) {
+        all.add(partition);
+        if (!own.known().containsKey(partition)) {
+          withoutOffset.add(partition);
+        }
+      }
+    }
+    GroupOffsets unnamed = new GroupOffsets(Map.of(), "its coordinator did not report it");
+    return ends.apply(all)
+        .thenCombine(reader.offsets(state, withoutOffset, ClusterReader.START), Bounds::new)
+        .thenApply(
+            bounds ->
+                groups.stream()
+                    .map(
+                        group ->
+                            lag(state, group, offsets.getOrDefault(group.group(), unnamed), bounds))
+                    .toList());
+  }
+
+  /** The offsets that the leaders have named. */
+  private record Bounds(Map<TopicPartition, Long> ends, Map<TopicPartition, Long> starts) {}
+
+  /**
+   * All partitions of the topics in which a group has an offset. The offsets of a deleted topic
+   * stay until they expire.
+   */
+  private static List<TopicPartition> partitionsOf(ClusterState state, GroupOffsets offsets) {
+    return ClusterState.partitionsOf(
+        offsets.known().keySet().stream()
+            .map(TopicPartition::topic)
+            .distinct()
+            .map(topic -> state.topics().get(topic))
+            .filter(Objects::nonNull)
+            .toList());
+  }
+
+  private static GroupLag lag(ClusterState state, Listed group, GroupOffsets own, Bounds bounds) {
+    List<PartitionLag> partitions = new ArrayList<>();
+    List<String> unknown = new ArrayList<>();
+    for (TopicPartition partition : partitionsOf(state, own)) {
+      PartitionLag lag = lag(partition, own.known().get(partition), bounds, group.isShare());
+      partitions.add(lag);
+      if (lag.lag() == null) {
+        unknown.add(unknownEnd(state, partition));
+      }
+    }
+    boolean isKnown = own.unknown() == null;
+    return new GroupLag(
+        group.group(),
+        group.state(),
+        group.type(),
+        group.coordinator(),
+        isKnown ? GroupLag.sum(partitions) : null,
+        null,
+        null,
+        partitions,
+        null,
+        !isKnown ? own.unknown() : unknown.isEmpty() ? null : Health.list(unknown));
+  }
+
+  private static PartitionLag lag(
+      TopicPartition partition, @Nullable GroupOffset committed, Bounds bounds, boolean isShare) {
+    Long end = bounds.ends().get(partition);
+    Long from =
+        committed == null ? bounds.starts().get(partition) : Long.valueOf(committed.offset());
+    Long behind = end == null || from == null ? null : Long.valueOf(Math.max(0, end - from));
+    return new PartitionLag(
+        partition.topic(),
+        partition.partition(),
+        committed == null ? PartitionLag.NO_OFFSET : committed.offset(),
+        end,
+        committed != null && isShare ? committed.unfinished() : behind,
+        null);
+  }
+
+  /** Why a partition's leader has not said its end offset. */
+  public static String unknownEnd(ClusterState state, TopicPartition partition) {
+    int leader = state.leaderOf(partition);
+    return leader == ClusterState.NONE
+        ? partition + " has no leader"
+        : "node %d, which leads %s, does not respond".formatted(leader, partition);
+  }
+
+  /** Looks up the next record of the groups: its age, and whether there is one at all. */
+  private CompletionStage<List<GroupLag>> withRecords(ClusterState state, List<GroupLag> groups) {
+    Map<Position, Long> positions = new LinkedHashMap<>();
+    behind(groups)
+        .forEach(
+            one -> positions.put(one.position(), Objects.requireNonNullElse(one.lag().end(), 0L)));
+    return unread
+        .read(state, positions)
+        .thenCompose(
+            found -> {
+              long nowMs = clock.nowMs();
+              long nanos = clock.nanoTime();
+              return withTransactions(
+                  state,
+                  found,
+                  groups.stream()
+                      .map(
+                          group -> {
+                            List<PartitionLag> partitions =
+                                group.partitions().stream()
+                                    .map(
+                                        one ->
+                                            one.isBehind()
+                                                ? with(one, found.get(position(group, one)), nowMs)
+                                                : one)
+                                    .sorted(
+                                        Comparator.comparingLong(
+                                                (PartitionLag one) ->
+                                                    one.lag() == null ? Long.MAX_VALUE : one.lag())
+                                            .reversed())
+                                    .toList();
+                            Long lag = group.lag() == null ? null : GroupLag.sum(partitions);
+                            Long seconds = GroupLag.oldest(partitions);
+                            return new GroupLag(
+                                group.group(),
+                                group.state(),
+                                group.type(),
+                                group.coordinator(),
+                                lag,
+                                seconds,
+                                catchUp(group.group(), nanos, lag, seconds),
+                                partitions,
+                                null,
+                                group.unknown());
+                          })
+                      .toList());
+            });
+  }
+
+  private static PartitionLag with(PartitionLag lag, @Nullable Unread unread, long nowMs) {
+    if (unread == null || lag.lag() == null) {
+      return lag;
+    }
+    boolean isEnd = unread.kind() == Unread.Kind.NONE;
+    Long timeMs = unread.timeMs();
+    return new PartitionLag(
+        lag.topic(),
+        lag.partition(),
+        lag.committed(),
+        lag.end(),
+        isEnd ? Long.valueOf(0) : Long.valueOf(Math.min(lag.lag(), left(lag, unread))),
+        isEnd
+            ? Long.valueOf(0)
+            : timeMs == null
+                ? null
+                : Long.valueOf(TimeUnit.MILLISECONDS.toSeconds(Math.max(0, nowMs - timeMs))));
+  }
+
+  /** Offsets from the next record to the end, at least that record's own. */
+  private static long left(PartitionLag lag, Unread unread) {
+    return lag.end() == null ? Long.MAX_VALUE : Math.max(1, lag.end() - unread.offset());
+  }
+
+  private @Nullable Long catchUp(
+      String group, long now, @Nullable Long lag, @Nullable Long seconds) {
+    return lag == null
+        ? null
+        : trends.computeIfAbsent(group, added -> new LagTrend()).catchUpSeconds(now, lag, seconds);
+  }
+
+  private record Behind(Position position, PartitionLag lag) {}
+
+  /** The partition with most unread records of each group, then the second one, and so on. */
+  private static List<Behind> behind(List<GroupLag> groups) {
+    List<List<Behind>> byRank = new ArrayList<>();
+    for (GroupLag group : groups.stream().sorted(GroupLag.BY_LAG).toList()) {
+      List<PartitionLag> partitions =
+          group.partitions().stream()
+              .filter(one -> one.hasOffset() && one.lag() != null && one.lag() > 0)
+              .sorted(Comparator.comparingLong(PartitionLag::knownLag).reversed())
+              .toList();
+      for (int rank = 0; rank < partitions.size(); rank++) {
+        if (rank == byRank.size()) {
+          byRank.add(new ArrayList<>());
+        }
+        PartitionLag lag = partitions.get(rank);
+        byRank.get(rank).add(new Behind(position(group, lag), lag));
+      }
+    }
+    return byRank.stream().flatMap(List::stream).toList();
+  }
+
+  /** Share groups get uncommitted records, unless share.isolation.level says otherwise. */
+  private static Position position(GroupLag group, PartitionLag lag) {
+    return new Position(
+        new TopicPartition(lag.topic(), lag.partition()),
+        lag.committed(),
+        !group.type().equalsIgnoreCase(ListedGroups.SHARE));
+  }
+
+  private static boolean isHeld(@Nullable Unread next) {
+    return next != null && next.kind() == Unread.Kind.TRANSACTION;
+  }
+
+  /** Names the transactions that hold groups. */
+  private CompletionStage<List<GroupLag>> withTransactions(
+      ClusterState state, Map<Position, Unread> next, List<GroupLag> groups) {
+    Map<String, List<TopicPartition>> held = new HashMap<>();
+    groups.forEach(
+        group -> {
+          List<TopicPartition> partitions =
+              group.partitions().stream()
+                  .filter(one -> one.seconds() != null && one.seconds() >= HELD_S_MIN)
+                  .filter(one -> isHeld(next.get(position(group, one))))
+                  .sorted(Comparator.comparing(PartitionLag::seconds).reversed())
+                  .map(one -> new TopicPartition(one.topic(), one.partition()))
+                  .toList();
+          if (!partitions.isEmpty()) {
+            held.put(group.group(), partitions);
+          }
+        });
+    return held.isEmpty()
+        ? CompletableFuture.completedFuture(groups)
+        : transactions
+            .read(state, held.values().stream().flatMap(List::stream).distinct().toList())
+            .thenApply(
+                found ->
+                    groups.stream()
+                        .map(
+                            group ->
+                                held.getOrDefault(group.group(), List.of()).stream()
+                                    .map(found::get)
+                                    .filter(Objects::nonNull)
+                                    .findFirst()
+                                    .map(group::withHolder)
+                                    .orElse(group))
+                        .toList());
+  }
+}

@@ -1,0 +1,517 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
+import dev.ritsem.wire.calls.BalancePlan.Obstacle;
+import dev.ritsem.wire.calls.BalanceReport;
+import dev.ritsem.wire.calls.BalancerStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Whether a cluster does its work, and if not, what to look at first.
+ *
+ * @param summary one sentence: the worst problem, or that there is none
+ * @param problems the worst first
+ */
+public record Health(
+    Status status,
+    String summary,
+    List<Problem> problems,
+    List<Node> nodes,
+    int topics,
+    int partitions,
+    int controller) {
+  /** Partitions that a problem names; the console and {@code health NAME} have all. */
+  private static final int EXAMPLES = 10;
+
+  /** Groups whose oldest unread record is older than this are a problem. */
+  private static final long BEHIND_S = 300;
+
+  private static final String GROUPS_BEHIND = "groups-behind";
+  private static final String GROUPS_HELD = "groups-held";
+  private static final String STOPPED_BY_RESTARTS = "stopped-by-restarts";
+  private static final String FAILED_CONNECTORS = "failed-connectors";
+  private static final Set<String> LASTING =
+      Set.of(
+          GROUPS_BEHIND,
+          GROUPS_HELD,
+          STOPPED_BY_RESTARTS,
+          FAILED_CONNECTORS,
+          Redundancy.FEW_VOTERS,
+          Redundancy.UNREPLICATED,
+          RestartProblems.REPEATED,
+          LateCopies.KIND,
+          DamagedRemoteSegments.KIND,
+          DamageProblems.UNCOMPARED,
+          DamageProblems.UNREADABLE_REMOTE);
+
+  /** The worst problem decides. */
+  public enum Status {
+    HEALTHY,
+    /** No problem is known, but something could not be read. */
+    UNKNOWN,
+    /** Everything is served, but one more failure could change that. */
+    DEGRADED,
+    /** Some records cannot be written or read. */
+    FAILING
+  }
+
+  /**
+   * Something that is not as it should be.
+   *
+   * @param kind for scripts, for example {@code offline-partitions}
+   * @param count of the partitions or nodes
+   * @param examples the first of them
+   * @param next what to do about it
+   */
+  public record Problem(
+      Status severity, String kind, int count, String text, List<String> examples, String next) {}
+
+  /**
+   * A node of the cluster.
+   *
+   * @param restart whether it can be restarted now, and if not, why
+   */
+  public record Node(
+      int id,
+      String address,
+      boolean up,
+      boolean controller,
+      int leads,
+      int replicas,
+      RestartCheck restart) {}
+
+  /**
+   * Checks a state.
+   *
+   * @param groups those that the reader of the result may see
+   */
+  public static Health of(ClusterState state, LogDirectories directories, GroupLags groups) {
+    List<Problem> problems = new ArrayList<>();
+    String missing = missing(state);
+    Map<TopicPartition, SuspectLogs> suspects = SuspectLogs.of(state, directories);
+    partitions(
+        problems,
+        state,
+        Status.FAILING,
+        "offline-partitions",
+        "without a leader: produce and fetch requests fail",
+        missing,
+        one -> !one.partition().hasLeader());
+    problems.addAll(DamageProblems.of(state, directories, suspects));
+    disks(problems, directories.known());
+    directories
+        .known()
+        .forEach(
+            one -> problems.addAll(RestartProblems.of(one.broker(), one.details().restarts())));
+    partitions(
+        problems,
+        state,
+        Status.FAILING,
+        "under-min-isr",
+        "with fewer in-sync replicas than min.insync.replicas: writes with acks=all fail",
+        missing,
+        one -> one.partition().hasLeader() && one.isUnderMinIsr());
+    nodes(problems, state);
+    partitions(
+        problems,
+        state,
+        Status.DEGRADED,
+        "under-replicated",
+        "with out-of-sync replicas",
+        missing,
+        one ->
+            one.partition().hasLeader() && one.partition().lacksReplicas() && !one.isUnderMinIsr());
+    restarts(problems, state);
+    problems.addAll(DamagedRemoteSegments.problems(directories.copies()));
+    problems.addAll(LateCopies.problems(directories.copies()));
+    quorum(problems, state);
+    problems.addAll(VoterHealth.problems(state));
+    problems.addAll(Redundancy.problems(state));
+    groups(problems, groups.groups());
+    unknown(problems, state, directories, groups);
+    problems.sort(Comparator.comparing(Problem::severity).reversed());
+    Status status = problems.isEmpty() ? Status.HEALTHY : problems.get(0).severity();
+    return new Health(
+        status,
+        status == Status.HEALTHY
+            ? (state.brokers().size() == 1
+                    ? "The node is up"
+                    : "All %d nodes are up".formatted(state.brokers().size()))
+                + ", and all replicas are in sync"
+            : problems.get(0).text(),
+        List.copyOf(problems),
+        state.brokers().values().stream()
+            .map(broker -> node(state, directories, suspects, broker))
+            .toList(),
+        state.topics().size(),
+        (int) state.partitions().count(),
+        state.controller());
+  }
+
+  /** The same with what has failed in Kafka Connect. */
+  public Health with(Connectors connectors) {
+    List<Problem> all = new ArrayList<>(problems);
+    List<String> failed = connectors.failed();
+    if (!failed.isEmpty()) {
+      all.add(
+          problem(
+              Status.DEGRADED,
+              FAILED_CONNECTORS,
+              count(failed.size(), "connector or task", "connectors and tasks")
+                  + " failed in Kafka Connect",
+              failed,
+              "Fix the cause, then run 'ritsem connect restart --failed'"));
+    }
+    if (!connectors.missing().isEmpty()) {
+      all.add(unknown(List.of(connectors.missing())));
+    }
+    all.sort(Comparator.comparing(Problem::severity).reversed());
+    Status worst = all.isEmpty() ? Status.HEALTHY : all.get(0).severity();
+    return new Health(
+        worst,
+        worst == Status.HEALTHY ? summary : all.get(0).text(),
+        List.copyOf(all),
+        nodes,
+        topics,
+        partitions,
+        controller);
+  }
+
+  /** The same with notes: the balancer is stuck, or partitions are hot, which it cannot cure. */
+  public Health with(BalanceReport balancer) {
+    List<Problem> all = new ArrayList<>(problems);
+    if (balancer.status().phase() == BalancerStatus.Phase.STUCK) {
+      all.add(
+          problem(
+              Status.HEALTHY,
+              "balancer-stuck",
+              "The balancer cannot move replicas: " + balancer.status().text(),
+              List.of(),
+              "Run 'ritsem balance' for the reasons and next steps"));
+    }
+    for (Obstacle hot : balancer.plan().obstacles()) {
+      all.add(
+          problem(
+              Status.HEALTHY,
+              "hot-partition",
+              "Hot partition: " + hot.reason(),
+              List.of(hot.subject()),
+              hot.remedy()));
+    }
+    return new Health(status, summary, List.copyOf(all), nodes, topics, partitions, controller);
+  }
+
+  private static void partitions(
+      List<Problem> problems,
+      ClusterState state,
+      Status severity,
+      String kind,
+      String what,
+      String next,
+      Predicate<Located> affected) {
+    List<String> names = state.partitions().filter(affected).map(Located::name).toList();
+    if (!names.isEmpty()) {
+      problems.add(
+          problem(severity, kind, count(names.size(), "partition") + " " + what, names, next));
+    }
+  }
+
+  /** What brings missing replicas back. */
+  private static String missing(ClusterState state) {
+    List<String> down = down(state);
+    return down.isEmpty()
+        ? "Run 'ritsem health PARTITION' to see which replica is lagging and why"
+        : "The partitions recover automatically once %s up again"
+            .formatted(nodes(down, "is", "are"));
+  }
+
+  private static List<String> down(ClusterState state) {
+    return state.brokers().values().stream()
+        .filter(broker -> !broker.up())
+        .map(broker -> Integer.toString(broker.id()))
+        .toList();
+  }
+
+  private static String nodes(List<String> ids, String is, String are) {
+    return ids.size() == 1
+        ? "node %s %s".formatted(ids.get(0), is)
+        : "nodes %s %s".formatted(String.join(", ", ids), are);
+  }
+
+  private static void disks(List<Problem> problems, List<LogDirectory> directories) {
+    List<String> failed = names(directories, LogDirectory::failed);
+    if (!failed.isEmpty()) {
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              "failed-disks",
+              count(failed.size(), "log directory", "log directories") + " offline",
+              failed,
+              "See the node's log for the cause. Free up space or replace the disk, then"
+                  + " restart the node"));
+    }
+    List<String> files =
+        directories.stream()
+            .filter(one -> one.details().files().areMany())
+            .map(
+                one ->
+                    "node %d:%d of %d"
+                        .formatted(
+                            one.broker(),
+                            one.details().files().open(),
+                            one.details().files().limit()))
+            .distinct()
+            .toList();
+    if (!files.isEmpty()) {
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              "open-files",
+              count(files.size(), "node")
+                  + " close to the open file limit: at the limit, new partitions and connections fail",
+              files,
+              "Raise the limit (ulimit -n, or LimitNOFILE of the service) and restart the node, or"
+                  + " delete partitions"));
+    }
+    List<String> strays =
+        directories.stream()
+            .flatMap(
+                one ->
+                    one.strays().stream()
+                        .map(
+                            stray ->
+                                "node %d:%s/%s".formatted(one.broker(), one.path(), stray.name())))
+            .toList();
+    if (!strays.isEmpty()) {
+      problems.add(
+          problem(
+              Status.HEALTHY,
+              "stray-partitions",
+              count(strays.size(), "directory", "directories")
+                  + " with stray records that a node has set aside: the partition is not in"
+                  + " the cluster metadata, or a recovery or a repair took them out of its log",
+              strays,
+              "The node removes them after ritsem.stray.retention.ms. If you need their records, for example after an unclean election, move them out of the log directory now"));
+    }
+    List<String> full = names(directories, one -> !one.failed() && one.isNearlyFull());
+    if (!full.isEmpty()) {
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              "full-disks",
+              count(full.size(), "disk is", "disks are") + " nearly full",
+              full,
+              "Lower retention.bytes or retention.ms of the largest topics, or move partitions to"
+                  + " other nodes"));
+    }
+  }
+
+  private static List<String> names(
+      List<LogDirectory> directories, Predicate<LogDirectory> affected) {
+    return directories.stream()
+        .filter(affected)
+        .map(one -> "node %d:%s".formatted(one.broker(), one.path()))
+        .toList();
+  }
+
+  private static void nodes(List<Problem> problems, ClusterState state) {
+    List<String> down = down(state);
+    if (!down.isEmpty()) {
+      List<String> voters =
+          state.voters().stream()
+              .map(one -> Integer.toString(one.id()))
+              .filter(down::contains)
+              .toList();
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              "nodes-down",
+              "N" + nodes(down, "is down", "are down").substring(1),
+              down,
+              (down.size() == 1
+                      ? "Start the node. The end of its log shows why it stopped"
+                      : "Start the nodes. Their logs show why they stopped")
+                  + (voters.isEmpty() ? "" : ". " + replacement(voters, state.controller()))));
+    }
+  }
+
+  private static String replacement(List<String> voters, int controller) {
+    return "N%s in the metadata quorum: after ritsem.cluster.lost.voter.ms, another node with the"
+            .formatted(nodes(voters, "is a voter", "are voters").substring(1))
+        + " controller role takes over"
+        + (controller == ClusterState.NONE
+            ? ""
+            : ". The log of the controller, node %d, shows what the replacement is waiting for"
+                .formatted(controller));
+  }
+
+  private static void restarts(List<Problem> problems, ClusterState state) {
+    List<Located> stopped = state.partitions().filter(Located::isStoppedByRestarts).toList();
+    if (!stopped.isEmpty()) {
+      Located first = stopped.get(0);
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              STOPPED_BY_RESTARTS,
+              count(stopped.size(), "partition")
+                  + " with no more replicas than min.insync.replicas: writes with acks=all will"
+                  + " fail during the next restart",
+              stopped.stream().map(Located::name).toList(),
+              "Add a replica, or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%d'"
+                  .formatted(first.topic().name(), first.partition().replicas().size() - 1)));
+    }
+  }
+
+  private static void groups(List<Problem> problems, List<GroupLag> groups) {
+    Map<HoldingTransaction, List<String>> held = new LinkedHashMap<>();
+    List<String> behind = new ArrayList<>();
+    List<String> idle = new ArrayList<>();
+    for (GroupLag group : groups) {
+      if (group.seconds() != null && group.seconds() >= BEHIND_S) {
+        if (group.heldBy() == null) {
+          (group.isEmpty() ? idle : behind).add(group.group());
+        } else {
+          held.computeIfAbsent(group.heldBy(), key -> new ArrayList<>()).add(group.group());
+        }
+      }
+    }
+    held.forEach(
+        (transaction, names) ->
+            problems.add(
+                problem(
+                    Status.DEGRADED,
+                    GROUPS_HELD,
+                    "%s blocked by %s"
+                        .formatted(
+                            count(names.size(), "group is", "groups are"), transaction.describe()),
+                    names,
+                    sentence(transaction.next()))));
+    if (!idle.isEmpty()) {
+      problems.add(
+          problem(
+              Status.HEALTHY,
+              "groups-idle",
+              "%s lagging by more than %s"
+                  .formatted(
+                      count(idle.size(), "group without members is", "groups without members are"),
+                      Quantities.duration(BEHIND_S)),
+              idle,
+              "Start the consumers, or delete groups that you no longer need"));
+    }
+    if (!behind.isEmpty()) {
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              GROUPS_BEHIND,
+              "%s lagging by more than %s"
+                  .formatted(
+                      count(behind.size(), "group is", "groups are"),
+                      Quantities.duration(BEHIND_S)),
+              behind,
+              "Run 'ritsem health GROUP' to see the cause. Delete groups that you no longer need"));
+    }
+  }
+
+  private static String sentence(String text) {
+    return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+  }
+
+  private static void unknown(
+      List<Problem> problems, ClusterState state, LogDirectories directories, GroupLags groups) {
+    List<String> unknown = new ArrayList<>(state.unknown());
+    directories
+        .missing()
+        .forEach((node, reason) -> unknown.add("the disks of node %d: %s".formatted(node, reason)));
+    groups.missing().forEach(reason -> unknown.add("groups on " + reason));
+    groups.groups().stream()
+        .filter(group -> group.lag() == null)
+        .forEach(
+            group -> unknown.add("the lag of %s: %s".formatted(group.group(), group.unknown())));
+    if (!unknown.isEmpty()) {
+      problems.add(unknown(unknown));
+    }
+  }
+
+  private static Problem unknown(List<String> subjects) {
+    return problem(
+        Status.UNKNOWN,
+        "unknown",
+        "Could not check " + subjects.stream().limit(EXAMPLES).collect(Collectors.joining("; ")),
+        subjects,
+        "Problems can go undetected while a node is unreachable or you lack a permission");
+  }
+
+  /** Whether the cluster does its work. Some problems of groups and settings stay for long. */
+  @JsonIgnore
+  public boolean isServing() {
+    return problems.stream()
+        .filter(one -> one.severity() != Status.HEALTHY)
+        .allMatch(one -> LASTING.contains(one.kind()));
+  }
+
+  private static void quorum(List<Problem> problems, ClusterState state) {
+    if (state.controller() == ClusterState.NONE) {
+      problems.add(
+          0,
+          problem(
+              Status.FAILING,
+              "no-controller",
+              "No active controller: topics cannot be changed, and leaders cannot be elected",
+              List.of(),
+              "A majority of the voters must be running and able to reach each other"));
+    }
+  }
+
+  static Problem problem(
+      Status severity, String kind, String text, List<String> names, String next) {
+    return new Problem(
+        severity, kind, names.size(), text, names.stream().limit(EXAMPLES).toList(), next);
+  }
+
+  private static Node node(
+      ClusterState state,
+      LogDirectories directories,
+      Map<TopicPartition, SuspectLogs> suspects,
+      Broker broker) {
+    return new Node(
+        broker.id(),
+        broker.host() + ":" + broker.port(),
+        broker.up(),
+        broker.id() == state.controller(),
+        count(state.partitions(), one -> one.partition().leader() == broker.id()),
+        count(state.partitions(), one -> one.partition().replicas().contains(broker.id())),
+        RestartCheck.of(state, directories, suspects, broker.id()));
+  }
+
+  private static int count(Stream<Located> partitions, Predicate<Located> test) {
+    return (int) partitions.filter(test).count();
+  }
+
+  static String count(int number, String noun) {
+    return count(number, noun, noun + "s");
+  }
+
+  static String count(int number, String one, String many) {
+    return String.format(Locale.ROOT, "%,d %s", number, number == 1 ? one : many);
+  }
+
+  /** For a sentence: some names, and how many more there are. */
+  static String list(List<String> names) {
+    String shown = names.stream().limit(3).collect(Collectors.joining(", "));
+    return names.size() > 3 ? shown + " and " + (names.size() - 3) + " more" : shown;
+  }
+}

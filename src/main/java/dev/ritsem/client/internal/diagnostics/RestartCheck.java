@@ -1,0 +1,165 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
+import dev.ritsem.client.internal.diagnostics.DepartureStep.LastCopy;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Whether a node can stop for a moment without an interruption for clients.
+ *
+ * @param allowed whether no client would notice
+ * @param isOutageInevitable whether waiting does not help, because the cluster has too few replicas
+ *     or voters for any restart of this node. An operator may accept that outage
+ */
+public record RestartCheck(boolean allowed, boolean isOutageInevitable, String reason) {
+  private RestartCheck(boolean allowed, String reason) {
+    this(allowed, false, reason);
+  }
+
+  /**
+   * Checks the restart of a node. Reasons that pass or are unknown come before an inevitable
+   * outage.
+   */
+  public static RestartCheck of(ClusterState state, LogDirectories directories, int node) {
+    return of(state, directories, SuspectLogs.of(state, directories), node);
+  }
+
+  static RestartCheck of(
+      ClusterState state,
+      LogDirectories directories,
+      Map<TopicPartition, SuspectLogs> suspects,
+      int node) {
+    if (!state.brokers().containsKey(node)) {
+      return new RestartCheck(false, "there is no node " + node);
+    }
+    if (!state.isUp(node)) {
+      return new RestartCheck(true, "it is already down");
+    }
+    Optional<LastCopy> lastCopy =
+        suspects.values().stream()
+            .filter(SuspectLogs::isReplicated)
+            .flatMap(logs -> logs.lastCopyOn(node).stream())
+            .findFirst();
+    if (lastCopy.isPresent()) {
+      return new RestartCheck(
+          false,
+          "it may have the last good copy of %s: %s"
+              .formatted(lastCopy.get().partition(), lastCopy.get().reason()));
+    }
+    List<String> last =
+        affected(state, node).filter(one -> soleReplica(one, node)).map(Located::name).toList();
+    if (!last.isEmpty()) {
+      return new RestartCheck(
+          false, "%s would be offline: no other replica is in sync".formatted(Health.list(last)));
+    }
+    List<String> unknown =
+        affected(state, node)
+            .filter(one -> one.topic().minIsr() == null)
+            .map(one -> one.topic().name())
+            .distinct()
+            .toList();
+    if (!unknown.isEmpty()) {
+      return new RestartCheck(
+          false,
+          "unknown: you are not authorized to read min.insync.replicas of %s"
+              .formatted(Health.list(unknown)));
+    }
+    if (directories.hasOtherTopics(node, state)) {
+      return new RestartCheck(
+          false, "unknown: it hosts replicas of topics that you are not authorized to see");
+    }
+    List<String> reasons = new ArrayList<>();
+    List<String> blocked =
+        affected(state, node).filter(one -> wouldFallBelow(one, node)).map(Located::name).toList();
+    if (!blocked.isEmpty()) {
+      reasons.add("%s would fall below min.insync.replicas".formatted(Health.list(blocked)));
+    }
+    if (!state.voters().isEmpty() && !majorityRemains(state, node)) {
+      reasons.add("the remaining voters are not a majority: there would be no controller");
+    }
+    if (!reasons.isEmpty()) {
+      return new RestartCheck(false, String.join("; ", reasons));
+    }
+    if (state.voters().isEmpty()) {
+      return new RestartCheck(
+          false,
+          "unknown: the metadata quorum cannot be described, and it may depend on this node");
+    }
+
+    // Only they show the topics that the user may not see.
+    String unread = directories.whyUnknown(node);
+    if (unread != null) {
+      return new RestartCheck(
+          false, "unknown: its log directories cannot be read (%s)".formatted(unread));
+    }
+    List<String> outages = outages(state, node);
+    return outages.isEmpty()
+        ? new RestartCheck(true, "all its partitions have other replicas in sync")
+        : new RestartCheck(false, true, String.join("; ", outages));
+  }
+
+  private static List<String> outages(ClusterState state, int node) {
+    List<String> outages = new ArrayList<>();
+    List<String> single =
+        state
+            .partitions()
+            .filter(one -> one.partition().replicas().equals(List.of(node)))
+            .map(Located::name)
+            .toList();
+    if (!single.isEmpty()) {
+      outages.add("%s would be offline: there is no other replica".formatted(Health.list(single)));
+    }
+    List<String> stopped =
+        affected(state, node).filter(Located::isStoppedByRestarts).map(Located::name).toList();
+    if (!stopped.isEmpty()) {
+      outages.add(
+          "writes with acks=all to %s would fail: no more replicas than min.insync.replicas"
+              .formatted(Health.list(stopped)));
+    }
+    if (state.voters().size() < 3
+        && state.voters().stream().anyMatch(voter -> voter.id() == node)) {
+      outages.add(
+          "there would be no controller: the cluster has only "
+              + Health.count(state.voters().size(), "voter"));
+    }
+    return outages;
+  }
+
+  private static Stream<Located> affected(ClusterState state, int node) {
+    return state
+        .partitions()
+        .filter(one -> one.partition().replicas().size() > 1)
+        .filter(one -> one.partition().replicas().contains(node));
+  }
+
+  private static boolean soleReplica(Located one, int node) {
+    return one.partition().isr().equals(List.of(node));
+  }
+
+  private static boolean wouldFallBelow(Located one, int node) {
+    int left = one.partition().isr().size() - (one.partition().isr().contains(node) ? 1 : 0);
+    int minIsr = Objects.requireNonNullElse(one.topic().minIsr(), 1);
+    return one.partition().replicas().size() > minIsr && left < minIsr;
+  }
+
+  private static boolean majorityRemains(ClusterState state, int node) {
+    List<Voter> voters = state.voters();
+    if (voters.size() < 3 || voters.stream().noneMatch(voter -> voter.id() == node)) {
+      return true;
+    }
+    long others =
+        voters.stream()
+            .filter(voter -> voter.id() != node && voter.current())
+            .filter(voter -> !state.brokers().containsKey(voter.id()) || state.isUp(voter.id()))
+            .count();
+    return others > voters.size() / 2;
+  }
+}

@@ -1,0 +1,165 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
+import dev.ritsem.wire.routing.ConfigRequests;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/** Puts the state of a cluster together from several responses. */
+final class StateReader {
+  private static final String MIN_ISR = "min.insync.replicas";
+
+  /** The endpoint type of brokers in DescribeCluster. */
+  private static final byte BROKERS = 1;
+
+  private final ClusterReader reader;
+
+  StateReader(ClusterReader reader) {
+    this.reader = reader;
+  }
+
+  /** The whole state. */
+  CompletionStage<ClusterState> read() {
+    CompletionStage<DescribeClusterResponseData> cluster =
+        reader.askAny(
+            ApiKeys.DESCRIBE_CLUSTER,
+            new DescribeClusterRequestData().setEndpointType(BROKERS).setIncludeFencedBrokers(true),
+            DescribeClusterResponseData.class);
+    CompletionStage<MetadataResponseData> metadata =
+        reader.askAny(
+            ApiKeys.METADATA,
+            new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false),
+            MetadataResponseData.class);
+    CompletionStage<Map<String, Integer>> minIsr = metadata.thenCompose(this::minIsr);
+    CompletionStage<Voters> voters =
+        reader
+            .quorum()
+            .thenApply(response -> new Voters(VoterHealth.voters(response), null, true))
+            .exceptionally(
+                failure ->
+                    new Voters(
+                        List.of(),
+                        ClusterReader.reason(failure),
+                        CompletionCause.of(failure) instanceof AuthorizationException));
+    CompletionStage<SortedMap<String, Topic>> topics =
+        metadata.thenCombine(minIsr, StateReader::topics);
+    return cluster.thenCompose(
+        described -> topics.thenCombine(voters, (known, found) -> state(described, known, found)));
+  }
+
+  /**
+   * The voters, or why they are not known.
+   *
+   * @param responding whether a controller has responded, if only with a refusal
+   */
+  private record Voters(List<Voter> known, @Nullable String unknown, boolean responding) {}
+
+  private static ClusterState state(
+      DescribeClusterResponseData described, SortedMap<String, Topic> topics, Voters voters) {
+    ClusterReader.throwIfFailed(described.errorCode(), described.errorMessage());
+    List<String> unknown = new ArrayList<>();
+    if (voters.unknown() != null) {
+      unknown.add("the metadata quorum: " + voters.unknown());
+    }
+    List<String> withoutMinIsr =
+        topics.values().stream().filter(topic -> topic.minIsr() == null).map(Topic::name).toList();
+    if (!withoutMinIsr.isEmpty()) {
+      unknown.add(
+          "min.insync.replicas of %s: requires the DescribeConfigs permission on the topic"
+              .formatted(Health.list(withoutMinIsr)));
+    }
+    SortedMap<Integer, Broker> brokers = new TreeMap<>();
+    for (var one : described.brokers()) {
+      brokers.put(
+          one.brokerId(),
+          new Broker(one.brokerId(), one.host(), one.port(), one.rack(), !one.isFenced()));
+    }
+    return new ClusterState(
+        described.clusterId(),
+        // Without a majority of the voters, brokers still name the last controller.
+        voters.responding() ? described.controllerId() : ClusterState.NONE,
+        brokers,
+        topics,
+        voters.known(),
+        unknown);
+  }
+
+  private static SortedMap<String, Topic> topics(
+      MetadataResponseData metadata, Map<String, Integer> minIsr) {
+    TreeMap<String, Topic> topics = new TreeMap<>();
+    for (var topic : metadata.topics()) {
+      topics.put(
+          topic.name(),
+          new Topic(
+              topic.name(),
+              topic.topicId(),
+              topic.isInternal(),
+              hasSeveralReplicas(topic) ? minIsr.get(topic.name()) : Integer.valueOf(1),
+              topic.partitions().stream()
+                  .map(
+                      one ->
+                          new Partition(
+                              one.partitionIndex(),
+                              one.leaderId(),
+                              one.replicaNodes(),
+                              one.isrNodes(),
+                              one.offlineReplicas()))
+                  .sorted(Comparator.comparingInt(Partition::index))
+                  .toList()));
+    }
+    return topics;
+  }
+
+  private static boolean hasSeveralReplicas(MetadataResponseTopic topic) {
+    return topic.partitions().stream().anyMatch(one -> one.replicaNodes().size() > 1);
+  }
+
+  /** Only topics with several replicas can have fewer than they need. */
+  private CompletionStage<Map<String, Integer>> minIsr(MetadataResponseData metadata) {
+    List<String> resources =
+        metadata.topics().stream()
+            .filter(StateReader::hasSeveralReplicas)
+            .map(MetadataResponseTopic::name)
+            .toList();
+    if (resources.isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return reader
+        .askAny(
+            ApiKeys.DESCRIBE_CONFIGS,
+            ConfigRequests.describe(ConfigResource.Type.TOPIC, resources, List.of(MIN_ISR)),
+            DescribeConfigsResponseData.class)
+        .thenApply(
+            response -> {
+              Map<String, Integer> found = new HashMap<>();
+              for (var result : response.results()) {
+                result.configs().stream()
+                    .filter(entry -> entry.name().equals(MIN_ISR))
+                    .forEach(
+                        entry -> found.put(result.resourceName(), Integer.parseInt(entry.value())));
+              }
+              return found;
+            });
+  }
+}

@@ -1,0 +1,70 @@
+package dev.ritsem.client.internal.transport;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportOptions;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Reaches a cluster from inside one of its nodes, over the node's own connections and with its
+ * permissions. So it never has a topic created automatically.
+ */
+public record NodeConnector(BrokerClient brokers, BrokerId self) implements Connector {
+  @Override
+  public Transport open(TransportOptions options) {
+    return new NodeTransport(brokers, self);
+  }
+
+  private record NodeTransport(BrokerClient brokers, BrokerId self) implements Transport {
+    @Override
+    public CompletionStage<ApiMessage> send(
+        BrokerAddress broker,
+        ConnectionPurpose purpose,
+        ApiKeys api,
+        ApiMessage request,
+        short highestVersion) {
+      BrokerId to = broker.isBootstrap() ? self : new BrokerId(broker.brokerId());
+      return brokers
+          .send(to, api, adapted(request), highestVersion)
+          .exceptionallyCompose(
+              failure ->
+                  CompletableFuture.failedFuture(
+                      new DisconnectException(CompletionCause.of(failure))));
+    }
+
+    /** This node writes offsets into batches, which the producer may have to send again. */
+    private static ApiMessage adapted(ApiMessage request) {
+      if (request instanceof MetadataRequestData metadata) {
+        return metadata.duplicate().setAllowAutoTopicCreation(false);
+      }
+      return request instanceof ProduceRequestData produce
+          ? InProcessTransport.copy(produce)
+          : request;
+    }
+
+    @Override
+    public List<BrokerAddress> bootstrap() {
+      return BrokerAddress.parseList("localhost:1");
+    }
+
+    /** Reports no events: the connections are the node's. */
+    @Override
+    public void listen(Consumer<ConnectionEvent> listener) {}
+
+    @Override
+    public CompletionStage<Void> close() {
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+}

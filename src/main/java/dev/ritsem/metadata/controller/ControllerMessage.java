@@ -1,9 +1,0 @@
-package dev.ritsem.metadata.controller;
-
-import dev.ritsem.model.ControlMessage;
-
-/**
- * A message to the cluster singleton that runs the controller: controller commands, image fetches
- * and messages of broker sessions.
- */
-public interface ControllerMessage extends ControlMessage {}

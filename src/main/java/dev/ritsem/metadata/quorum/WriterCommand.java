@@ -1,6 +1,0 @@
-package dev.ritsem.metadata.quorum;
-
-/**
- * The protocol of a writer's actor: responses of voters, and requests of the local journal plugins.
- */
-interface WriterCommand {}

@@ -1,8 +1,0 @@
-/**
- * The client quotas of the cluster. {@link dev.ritsem.metadata.quota.QuotaLimits} finds the quota
- * that holds for a client. Start reading at {@link dev.ritsem.metadata.quota.ClientQuotasImage}.
- */
-@NullMarked
-package dev.ritsem.metadata.quota;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Topics with their partitions and configs: replicas, leaders, and which replicas are in sync.
- * Start reading at {@link dev.ritsem.metadata.topic.TopicsImage}.
- */
-@NullMarked
-package dev.ritsem.metadata.topic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,439 @@
+package dev.ritsem.node.internal.cluster;
+
+import akka.Done;
+import akka.actor.ActorSelection;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ClusterEvent;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import akka.cluster.typed.Join;
+import akka.cluster.typed.SelfUp;
+import akka.cluster.typed.Subscribe;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ControlMessage;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.liveness.ClusterRoles;
+import dev.ritsem.broker.metadata.image.Stored;
+import dev.ritsem.broker.supervision.SupervisionTree;
+import dev.ritsem.node.internal.cluster.FormationCore.Decision;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor that makes this node join or form a cluster. It contacts the voters and carries out the
+ * decisions of {@link FormationCore}. On a member it continues at a lower rate, to detect another
+ * cluster with the majority.
+ *
+ * <p>Akka's seed nodes are not used, because only the first seed node can form a cluster: without
+ * it no cluster could restart.
+ */
+public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Command> {
+  private static final Logger logger = LoggerFactory.getLogger("Cluster");
+
+  /** The actor's name on every node. */
+  static final String NAME = "cluster-formation";
+
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  /** The interval on a member, which only has to detect another cluster, or its own removal. */
+  private static final Duration TICK_AS_MEMBER = Duration.ofSeconds(3);
+
+  private static final long FIRST_REPORT_MS = 1_000;
+  private static final long NEXT_REPORT_MS = 10_000;
+
+  /** The actor's protocol. */
+  public sealed interface Command {}
+
+  /** The messages between nodes. */
+  sealed interface Message extends Command, ControlMessage {}
+
+  /** Announces this node to a voter, and may request its vote. */
+  record Greeting(
+      NodeAnnouncement from, boolean requestsVote, long sentMs, ActorRef<Answer> replyTo)
+      implements Message {}
+
+  /**
+   * The response to a greeting.
+   *
+   * @param sentMs copied from the greeting
+   * @param refusal why the node cannot join the responding node's cluster, or null
+   * @param voters that the responding node knows; empty if it looks for them, too
+   */
+  record Answer(
+      NodeAnnouncement from,
+      boolean vote,
+      long sentMs,
+      @Nullable String refusal,
+      @Stored(value = "voters", omittedIfEmpty = true) List<ClusterSettings.VoterAddress> voters)
+      implements Message {
+    Answer {
+      voters = List.copyOf(voters);
+    }
+
+    /** The refusal for this node's operator. */
+    ClusterRefusedException refused() {
+      return new ClusterRefusedException(
+          "the cluster rejected this node: %s (reported by node %s at %s)"
+              .formatted(refusal, from.id(), from.address()));
+    }
+  }
+
+  record Tick() implements Command {}
+
+  private record BecameUp() implements Command {}
+
+  private record VoterProbed(BrokerId voter, boolean hasResponded) implements Command {}
+
+  /**
+   * The dependencies of the actor.
+   *
+   * @param voters the current ones
+   * @param kafka how new the metadata are that this node would begin a cluster with
+   * @param incarnation random id of this start of the node
+   * @param clusterId the cluster id of the node's data, if it is known yet
+   * @param founded called before this node forms a new cluster
+   * @param waitingFor receives the missing voters every few seconds, and finally an empty list
+   */
+  public record Parts(
+      ClusterSettings settings,
+      Supplier<List<ClusterSettings.VoterAddress>> voters,
+      KafkaMetadataEnd kafka,
+      String incarnation,
+      Supplier<Optional<String>> clusterId,
+      Clock clock,
+      Runnable founded,
+      Consumer<List<BrokerId>> waitingFor) {}
+
+  private final TimerScheduler<Command> timers;
+  private final Parts parts;
+  private final FormationCore core;
+  private final VoterProbes probes = new VoterProbes();
+  private final Cluster cluster;
+  private final CompletableFuture<Done> joined;
+  private long greetMs;
+  private long reportMs;
+  private long repeatMs;
+  private List<ClusterSettings.VoterAddress> reported = List.of();
+
+  /**
+   * Whether the cluster state has shown this node as a member. The SelfUp event can arrive earlier
+   * than that state.
+   */
+  private boolean seenAsMember;
+
+  private ClusterFormation(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Parts parts,
+      CompletableFuture<Done> joined) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+    this.joined = joined;
+    this.core =
+        new FormationCore(
+            parts.settings(), parts.kafka(), parts.incarnation(), FormationTimings.DEFAULT);
+    this.cluster = Cluster.get(context.getSystem());
+    this.reportMs = nowMs() + FIRST_REPORT_MS;
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(SelfUp.class, up -> new BecameUp()), SelfUp.class));
+    timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, TICK);
+  }
+
+  /**
+   * Starts joining or forming the cluster.
+   *
+   * @return completes when the node is a member, which requires a majority of the voters; fails
+   *     with {@link ClusterRefusedException} if the cluster rejects the node
+   */
+  public static CompletionStage<Done> start(ActorSystem<?> system, Parts parts) {
+    CompletableFuture<Done> joined = new CompletableFuture<>();
+    SupervisionTree.of(system).spawn(create(parts, joined), NAME);
+    return joined;
+  }
+
+  private static Behavior<Command> create(Parts parts, CompletableFuture<Done> joined) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new ClusterFormation(context, timers, parts, joined)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Greeting.class, this::onGreeting)
+        .onMessage(Answer.class, this::onAnswer)
+        .onMessage(Tick.class, tick -> onTick())
+        .onMessage(VoterProbed.class, this::onVoterProbed)
+        .onMessage(BecameUp.class, up -> onBecameUp())
+        .build();
+  }
+
+  private Behavior<Command> onGreeting(Greeting greeting) {
+    if (hasBegunToLeave()) {
+      return this;
+    }
+    MembershipView view = view();
+    core.votersAre(parts.voters().get());
+    FormationCore.Verdict verdict =
+        core.onGreeting(nowMs(), view, clusterId(), greeting.from(), greeting.requestsVote());
+    if (verdict.refusal() != null) {
+      logger.warn(
+          "The node at {} is not allowed to join the cluster: {}",
+          greeting.from().address(),
+          verdict.refusal());
+    }
+    greeting
+        .replyTo()
+        .tell(
+            new Answer(
+                core.announcement(view, clusterId()),
+                verdict.vote(),
+                greeting.sentMs(),
+                verdict.refusal(),
+                parts.voters().get()));
+    return this;
+  }
+
+  private Behavior<Command> onAnswer(Answer answer) {
+    if (answer.refusal() != null && joined.isDone()) {
+      // A member keeps running: starting nodes need its responses.
+      logger.warn(
+          "The node at {} rejected this node: {}. Check the settings and data directories of"
+              + " both nodes",
+          answer.from().address(),
+          answer.refusal());
+      return this;
+    }
+    if (answer.refusal() != null) {
+      ClusterRefusedException refused = answer.refused();
+      logger.error(refused.getMessage());
+      joined.completeExceptionally(refused);
+      return end();
+    }
+    core.onAnswer(nowMs(), answer.from(), answer.vote(), answer.sentMs());
+    return act();
+  }
+
+  private Behavior<Command> onTick() {
+    if (nowMs() >= greetMs) {
+      MembershipView view = view();
+      core.votersAre(parts.voters().get());
+      greetMs = nowMs() + FormationTimings.DEFAULT.greetMs();
+      greet(view);
+      if (joined.isDone()) {
+        probeVoters(view);
+      }
+    }
+    return act();
+  }
+
+  private void probeVoters(MembershipView view) {
+    List<ClusterSettings.VoterAddress> members =
+        parts.voters().get().stream()
+            .filter(one -> view.contains(one.id(), one.address()))
+            .toList();
+    for (ClusterSettings.VoterAddress voter : probes.nextRound(members)) {
+      getContext()
+          .pipeToSelf(
+              actorAt(getContext().getSystem(), voter.address()).resolveOne(TICK_AS_MEMBER),
+              (found, failure) -> new VoterProbed(voter.id(), failure == null));
+    }
+  }
+
+  private Behavior<Command> onVoterProbed(VoterProbed probed) {
+    probes.onProbed(probed.voter(), probed.hasResponded());
+    if (!probes.isCutOff(parts.voters().get().size())) {
+      return this;
+    }
+    logger.warn(
+        "No response for {} s from {}, a majority of the voters. This node has probably been"
+            + " removed; restarting to rejoin",
+        VoterProbes.FAILURES_MAX * TICK_AS_MEMBER.toSeconds(),
+        MissingNodes.named(probes.silent()));
+    return leave();
+  }
+
+  private Behavior<Command> leave() {
+    cluster.manager().tell(new Down(cluster.selfMember().address()));
+    return end();
+  }
+
+  private Behavior<Command> end() {
+    SupervisionTree.of(getContext().getSystem()).release(getContext().getSelf());
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Command> onBecameUp() {
+    logger.info(
+        "Node {} joined the cluster at {}", parts.settings().self(), parts.settings().address());
+    parts.waitingFor().accept(List.of());
+    joined.complete(Done.getInstance());
+    // Replaces the faster timer.
+    timers.startTimerWithFixedDelay(new Tick(), TICK_AS_MEMBER);
+    return this;
+  }
+
+  private void greet(MembershipView view) {
+    if (hasBegunToLeave()) {
+      return;
+    }
+    Greeting greeting =
+        new Greeting(
+            core.announcement(view, clusterId()),
+            core.requestsVotes(nowMs(), view, clusterId()),
+            nowMs(),
+            getContext().getSelf().narrow());
+    for (ClusterSettings.VoterAddress voter : parts.voters().get()) {
+      if (!voter.id().equals(parts.settings().self())
+          && !view.contains(voter.id(), voter.address())) {
+        actorAt(getContext().getSystem(), voter.address())
+            .tell(greeting, akka.actor.ActorRef.noSender());
+      }
+    }
+  }
+
+  /** The actor of another node. */
+  static ActorSelection actorAt(ActorSystem<?> system, NodeAddress address) {
+    return Adapter.toClassic(system)
+        .actorSelection("akka://%s@%s/system/%s".formatted(system.name(), address, NAME));
+  }
+
+  private Behavior<Command> act() {
+    MemberStatus status = cluster.selfMember().status();
+    if (isLeaving(status) && (seenAsMember || !status.equals(MemberStatus.removed()))) {
+      // The node has left the cluster and must restart to join again.
+      return end();
+    }
+    seenAsMember = seenAsMember || !isLeaving(status);
+    Decision decision = core.decide(nowMs(), view(), clusterId());
+    if (decision instanceof FormationCore.Join join) {
+      logger.debug("Joining the cluster of node {} at {}", join.id(), join.member());
+      cluster.manager().tell(Join.create(akkaAddress(join.member())));
+    } else if (decision instanceof FormationCore.Found) {
+      logger.info(
+          "Forming a new cluster with the agreement of a majority of the voters: {}", voters());
+      parts.founded().run();
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    } else if (decision instanceof FormationCore.Restart restart) {
+      logger.warn(
+          "Leaving a cluster with {} of {} voters: node {} at {} is in another cluster"
+              + " with {} voters",
+          restart.voters(),
+          parts.voters().get().size(),
+          restart.seen().id(),
+          restart.seen().address(),
+          restart.seen().voters());
+      return leave();
+    } else if (decision instanceof FormationCore.Wait wait) {
+      report(wait.missing());
+    }
+    return this;
+  }
+
+  private void report(List<ClusterSettings.VoterAddress> missing) {
+    boolean news = !missing.equals(reported);
+    if (missing.isEmpty() || nowMs() < (news ? reportMs : repeatMs)) {
+      return;
+    }
+    reported = missing;
+    reportMs = nowMs() + FIRST_REPORT_MS;
+    repeatMs = nowMs() + NEXT_REPORT_MS;
+    List<BrokerId> ids = missing.stream().map(ClusterSettings.VoterAddress::id).toList();
+    logger.info(
+        "Waiting for {} ({}): a cluster needs {} of its {} voters",
+        MissingNodes.named(ids),
+        String.join(", ", missing.stream().map(voter -> voter.address().toString()).toList()),
+        parts.settings().majority(),
+        parts.voters().get().size());
+    parts.waitingFor().accept(ids);
+  }
+
+  private static String named(ClusterSettings.VoterAddress voter) {
+    return "node %s at %s".formatted(voter.id(), voter.address());
+  }
+
+  private List<String> voters() {
+    return parts.voters().get().stream().map(ClusterFormation::named).toList();
+  }
+
+  private akka.actor.Address akkaAddress(NodeAddress address) {
+    return new akka.actor.Address(
+        "akka", getContext().getSystem().name(), address.host(), address.port());
+  }
+
+  private @Nullable String clusterId() {
+    return parts.clusterId().get().orElse(null);
+  }
+
+  private MembershipView view() {
+    ClusterEvent.CurrentClusterState state = cluster.state();
+    MemberStatus status = cluster.selfMember().status();
+    // A node that has not joined yet also has the status removed.
+    if (isLeaving(status)) {
+      return MembershipView.OUTSIDE;
+    }
+    Set<akka.cluster.Member> unreachable = state.getUnreachable();
+    return new MembershipView(
+        true,
+        StreamSupport.stream(state.getMembers().spliterator(), false)
+            .filter(other -> !other.uniqueAddress().equals(cluster.selfMember().uniqueAddress()))
+            .filter(other -> !isLeaving(other.status()))
+            .map(other -> member(other, !unreachable.contains(other)))
+            .flatMap(Optional::stream)
+            .toList());
+  }
+
+  /**
+   * The others drop a leaving member from their views before it knows that. Its announcements would
+   * look like those of a larger cluster, and the last voter would restart to join it.
+   */
+  private boolean hasBegunToLeave() {
+    return cluster.selfMember().status().equals(MemberStatus.leaving());
+  }
+
+  private static boolean isLeaving(MemberStatus status) {
+    return status.equals(MemberStatus.down())
+        || status.equals(MemberStatus.exiting())
+        || status.equals(MemberStatus.removed());
+  }
+
+  private static Optional<MembershipView.Member> member(
+      akka.cluster.Member member, boolean reachable) {
+    return ClusterRoles.broker(member.getRoles())
+        .map(
+            id ->
+                new MembershipView.Member(
+                    id,
+                    new NodeAddress(
+                        member.address().host().get(), (Integer) member.address().port().get()),
+                    reachable));
+  }
+
+  private long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(parts.clock().nanoTime());
+  }
+}

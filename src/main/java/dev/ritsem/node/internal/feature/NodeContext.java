@@ -1,0 +1,195 @@
+package dev.ritsem.node.internal.feature;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.concurrent.PeriodicTask;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.Timers;
+import dev.ritsem.broker.coordinator.CoordinatorLocator;
+import dev.ritsem.broker.coordinator.CoordinatorRuntime;
+import dev.ritsem.broker.coordinator.CoordinatorTopic;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.metadata.config.EffectiveSettings;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metrics.Metrics;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
+import dev.ritsem.broker.server.ClientConnection;
+import dev.ritsem.broker.server.plugin.ReconfigurablePlugins;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a node that its features use.
+ *
+ * @param clients the connections of clients at the moment
+ * @param metrics of the node, shown through JMX
+ * @param handlers the registry of request handlers, and of the services that requests pass through
+ * @param shutdown the registry of shutdown steps, by phase
+ */
+public record NodeContext(
+    BrokerId nodeId,
+    Configuration configuration,
+    Cluster cluster,
+    Machine machine,
+    ActorSystem<?> system,
+    Replicas replicas,
+    Supplier<List<ClientConnection>> clients,
+    Metrics metrics,
+    RequestHandlers handlers,
+    StopOrder shutdown) {
+  /**
+   * The node's settings.
+   *
+   * @param effective the settings as they are now
+   * @param catalogue all settings that the node declares
+   * @param plugins the plugins that follow changed settings
+   */
+  public record Configuration(
+      EffectiveSettings effective, SettingsCatalogue catalogue, ReconfigurablePlugins plugins) {}
+
+  /**
+   * The cluster as this node knows it.
+   *
+   * @param id also before this node has an image
+   * @param controller completes a change when this node's image and replicas contain it
+   * @param brokers sends requests to all brokers
+   * @param suspected brokers without heartbeats at the moment; metadata responses name no leader
+   *     there
+   * @param voters the number of voters
+   * @param lease held while this broker may act as a leader
+   */
+  public record Cluster(
+      String id,
+      ImagePublisher images,
+      Controller controller,
+      BrokerClient brokers,
+      Predicate<BrokerId> suspected,
+      int voters,
+      LeadershipLease lease) {}
+
+  /**
+   * What the node runs on.
+   *
+   * @param eventLoops the number of event loops
+   */
+  public record Machine(int eventLoops, Disk disk, Sources sources) {}
+
+  /** Of a group or transactional id; those of one kind can take half of the heap. */
+  private static final int ENTITY_BYTES = 5 * 1024;
+
+  /** Of the topics of coordinators. */
+  private static final int USUAL_PARTITIONS = 50;
+
+  private static final Logger log = LoggerFactory.getLogger(NodeContext.class);
+
+  // What almost every feature uses.
+
+  /** The settings at the node's start. */
+  public Settings settings() {
+    return configuration.effective().atStart();
+  }
+
+  public Clock clock() {
+    return machine.sources().clock();
+  }
+
+  public ImagePublisher images() {
+    return cluster.images();
+  }
+
+  public Controller controller() {
+    return cluster.controller();
+  }
+
+  /** Runs what reads or writes files. An error ends one task; Akka would end the node. */
+  @SuppressWarnings("IllegalCatch")
+  public Executor blockingIo() {
+    Executor dispatcher =
+        system.dispatchers().lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_IO));
+    return task ->
+        dispatcher.execute(
+            () -> {
+              try {
+                task.run();
+              } catch (Error e) {
+                log.error("A task failed", e);
+                HeapExhaustion.report(e);
+              }
+            });
+  }
+
+  /** Runs a task again and again until the node ends, for the first time after the interval. */
+  void every(Duration interval, Runnable task) {
+    Cancellable timer =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                interval,
+                interval,
+                PeriodicTask.of("run a periodic task", task),
+                system.executionContext());
+    shutdown.onEnd(timer::cancel);
+  }
+
+  Timers timers() {
+    return timersOf(system);
+  }
+
+  /** The scheduler of an actor system, for code that does not know Akka. */
+  public static Timers timersOf(ActorSystem<?> system) {
+    return (delayMs, task) -> {
+      try {
+        var unused =
+            system
+                .scheduler()
+                .scheduleOnce(Duration.ofMillis(delayMs), task, system.executionContext());
+      } catch (IllegalStateException terminated) {
+        throw new RejectedExecutionException("The node has stopped", terminated);
+      }
+    };
+  }
+
+  /**
+   * What the coordinators of any kind need; they are spread over the event loops.
+   *
+   * @param topic that has their state
+   */
+  public CoordinatorRuntime.Parts coordinatorParts(CoordinatorTopic topic) {
+    // Entities are not spread evenly over very many partitions.
+    int partitions = Math.min(topic.partitions(), USUAL_PARTITIONS);
+    long entitiesMax = Runtime.getRuntime().maxMemory() / 2 / ENTITY_BYTES / partitions;
+    return new CoordinatorRuntime.Parts(
+        nodeId,
+        images(),
+        replicas,
+        cluster.lease(),
+        clock(),
+        blockingIo(),
+        partition -> ActorDispatchers.eventLoopOf(partition, machine.eventLoops()),
+        (int) Math.min(Integer.MAX_VALUE, entitiesMax));
+  }
+
+  /**
+   * Finds the coordinators whose state is in a topic, and creates the topic when it is first
+   * needed.
+   */
+  public CoordinatorLocator coordinatorLocator(CoordinatorTopic topic) {
+    return new CoordinatorLocator(topic, images(), controller(), clock());
+  }
+}

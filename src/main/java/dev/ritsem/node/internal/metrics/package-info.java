@@ -1,0 +1,10 @@
+/**
+ * Metrics for Prometheus: those of this node, and those of the whole cluster with the offsets and
+ * the lag of all groups.
+ *
+ * <p>Start reading at {@link dev.ritsem.node.internal.metrics.MetricsPaths}.
+ */
+@NullMarked
+package dev.ritsem.node.internal.metrics;
+
+import org.jspecify.annotations.NullMarked;

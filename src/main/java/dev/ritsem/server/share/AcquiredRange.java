@@ -1,8 +1,0 @@
-package dev.ritsem.server.share;
-
-/**
- * Consecutive records that a member has acquired.
- *
- * @param deliveryCount which delivery this is, from 1
- */
-public record AcquiredRange(long firstOffset, long lastOffset, short deliveryCount) {}

@@ -1,7 +1,0 @@
-package dev.ritsem.server.share;
-
-/** Runs tasks later. Thread-safe. */
-@FunctionalInterface
-public interface ShareTimer {
-  void runIn(long delayMs, Runnable task);
-}

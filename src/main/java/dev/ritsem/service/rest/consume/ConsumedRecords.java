@@ -1,0 +1,160 @@
+package dev.ritsem.service.rest.consume;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.internal.browse.ReadRecords;
+import dev.ritsem.client.internal.browse.ReadRecords.ReadRecord;
+import dev.ritsem.service.rest.format.EmbeddedFormat;
+import dev.ritsem.service.rest.format.RecordText;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.RecordHeader;
+import dev.ritsem.wire.registryclient.SchemaDecoder;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one response to a consumer: {@code
+ * [{"topic":"rides","key":"42","value":{"km":5},"partition":0,"offset":17}]}.
+ */
+final class ConsumedRecords {
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final int UNSUITABLE = 422;
+
+  private final EmbeddedFormat format;
+
+  /** Decodes keys and values; null if they are as they are. */
+  private final @Nullable SchemaDecoder schemas;
+
+  private final int bytesMax;
+  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+  /**
+   * @param schemas decode keys and values; null if they are as they are
+   * @param bytesMax of the response, unless its first record is larger
+   */
+  ConsumedRecords(EmbeddedFormat format, @Nullable SchemaDecoder schemas, int bytesMax) {
+    this.format = format;
+    this.schemas = schemas;
+    this.bytesMax = bytesMax;
+    bytes.write('[');
+  }
+
+  boolean isEmpty() {
+    return bytes.size() == 1;
+  }
+
+  boolean isFull() {
+    return !isEmpty() && room() <= 0;
+  }
+
+  int room() {
+    return bytesMax - bytes.size();
+  }
+
+  /** Reads the schemas that some records need. The stage does not fail. */
+  CompletionStage<Void> prepare(ReadRecords read) {
+    Set<Integer> missing = new HashSet<>();
+    if (schemas != null) {
+      for (ReadRecord one : read.records()) {
+        var unusedKey = schemas.decode(one.record().key(), missing);
+        var unusedValue = schemas.decode(one.record().value(), missing);
+      }
+    }
+    return schemas == null || missing.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : schemas.read(missing);
+  }
+
+  /**
+   * Adds a record.
+   *
+   * @return false if it does not fit or cannot be written in this format, so the response ends
+   *     before it
+   * @throws HttpException if the first one cannot be written
+   */
+  boolean add(TopicPartition partition, ReadRecord one) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    String problem = one.isWhole() ? write(partition, one.record(), text) : "is too large for HTTP";
+    if (problem == null) {
+      if (!isEmpty()) {
+        // A comma comes before it, and a bracket behind.
+        if (text.size() + 2 > room()) {
+          return false;
+        }
+        bytes.write(',');
+      }
+      bytes.writeBytes(text.toByteArray());
+      return true;
+    }
+    if (isEmpty()) {
+      throw new HttpException(
+          UNSUITABLE,
+          "The record at offset %d of partition %d of %s %s. Skip it with /positions, or use the binary format"
+              .formatted(one.record().offset(), partition.partition(), partition.topic(), problem));
+    }
+    return false;
+  }
+
+  /** Writes a record; returns why it is not possible, or null. */
+  private @Nullable String write(
+      TopicPartition partition, LogRecord record, ByteArrayOutputStream text) {
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      json.writeStartObject();
+      json.writeStringField("topic", partition.topic());
+      if (!write(json, "key", record.key()) || !write(json, "value", record.value())) {
+        return schemas == null
+            ? "is not " + format.describe()
+            : "has no registered schema, or does not match its schema";
+      }
+      json.writeNumberField("partition", partition.partition());
+      json.writeNumberField("offset", record.offset());
+      json.writeNumberField("timestamp", record.timestamp());
+      if (!record.headers().isEmpty()) {
+        json.writeArrayFieldStart("headers");
+        for (RecordHeader header : record.headers()) {
+          json.writeStartObject();
+          json.writeStringField("key", header.key());
+          json.writeFieldName("value");
+          json.writeRawValue(EmbeddedFormat.BINARY.write(header.value()));
+          json.writeEndObject();
+        }
+        json.writeEndArray();
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write JSON", e);
+    }
+    return null;
+  }
+
+  private boolean write(JsonGenerator json, String name, @Nullable ByteBuffer part)
+      throws IOException {
+    String text = schemas == null || part == null ? format.write(part) : decoded(schemas, part);
+    if (text != null) {
+      json.writeFieldName(name);
+      json.writeRawValue(text);
+    }
+    return text != null;
+  }
+
+  private static @Nullable String decoded(SchemaDecoder schemas, ByteBuffer part) {
+    SchemaDecoder.Decoded decoded = schemas.decode(part, new HashSet<>());
+    String json = decoded == null ? null : decoded.json();
+    return json == null ? null : RecordText.json(json);
+  }
+
+  /** The whole response. Called once, at the end. */
+  byte[] json() {
+    bytes.write(']');
+    return bytes.toByteArray();
+  }
+}

@@ -1,0 +1,212 @@
+package dev.ritsem.service.rest.consume;
+
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.client.internal.browse.PolledGroupMember.Next;
+import dev.ritsem.client.internal.browse.TopicReader;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import dev.ritsem.service.rest.format.EmbeddedFormat;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Carries out a client's requests to one consumer, with the client's permissions. One at a time.
+ */
+final class ConsumerRequests {
+  /** Of a response to another node. */
+  private static final int BYTES_MAX = 1_000_000;
+
+  /** A client that asks for records learns sooner which partitions it has. */
+  private static final long HEARTBEAT_OF_READER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final int NOT_ACCEPTABLE = 406;
+  private static final int WRONG_FORMAT = 40_601;
+  private static final int NO_CONTENT = 204;
+  private static final int OK = 200;
+
+  private final HttpConsumer consumer;
+  private final HttpConsumers.Parts parts;
+
+  /** The time of the last heartbeat. */
+  private long beatNanos;
+
+  ConsumerRequests(HttpConsumer consumer, HttpConsumers.Parts parts) {
+    this.consumer = consumer;
+    this.parts = parts;
+    this.beatNanos = parts.clock().nanoTime();
+  }
+
+  CompletionStage<Reply> run(ConsumerCall call, RequestAccess user) {
+    ConsumerOperation operation = call.operation();
+    ConsumerBody body = ConsumerBody.parse(call.body());
+    return switch (operation) {
+      case SUBSCRIBE -> subscribe(body, user).thenApply(ConsumerRequests::done);
+      case SUBSCRIPTION ->
+          consumer.subscription().thenApply(topics -> json(Map.of("topics", topics)));
+      case UNSUBSCRIBE -> consumer.assign(Set.of()).thenApply(ConsumerRequests::done);
+      case ASSIGN -> {
+        requireRead(body.partitions(), user);
+        yield consumer.assign(body.partitions()).thenApply(ConsumerRequests::done);
+      }
+      case ASSIGNMENT ->
+          consumer
+              .partitions()
+              .thenApply(partitions -> json(Map.of("partitions", described(partitions))));
+      case READ ->
+          // One that fails is repeated soon.
+          beatIfDue().handle((next, failure) -> true).thenCompose(beaten -> read(call, user));
+      case COMMIT -> {
+        requireRead(body.commits().keySet(), user);
+        yield consumer.commit(body.commits()).thenApply(ConsumerRequests::done);
+      }
+      case COMMITTED -> {
+        requireRead(body.partitions(), user);
+        yield consumer
+            .committed(body.partitions())
+            .thenApply(offsets -> json(Map.of("offsets", described(offsets))));
+      }
+      case SEEK -> consumer.seek(body.positions()).thenApply(ConsumerRequests::done);
+      case SEEK_START -> seek(body, TopicReader.START, user);
+      case SEEK_END -> seek(body, TopicReader.END, user);
+      case CREATE, DELETE ->
+          throw new IllegalStateException(
+              operation + " is not an operation on an existing consumer");
+    };
+  }
+
+  CompletionStage<Next> beat() {
+    beatNanos = parts.clock().nanoTime();
+    return consumer.beat();
+  }
+
+  private CompletionStage<Next> beatIfDue() {
+    return parts.clock().nanoTime() - beatNanos < HEARTBEAT_OF_READER_NANOS
+        ? CompletableFuture.completedFuture(Next.WAIT)
+        : beat();
+  }
+
+  /** Commits what is due, and leaves the group. */
+  CompletionStage<Reply> close() {
+    return consumer.close().thenApply(ConsumerRequests::done);
+  }
+
+  private static Reply done(Object nothing) {
+    return new Reply(NO_CONTENT, new byte[0]);
+  }
+
+  private static Reply json(Object value) {
+    return Reply.of(HttpReply.json(value));
+  }
+
+  private static List<Map<String, Object>> described(Collection<TopicPartition> partitions) {
+    return partitions.stream()
+        .map(one -> Map.<String, Object>of("topic", one.topic(), "partition", one.partition()))
+        .toList();
+  }
+
+  private static List<Map<String, Object>> described(Map<TopicPartition, Long> offsets) {
+    return offsets.entrySet().stream()
+        .map(
+            one ->
+                Map.<String, Object>of(
+                    "topic",
+                    one.getKey().topic(),
+                    "partition",
+                    one.getKey().partition(),
+                    "offset",
+                    one.getValue(),
+                    "metadata",
+                    ""))
+        .toList();
+  }
+
+  private CompletionStage<Reply> seek(ConsumerBody body, long timestamp, RequestAccess user) {
+    Set<TopicPartition> partitions = body.partitions();
+    requireRead(partitions, user);
+    return parts
+        .consumers()
+        .reader()
+        .offsets(partitions, timestamp)
+        .thenCompose(consumer::seek)
+        .thenApply(ConsumerRequests::done);
+  }
+
+  private CompletionStage<Reply> read(ConsumerCall call, RequestAccess user) {
+    String type = consumer.options().type();
+    String accepted = call.accepted();
+    if (accepted.contains(EmbeddedFormat.TYPE_PREFIX)
+        && !accepted.contains(type)
+        && !accepted.contains(EmbeddedFormat.PLAIN_TYPE)) {
+      throw new HttpException(
+          NOT_ACCEPTABLE,
+          WRONG_FORMAT,
+          "This consumer returns %s, not %s".formatted(type, accepted));
+    }
+
+    return consumer
+        .partitions()
+        .thenCompose(
+            partitions -> {
+              requireRead(partitions, user);
+              return consumer.read((int) Math.max(1, Math.min(BYTES_MAX, call.bytesMax())));
+            })
+        .thenApply(records -> new Reply(OK, records.json()));
+  }
+
+  private static void requireRead(Collection<TopicPartition> partitions, RequestAccess user) {
+    partitions.stream()
+        .map(TopicPartition::topic)
+        .distinct()
+        .forEach(topic -> requireRead(topic, user));
+  }
+
+  private static void requireRead(String topic, RequestAccess user) {
+    if (!user.allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
+      throw HttpException.missingPermission(
+          user, "Read", "topic", ShellWords.option("--read", topic));
+    }
+  }
+
+  private CompletionStage<Boolean> subscribe(ConsumerBody body, RequestAccess user) {
+    Set<String> topics = body.topics();
+    topics.forEach(topic -> requireRead(topic, user));
+    Supplier<CompletionStage<Set<String>>> wanted =
+        topics.isEmpty()
+            ? matching(body.pattern(), user)
+            : () -> CompletableFuture.completedFuture(topics);
+    // A pattern that cannot be used is refused before the consumer is a member.
+    return wanted
+        .get()
+        .thenCompose(found -> consumer.subscribe(wanted, parts.ids().get()))
+        .thenCompose(subscribed -> beat())
+        .thenApply(next -> true);
+  }
+
+  /** The topics that a pattern matches and the user may read; looked up for each heartbeat. */
+  private Supplier<CompletionStage<Set<String>>> matching(String pattern, RequestAccess user) {
+    MatchingTopics matching = new MatchingTopics(pattern, parts.patterns());
+    return () ->
+        matching
+            .among(parts.consumers().metadata().topicNames())
+            .thenApplyAsync(
+                topics ->
+                    topics.stream()
+                        .filter(
+                            topic ->
+                                user.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic))
+                        .collect(Collectors.toSet()),
+                parts.threads());
+  }
+}

@@ -1,0 +1,214 @@
+package dev.ritsem.service.rest.consume;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.limit.PatternThread;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.supervision.Supervised;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parent of a node's HTTP consumers: creates them, finds them by name, and ends unused ones.
+ */
+public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
+  /** The code that clients of REST proxies know. */
+  public static final int UNKNOWN_CONSUMER = 40_403;
+
+  private static final int CONSUMER_EXISTS = 40_902;
+  private static final int NOT_FOUND = 404;
+  private static final int CONFLICT = 409;
+
+  private static final Duration IDLE = Duration.ofMinutes(5);
+  private static final int CONSUMERS_MAX = 1_000;
+  private static final int CONSUMERS_OF_USER_MAX = 100;
+
+  /** Of the names of a consumer and its group, which this node keeps. */
+  private static final int NAME_CHARACTERS_MAX = 1_000;
+
+  sealed interface Command {}
+
+  /** A request of a user who may read the group. */
+  record Request(ConsumerCall call, RequestAccess user, ActorRef<Reply> replyTo)
+      implements Command {}
+
+  /** Creates a consumer for a user who may read the group. */
+  record Create(
+      ConsumerCall call, HttpConsumer.Options options, RequestAccess user, ActorRef<Reply> replyTo)
+      implements Command {}
+
+  /** Ends all consumers, so that others of their groups get the partitions soon. */
+  record Stop(ActorRef<Done> replyTo) implements Command {}
+
+  private record Unused(Key key) implements Command {}
+
+  /**
+   * What consumers use.
+   *
+   * @param ids makes the ids of members
+   */
+  public record Parts(
+      HttpConsumer.Parts consumers,
+      Supplier<String> ids,
+      Clock clock,
+      PatternThread patterns,
+      Executor threads) {}
+
+  private record Key(String group, String name) {
+    static Key of(ConsumerCall call) {
+      return new Key(call.group(), call.instance());
+    }
+  }
+
+  private record Entry(KafkaPrincipal owner, ActorRef<HttpConsumerActor.Command> actor) {}
+
+  private final Parts parts;
+  private final TimerScheduler<Command> timers;
+  private final Map<Key, Entry> consumers = new HashMap<>();
+  private final UserLimit limit = new UserLimit("consumers", CONSUMERS_MAX, CONSUMERS_OF_USER_MAX);
+
+  /** Waits for the end of the last child; null before {@link Stop}. */
+  private @Nullable ActorRef<Done> stopping;
+
+  static Behavior<Command> create(Parts parts) {
+    return Supervised.restarting(
+        "http-consumers",
+        Behaviors.setup(
+            context -> Behaviors.withTimers(timers -> new HttpConsumers(context, timers, parts))));
+  }
+
+  private HttpConsumers(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Create.class, this::onCreate)
+        .onMessage(Request.class, this::onRequest)
+        .onMessage(Unused.class, this::onUnused)
+        .onMessage(Stop.class, this::onStop)
+        .onSignal(Terminated.class, this::onTerminated)
+        .build();
+  }
+
+  private Behavior<Command> onCreate(Create create) {
+    Key key = Key.of(create.call());
+    KafkaPrincipal owner = create.user().request().principal();
+    try {
+      check(key, owner);
+    } catch (HttpException refusal) {
+      create.replyTo().tell(Reply.of(refusal));
+      return this;
+    }
+    HttpConsumer consumer =
+        new HttpConsumer(key.group(), create.options(), parts.consumers(), create.user());
+    ActorRef<HttpConsumerActor.Command> actor =
+        getContext()
+            .spawnAnonymous(
+                HttpConsumerActor.create(new ConsumerRequests(consumer, parts), parts.threads()));
+    getContext().watch(actor);
+    consumers.put(key, new Entry(owner, actor));
+    limit.add(owner.toString());
+    timers.startSingleTimer(new Unused(key), IDLE);
+    create.replyTo().tell(Reply.of(HttpReply.json(Map.of())));
+    return this;
+  }
+
+  private void check(Key key, KafkaPrincipal owner) {
+    if (key.group().length() + key.name().length() > NAME_CHARACTERS_MAX) {
+      throw HttpException.badRequest(
+          "consumer and group names must not exceed %,d characters".formatted(NAME_CHARACTERS_MAX));
+    }
+    limit.checkRoom(owner.toString());
+    if (consumers.containsKey(key)) {
+      throw new HttpException(
+          CONFLICT,
+          CONSUMER_EXISTS,
+          "Group %s already has a consumer named %s".formatted(key.group(), key.name()));
+    }
+  }
+
+  private Behavior<Command> onRequest(Request request) {
+    Key key = Key.of(request.call());
+    Entry entry = consumers.get(key);
+    if (entry == null || !entry.owner().equals(request.user().request().principal())) {
+      request
+          .replyTo()
+          .tell(
+              Reply.of(
+                  new HttpException(
+                      NOT_FOUND,
+                      UNKNOWN_CONSUMER,
+                      "Consumer instance not found: group %s has no consumer %s; consumers expire after five minutes of inactivity"
+                          .formatted(key.group(), key.name()))));
+    } else if (request.call().operation() == ConsumerOperation.DELETE) {
+      close(key, request.replyTo());
+    } else {
+      timers.startSingleTimer(new Unused(key), IDLE);
+      entry
+          .actor()
+          .tell(new HttpConsumerActor.Request(request.call(), request.user(), request.replyTo()));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onUnused(Unused unused) {
+    close(unused.key(), getContext().getSystem().ignoreRef());
+    return this;
+  }
+
+  private Behavior<Command> onStop(Stop stop) {
+    stopping = stop.replyTo();
+    List.copyOf(consumers.keySet())
+        .forEach(key -> close(key, getContext().getSystem().ignoreRef()));
+    return stopIfEmpty();
+  }
+
+  /** The owner of a consumer that has failed is told that it is unknown, and creates another. */
+  private Behavior<Command> onTerminated(Terminated ended) {
+    for (Map.Entry<Key, Entry> consumer : Map.copyOf(consumers).entrySet()) {
+      if (consumer.getValue().actor().path().equals(ended.getRef().path())) {
+        close(consumer.getKey(), getContext().getSystem().ignoreRef());
+      }
+    }
+    return stopIfEmpty();
+  }
+
+  private Behavior<Command> stopIfEmpty() {
+    if (stopping == null || !getContext().getChildren().isEmpty()) {
+      return this;
+    }
+    stopping.tell(Done.getInstance());
+    return Behaviors.stopped();
+  }
+
+  private void close(Key key, ActorRef<Reply> replyTo) {
+    Entry entry = Objects.requireNonNull(consumers.remove(key));
+    timers.cancel(new Unused(key));
+    limit.remove(entry.owner().toString());
+    entry.actor().tell(new HttpConsumerActor.Close(replyTo));
+  }
+}

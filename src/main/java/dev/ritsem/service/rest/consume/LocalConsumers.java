@@ -1,0 +1,76 @@
+package dev.ritsem.service.rest.consume;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.base.concurrent.Lazy;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.supervision.SupervisionTree;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * The way to this node's {@link HttpConsumers}, which start with the first request. Thread-safe.
+ */
+public final class LocalConsumers {
+  /** Longer than the requests that may wait at a consumer. */
+  private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
+
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  private final ActorSystem<?> system;
+  private final HttpConsumers.Parts parts;
+
+  private final Lazy<ActorRef<HttpConsumers.Command>> parent;
+
+  public LocalConsumers(ActorSystem<?> system, HttpConsumers.Parts parts) {
+    this.system = system;
+    this.parts = parts;
+    this.parent =
+        new Lazy<>(
+            () -> SupervisionTree.of(system).spawn(HttpConsumers.create(parts), "http-consumers"));
+  }
+
+  /** Answers a request. Errors are responses, too. */
+  public CompletionStage<Reply> answer(ConsumerCall call, RequestAccess user) {
+    return CompletableFuture.completedFuture(call)
+        .thenComposeAsync(one -> ask(one, user), parts.threads())
+        .exceptionally(Reply::of);
+  }
+
+  private CompletionStage<Reply> ask(ConsumerCall call, RequestAccess user) {
+    if (!user.allows(AclOperation.READ, ResourceType.GROUP, call.group())) {
+      throw HttpException.missingPermission(
+          user, "Read", "group", ShellWords.option("--group", call.group()));
+    }
+    HttpConsumer.Options options =
+        call.operation() == ConsumerOperation.CREATE
+            ? ConsumerBody.parse(call.body()).options()
+            : null;
+    return AskPattern.ask(
+        parent.get(),
+        replyTo ->
+            options == null
+                ? new HttpConsumers.Request(call, user, replyTo)
+                : new HttpConsumers.Create(call, options, user, replyTo),
+        ANSWER_MAX,
+        system.scheduler());
+  }
+
+  /** Ends all consumers. The groups remove those that cannot leave in time after their sessions. */
+  public CompletionStage<Done> close() {
+    ActorRef<HttpConsumers.Command> started = parent.ifCreated().orElse(null);
+    return started == null
+        ? CompletableFuture.completedFuture(Done.getInstance())
+        : AskPattern.<HttpConsumers.Command, Done>ask(
+                started, HttpConsumers.Stop::new, CLOSE_MAX, system.scheduler())
+            .exceptionally(late -> Done.getInstance());
+  }
+}

@@ -1,0 +1,107 @@
+package dev.ritsem.service.rest.format;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
+import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
+import dev.ritsem.broker.http.HttpException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads the JSON in the body of a request, and gives values as the bytes that they have there. So
+ * the body must be UTF-8, and stay as it is.
+ */
+public final class BodyParser extends UTF8StreamJsonParser {
+  private static final Factory FACTORY = new Factory();
+
+  private static final class Factory extends JsonFactory {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    protected JsonParser _createParser(byte[] body, int start, int length, IOContext context) {
+      return new BodyParser(
+          context,
+          _parserFeatures,
+          _byteSymbolCanonicalizer.makeChildOrPlaceholder(_factoryFeatures),
+          body,
+          start,
+          start + length);
+    }
+  }
+
+  private BodyParser(
+      IOContext context,
+      int features,
+      ByteQuadsCanonicalizer names,
+      byte[] body,
+      int start,
+      int end) {
+    super(context, features, null, null, names, body, start, end, 0, false);
+  }
+
+  /** Reads a body with a parser. */
+  @FunctionalInterface
+  public interface Reading<T> {
+    T read(BodyParser json) throws IOException;
+  }
+
+  /**
+   * Reads a body.
+   *
+   * @throws HttpException if it is no JSON; says where
+   */
+  public static <T> T read(byte[] body, Reading<T> reading) {
+    return read(ByteBuffer.wrap(body), reading);
+  }
+
+  /** Reads a part of a body. */
+  static <T> T read(ByteBuffer part, Reading<T> reading) {
+    try (JsonParser json =
+        FACTORY.createParser(
+            part.array(), part.arrayOffset() + part.position(), part.remaining())) {
+      return reading.read((BodyParser) json);
+    } catch (JsonProcessingException e) {
+      throw HttpException.badRequest(
+          "invalid request body: %s, at byte %d"
+              .formatted(
+                  e.getOriginalMessage(),
+                  e.getLocation() == null ? 0 : e.getLocation().getByteOffset()));
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read from memory", e);
+    }
+  }
+
+  /**
+   * The bytes of the value at which this stands. Goes on to the end of the value.
+   *
+   * @throws HttpException if they are not UTF-8, of which the parser accepts more than others do
+   */
+  ByteBuffer value() throws IOException {
+    int start = (int) (_tokenInputTotal - _currInputProcessed) - 1;
+    boolean isString = hasToken(JsonToken.VALUE_STRING);
+    boolean hasText = isString || _currToken.isStructStart();
+    int end = hasText ? JsonValues.end(_inputBuffer, start) : -1;
+    if (end < 0) {
+      skipChildren();
+      finishToken();
+      if (hasText
+          && RecordText.utf8(ByteBuffer.wrap(_inputBuffer, start, _inputPtr - start)) == null) {
+        throw HttpException.badRequest("the key or value at byte %d is not UTF-8".formatted(start));
+      }
+    } else {
+      _inputPtr = end;
+      if (isString) {
+        _tokenIncomplete = false;
+      } else {
+        _currToken = hasToken(JsonToken.START_OBJECT) ? JsonToken.END_OBJECT : JsonToken.END_ARRAY;
+        _parsingContext = _parsingContext.getParent();
+      }
+    }
+    return ByteBuffer.wrap(_inputBuffer, start, _inputPtr - start);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.ritsem.service.rest.produce;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.service.rest.format.RecordToWrite;
+import dev.ritsem.service.rest.format.TypedRecord;
+import dev.ritsem.wire.schema.SchemaType;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record after its schemas were applied.
+ *
+ * @param record as it is stored; as it was sent if there is a fault
+ * @param keySchema null if the key has none; likewise {@code valueSchema}
+ * @param fault why it cannot be written; null if it can
+ */
+public record EncodedRecord(
+    TypedRecord sent,
+    RecordToWrite record,
+    @Nullable Version keySchema,
+    @Nullable Version valueSchema,
+    @Nullable HttpException fault) {
+  private static final int OK = 200;
+  private static final int BAD_REQUEST = 400;
+  private static final int UNAVAILABLE = 503;
+
+  /** A registered schema. */
+  public record Version(SchemaType type, String subject, int version, int id) {}
+
+  /**
+   * The response of REST Proxy v3 for a record without a fault, such as {@code
+   * {"error_code":200,"cluster_id":"…","topic_name":"rides","partition_id":0,"offset":17}}.
+   */
+  public Map<String, Object> result(String clusterId, String topic, WrittenRecord written) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    if (written.isStored()) {
+      fields.put("error_code", OK);
+      fields.put("cluster_id", clusterId);
+      fields.put("topic_name", topic);
+      fields.put("partition_id", written.partition());
+      fields.put("offset", written.offset());
+      describe(sent.key(), keySchema, record.key()).ifPresent(key -> fields.put("key", key));
+      describe(sent.value(), valueSchema, record.value())
+          .ifPresent(value -> fields.put("value", value));
+    } else {
+      ErrorCode error = written.error();
+      fields.put(
+          "error_code",
+          error.retriable() && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+              ? UNAVAILABLE
+              : BAD_REQUEST);
+      fields.put("message", written.message());
+    }
+    return fields;
+  }
+
+  private static Optional<Map<String, Object>> describe(
+      TypedRecord.Form form, @Nullable Version schema, @Nullable ByteBuffer bytes) {
+    if (bytes == null) {
+      return Optional.empty();
+    }
+    Map<String, Object> fields = new LinkedHashMap<>();
+    if (schema == null) {
+      fields.put("type", form.type());
+    } else {
+      fields.put("type", schema.type() == SchemaType.JSON ? "JSONSCHEMA" : schema.type().name());
+      fields.put("subject", schema.subject());
+      fields.put("schema_id", schema.id());
+      fields.put("schema_version", schema.version());
+    }
+    fields.put("size", bytes.remaining());
+    return Optional.of(fields);
+  }
+}

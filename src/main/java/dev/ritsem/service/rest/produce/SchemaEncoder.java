@@ -1,0 +1,245 @@
+package dev.ritsem.service.rest.produce;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.service.rest.format.RecordToWrite;
+import dev.ritsem.service.rest.format.SchemaChoice;
+import dev.ritsem.service.rest.format.TypedRecord;
+import dev.ritsem.service.rest.produce.EncodedRecord.Version;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.registryclient.ValueEncoder;
+import dev.ritsem.wire.schema.ParsedSchema;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes keys and values that come as JSON, with schemas of the cluster's registry, which the user
+ * may use. The bytes are those of Confluent's serialisers: a zero, the id, and the value. A schema
+ * can make this slow, so it has threads of its own, on which users take turns.
+ */
+public final class SchemaEncoder {
+  private static final int PREFIX_BYTES = 5;
+  private static final int THREADS = 2;
+  private static final int REQUESTS_OF_USER_MAX = 2;
+
+  /** A request that takes longer is refused. */
+  private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** After this time it is the turn of another user. */
+  private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
+
+  /** Of a key or value as JSON. It is compared with its schema as a tree, many times as large. */
+  private static final int JSON_BYTES_MAX = 4_000_000;
+
+  private static final int TOO_LONG = 413;
+  private static final int UNPROCESSABLE = 422;
+
+  /** The code of REST Proxy. */
+  private static final int BAD_VALUE = 42_203;
+
+  private final Function<RequestAccess, RemoteRegistry> registries;
+  private final Clock clock;
+  private final FairExecutor fairExecutor =
+      FairExecutor.inOrder(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
+
+  /** A request holds its parsed schemas between its turns, however small it is itself. */
+  private final Limiter<Object> requests = new Limiter<>();
+
+  public SchemaEncoder(Function<RequestAccess, RemoteRegistry> registries, Clock clock) {
+    this.registries = registries;
+    this.clock = clock;
+  }
+
+  /**
+   * The result of looking a schema up.
+   *
+   * @param fault why it cannot be used; if null, the schema is there unless none was chosen
+   */
+  private record Lookup(
+      @Nullable SchemaChoice choice,
+      @Nullable Version version,
+      @Nullable ParsedSchema schema,
+      @Nullable HttpException fault) {
+    static final Lookup NONE = new Lookup(null, null, null, null);
+  }
+
+  /**
+   * Encodes the keys and values that have a schema.
+   *
+   * @param owner whose turns it takes
+   * @return fails with an {@link HttpException} if it takes too long
+   */
+  public CompletionStage<List<EncodedRecord>> encode(
+      RequestAccess user, Object owner, String topic, List<TypedRecord> records) {
+    if (records.stream()
+        .allMatch(one -> one.key().schema() == null && one.value().schema() == null)) {
+      return CompletableFuture.completedFuture(
+          records.stream()
+              .map(one -> new EncodedRecord(one, one.record(), null, null, null))
+              .toList());
+    }
+    RemoteRegistry registry = registries.apply(user);
+    Executor threads = task -> fairExecutor.place(owner).execute(task);
+    return requests
+        .acquireWhenFree(owner, REQUESTS_OF_USER_MAX, threads)
+        .thenCompose(
+            acquired -> new Encoding(records, new SchemaFinder(registry, topic, threads)).next())
+        .whenComplete((encoded, failure) -> requests.release(owner, 1));
+  }
+
+  /**
+   * The records of one request, in several turns if they take long. Only the schemas of the current
+   * record are in memory.
+   */
+  private final class Encoding {
+    private final List<TypedRecord> given;
+    private final SchemaFinder finder;
+    private final List<EncodedRecord> done = new ArrayList<>();
+    private Lookup key = Lookup.NONE;
+    private Lookup value = Lookup.NONE;
+    private long workedNanos;
+
+    Encoding(List<TypedRecord> given, SchemaFinder finder) {
+      this.given = given;
+      this.finder = finder;
+    }
+
+    CompletionStage<List<EncodedRecord>> next() {
+      if (done.size() == given.size()) {
+        return CompletableFuture.completedFuture(done);
+      }
+      if (workedNanos > WORK_NANOS) {
+        throw new HttpException(
+            TOO_LONG,
+            "encoding these records with their schema took too long: send fewer records per request");
+      }
+      TypedRecord record = given.get(done.size());
+      return lookUp(key, record.key().schema(), "key")
+          .thenAccept(found -> key = found)
+          .thenCompose(found -> lookUp(value, record.value().schema(), "value"))
+          .thenAccept(found -> value = found)
+          .thenRunAsync(this::runTimeSlice, finder.threads())
+          .thenCompose(ended -> next());
+    }
+
+    private CompletionStage<Lookup> lookUp(
+        Lookup last, @Nullable SchemaChoice choice, String part) {
+      if (fits(last, choice)) {
+        return CompletableFuture.completedFuture(last);
+      }
+      return finder
+          .find(Objects.requireNonNull(choice), part)
+          .thenApplyAsync(found -> parse(choice, found), finder.threads())
+          .exceptionally(failure -> new Lookup(choice, null, null, HttpException.logged(failure)));
+    }
+
+    private static boolean fits(Lookup last, @Nullable SchemaChoice choice) {
+      return choice == null || choice.equals(last.choice());
+    }
+
+    private Lookup parse(SchemaChoice choice, JsonNode found) {
+      long begun = clock.nanoTime();
+      try {
+        ValueEncoder read = ValueEncoder.read(found, finder.registry());
+        return new Lookup(
+            choice,
+            new Version(
+                read.schema().type(),
+                found.path("subject").asText(),
+                found.path("version").asInt(),
+                read.id()),
+            read.schema(),
+            null);
+      } catch (IllegalArgumentException | UncheckedIOException e) {
+        throw SchemaFinder.unusable(
+            "schema %s cannot be used: %s".formatted(found.path("id"), e.getMessage()));
+      } finally {
+        workedNanos += clock.nanoTime() - begun;
+      }
+    }
+
+    private void runTimeSlice() {
+      long begun = clock.nanoTime();
+      long nanos = 0;
+      while (done.size() < given.size() && nanos <= TIME_SLICE_NANOS) {
+        TypedRecord record = given.get(done.size());
+        if (!fits(key, record.key().schema()) || !fits(value, record.value().schema())) {
+          break;
+        }
+        done.add(
+            encoded(
+                record,
+                record.key().schema() == null ? Lookup.NONE : key,
+                record.value().schema() == null ? Lookup.NONE : value));
+        nanos = clock.nanoTime() - begun;
+      }
+      workedNanos += nanos;
+    }
+  }
+
+  private static EncodedRecord encoded(TypedRecord sent, Lookup key, Lookup value) {
+    RecordToWrite record = sent.record();
+    try {
+      return new EncodedRecord(
+          sent,
+          new RecordToWrite(
+              record.partition(),
+              encoded(key, record.key()),
+              encoded(value, record.value()),
+              record.headers(),
+              record.timestampMs()),
+          key.version(),
+          value.version(),
+          null);
+    } catch (HttpException fault) {
+      return new EncodedRecord(sent, record, null, null, fault);
+    }
+  }
+
+  // Values that do not fit make the libraries throw many kinds of exceptions.
+  @SuppressWarnings("IllegalCatch")
+  private static @Nullable ByteBuffer encoded(Lookup found, @Nullable ByteBuffer json) {
+    if (found.fault() != null) {
+      throw found.fault();
+    }
+    ParsedSchema schema = found.schema();
+    Version known = found.version();
+    if (schema == null || known == null || json == null) {
+      return json;
+    }
+    if (json.remaining() > JSON_BYTES_MAX) {
+      throw new HttpException(
+          TOO_LONG,
+          "a value with a schema must not exceed %,d bytes as JSON".formatted(JSON_BYTES_MAX));
+    }
+    try {
+      byte[] value = schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString());
+      return ByteBuffer.allocate(PREFIX_BYTES + value.length)
+          .put((byte) 0)
+          .putInt(known.id())
+          .put(value)
+          .flip();
+    } catch (IOException | RuntimeException e) {
+      throw new HttpException(
+          UNPROCESSABLE,
+          BAD_VALUE,
+          "a value does not match schema %d: %s".formatted(known.id(), e.getMessage()));
+    }
+  }
+}

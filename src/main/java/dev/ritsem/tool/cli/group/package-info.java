@@ -1,0 +1,5 @@
+/** The {@code groups} command. */
+@NullMarked
+package dev.ritsem.tool.cli.group;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,39 @@
+package dev.ritsem.tool.cli.output;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.UncheckedIOException;
+
+/**
+ * The JSON form of results. A separate class, so that table output does not pay for creating the
+ * mapper, which takes a seventh of a command's time.
+ */
+public final class JsonOutput {
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder().serializationInclusion(JsonInclude.Include.NON_NULL).build();
+
+  private JsonOutput() {}
+
+  public static String indented(Object value) {
+    return text(MAPPER.writerWithDefaultPrettyPrinter(), value);
+  }
+
+  public static String line(Object value) {
+    return text(MAPPER.writer(), value);
+  }
+
+  static JsonNode tree(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
+  private static String text(ObjectWriter writer, Object value) {
+    try {
+      return writer.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException("Cannot write JSON", e);
+    }
+  }
+}

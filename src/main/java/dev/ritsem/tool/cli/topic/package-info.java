@@ -1,0 +1,5 @@
+/** The {@code topics} and {@code configs} commands. */
+@NullMarked
+package dev.ritsem.tool.cli.topic;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.ritsem.transport;
-
-/** How this client names itself to brokers (KIP-511). */
-public final class ClientSoftware {
-  public static final String NAME = "ritsem";
-  public static final String VERSION = "0.2.0";
-
-  private ClientSoftware() {}
-}

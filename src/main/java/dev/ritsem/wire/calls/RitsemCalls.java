@@ -1,0 +1,155 @@
+package dev.ritsem.wire.calls;
+
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
+import dev.ritsem.wire.calls.MeasuredLoads.Traffic;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of Ritsem's own API, and those of their messages that have no file of their own. */
+public final class RitsemCalls {
+  /** What the balancer does, and the hot partitions. It computes no plan. */
+  public static final RitsemCall<Empty, BalanceReport> BALANCE_STATUS =
+      new RitsemCall<>("BalanceStatus", 0, DESCRIBE_CONFIGS, Empty.class, BalanceReport.class);
+
+  /** The moves that the balancer would make. */
+  public static final RitsemCall<PlanRequest, BalanceReport> PLAN_BALANCE =
+      new RitsemCall<>("PlanBalance", 0, DESCRIBE_CONFIGS, PlanRequest.class, BalanceReport.class);
+
+  /** A command to the balancer. It moves replicas, for which Kafka requires Alter. */
+  public static final RitsemCall<BalancerCommand, Empty> CONTROL_BALANCER =
+      new RitsemCall<>("ControlBalancer", 0, ALTER, BalancerCommand.class, Empty.class);
+
+  /** The traffic of the partitions that the broker leads. */
+  public static final RitsemCall<Empty, TrafficReport> DESCRIBE_TRAFFIC =
+      new RitsemCall<>("DescribeTraffic", 0, DESCRIBE_CONFIGS, Empty.class, TrafficReport.class);
+
+  /** The clients that are connected to the broker. */
+  public static final RitsemCall<Empty, ClientsReport> DESCRIBE_CLIENTS =
+      new RitsemCall<>("DescribeClients", 0, DESCRIBE_CONFIGS, Empty.class, ClientsReport.class);
+
+  /** The address of the broker's console, and its history of one series. */
+  public static final RitsemCall<ConsoleRequest, ConsoleReport> DESCRIBE_CONSOLE =
+      new RitsemCall<>(
+          "DescribeConsole", 0, DESCRIBE_CONFIGS, ConsoleRequest.class, ConsoleReport.class);
+
+  /** Verifies the broker's replicas. That loads its disks as much as a move. */
+  public static final RitsemCall<VerifyRequest, VerificationStatus> VERIFY_REPLICAS =
+      new RitsemCall<>("VerifyReplicas", 0, ALTER, VerifyRequest.class, VerificationStatus.class);
+
+  /**
+   * Stray partitions, open files, remote copies and damage. It needs the ACL of DescribeLogDirs.
+   */
+  public static final RitsemCall<Empty, StorageReport> DESCRIBE_STORAGE =
+      new RitsemCall<>("DescribeStorage", 0, DESCRIBE, Empty.class, StorageReport.class);
+
+  /** Whether a user may do something, and why. The answer can name {@code super.users}. */
+  public static final RitsemCall<AccessRequest, AccessDecision> EXPLAIN_ACCESS =
+      new RitsemCall<>(
+          "ExplainAccess", 0, DESCRIBE_CONFIGS, AccessRequest.class, AccessDecision.class);
+
+  /** The committed records of one key, from the leader. It requires Read on the topic. */
+  public static final RitsemCall<KeyRead, KeyPage> READ_KEY =
+      new RitsemCall<>("ReadKey", 0, AclOperation.READ, KeyRead.class, KeyPage.class);
+
+  /** From a leader to a follower: succeeds if the follower is still in the leader's epoch. */
+  public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
+      new RitsemCall<>(
+          "ConfirmLeader", 0, AclOperation.CLUSTER_ACTION, LeaderQuestion.class, Empty.class);
+
+  /** The request of {@link #CONFIRM_LEADER}. */
+  public record LeaderQuestion(TopicId topicId, int partition, int leaderEpoch) {
+    public LeaderQuestion {
+      Objects.requireNonNull(topicId);
+    }
+  }
+
+  /** A message without fields. */
+  public record Empty() {}
+
+  /**
+   * The request of {@link #PLAN_BALANCE}.
+   *
+   * @param command whose plan is wanted; null for what the balancer does by itself
+   */
+  public record PlanRequest(@Nullable BalancerCommand command) {}
+
+  /** Partitions with little traffic are left out. */
+  public record TrafficReport(List<Entry> partitions) {
+    /** The bytes per second of one partition. */
+    public record Entry(TopicPartition partition, Traffic traffic) {}
+  }
+
+  /** One entry for each client, with the sum of its connections. */
+  public record ClientsReport(List<ClientUsage> clients) {}
+
+  /**
+   * The request of {@link #DESCRIBE_CONSOLE}.
+   *
+   * @param series empty for the address alone
+   */
+  public record ConsoleRequest(String series) {
+    public ConsoleRequest {
+      Objects.requireNonNull(series);
+    }
+  }
+
+  /**
+   * The request of {@link #VERIFY_REPLICAS}.
+   *
+   * @param topic null for all
+   * @param start false to get only the status
+   */
+  public record VerifyRequest(@Nullable String topic, boolean start) {}
+
+  /**
+   * The request of {@link #EXPLAIN_ACCESS}.
+   *
+   * @param address the 4 or 16 bytes of the user's IP address in hexadecimal, so that the node
+   *     looks up no name
+   */
+  public record AccessRequest(
+      String user, String address, AclOperation operation, ResourceType type, String name) {
+    public AccessRequest {
+      Stream.of(user, address, operation, type, name).forEach(Objects::requireNonNull);
+    }
+
+    public static AccessRequest of(
+        String user, InetAddress client, AclOperation operation, ResourcePattern resource) {
+      return new AccessRequest(
+          user,
+          HexFormat.of().formatHex(client.getAddress()),
+          operation,
+          resource.resourceType(),
+          resource.name());
+    }
+
+    /**
+     * The address.
+     *
+     * @throws WireException INVALID_REQUEST if it is malformed
+     */
+    public InetAddress client() {
+      try {
+        return InetAddress.getByAddress(HexFormat.of().parseHex(address));
+      } catch (UnknownHostException | IllegalArgumentException e) {
+        throw WireException.invalidRequest("The address is malformed: " + e.getMessage());
+      }
+    }
+  }
+
+  private RitsemCalls() {}
+}

@@ -1,0 +1,235 @@
+package dev.ritsem.wire.protocol;
+
+import dev.ritsem.base.time.Clock;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Readable;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a message from a buffer, and rejects malicious sizes before it allocates memory for them.
+ * Records and byte fields become views of the buffer; only strings and byte arrays are copied.
+ *
+ * <p>The generated message classes refuse arrays of more than 1,000,000 elements, of more elements
+ * than bytes are left, and more than 10,000 tagged fields. That alone lets nested arrays of tiny
+ * elements turn one large frame into gigabytes of objects; therefore the number of fields read is
+ * bounded too. And the keyed collections of those classes take a time that grows with the third
+ * power of the number of elements with equal hashes; therefore {@link KeyCollisions} are refused,
+ * and the time that reading may take is bounded as well.
+ */
+final class BoundedReader implements Readable {
+  /**
+   * Fields in one message. A field is at most one small object, so this bounds what one frame can
+   * make of the heap to some 100 MB; a request about 100,000 partitions has under 1,000,000.
+   */
+  static final int FIELDS_MAX = 2_000_000;
+
+  /**
+   * Maximum time for one message, during which other connections of the loop wait. A regular
+   * message with 100,000 fields takes 5 ms; the rest allows for pauses of a busy machine.
+   */
+  static final long READING_NANOS_MAX = 150_000_000L;
+
+  /** Messages with fewer fields do not read the clock. */
+  private static final int UNTIMED_FIELDS = 256;
+
+  /** Fields between two readings of the clock. */
+  private static final int FIELDS_PER_CLOCK_READING = 16;
+
+  private static final int VARINT_BYTES_MAX = 5;
+  private static final int VARLONG_BYTES_MAX = 10;
+
+  /** Messages of this version are not checked for colliding keys. */
+  private static final short TRUSTED = -1;
+
+  private static final StackWalker CALLERS =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  private final ByteBuffer buffer;
+  private final Clock clock;
+  private final short version;
+  private int fields;
+  private long startNanos;
+
+  /** The number read last, which may be the length of an array. */
+  private int lastNumber;
+
+  /** For a message of a client. */
+  BoundedReader(ByteBuffer buffer, Clock clock, short version) {
+    this.buffer = buffer;
+    this.clock = clock;
+    this.version = version;
+  }
+
+  /** For a message of a broker. */
+  static BoundedReader trusting(ByteBuffer buffer, Clock clock) {
+    return new BoundedReader(buffer, clock, TRUSTED);
+  }
+
+  @Override
+  public byte readByte() {
+    countField();
+    return buffer.get();
+  }
+
+  @Override
+  public short readShort() {
+    countField();
+    return buffer.getShort();
+  }
+
+  @Override
+  public int readInt() {
+    countField();
+    lastNumber = buffer.getInt();
+    return lastNumber;
+  }
+
+  @Override
+  public long readLong() {
+    countField();
+    return buffer.getLong();
+  }
+
+  @Override
+  public double readDouble() {
+    countField();
+    return buffer.getDouble();
+  }
+
+  @Override
+  public byte[] readArray(int length) {
+    checkLength(length);
+    byte[] bytes = new byte[length];
+    buffer.get(bytes);
+    return bytes;
+  }
+
+  @Override
+  public String readString(int length) {
+    return new String(readArray(length), StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public int readUnsignedVarint() {
+    countField();
+    int value = 0;
+    for (int i = 0; i < VARINT_BYTES_MAX; i++) {
+      byte next = buffer.get();
+      value |= (next & 0x7f) << (7 * i);
+      if (next >= 0) {
+        // Those of arrays are one larger, because 0 means null.
+        lastNumber = value - 1;
+        return value;
+      }
+    }
+    throw malformed("a varint has more than " + VARINT_BYTES_MAX + " bytes");
+  }
+
+  @Override
+  public int readVarint() {
+    int zigzag = readUnsignedVarint();
+    return (zigzag >>> 1) ^ -(zigzag & 1);
+  }
+
+  @Override
+  public long readVarlong() {
+    countField();
+    long zigzag = 0;
+    for (int i = 0; i < VARLONG_BYTES_MAX; i++) {
+      byte next = buffer.get();
+      zigzag |= (next & 0x7fL) << (7 * i);
+      if (next >= 0) {
+        return (zigzag >>> 1) ^ -(zigzag & 1);
+      }
+    }
+    throw malformed("a varlong has more than " + VARLONG_BYTES_MAX + " bytes");
+  }
+
+  @Override
+  public ByteBuffer readByteBuffer(int length) {
+    checkLength(length);
+    ByteBuffer view = buffer.slice(buffer.position(), length);
+    buffer.position(buffer.position() + length);
+    return view;
+  }
+
+  @Override
+  public @Nullable MemoryRecords readRecords(int length) {
+    return length < 0 ? null : MemoryRecords.readableRecords(readByteBuffer(length));
+  }
+
+  /** Skips tagged fields of later versions. Those of brokers can be Ritsem's own. */
+  @Override
+  public @Nullable List<RawTaggedField> readUnknownTaggedField(
+      @Nullable List<RawTaggedField> known, int tag, int size) {
+    checkLength(size);
+    if (version == TRUSTED) {
+      List<RawTaggedField> fields = known == null ? new ArrayList<>() : known;
+      fields.add(new RawTaggedField(tag, readArray(size)));
+      return fields;
+    }
+    buffer.position(buffer.position() + size);
+    return known;
+  }
+
+  /** The generated classes call this between the length of an array and its elements. */
+  @Override
+  public int remaining() {
+    if (version != TRUSTED
+        && lastNumber >= KeyCollisions.ELEMENTS_MIN
+        && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
+      long beganNanos = clock.nanoTime();
+      if (KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::slice)) {
+        throw malformed("the keys of " + lastNumber + " elements collide");
+      }
+      // A check that has run out of time has found nothing.
+      checkTime(clock.nanoTime() - beganNanos);
+    }
+    return buffer.remaining();
+  }
+
+  @Override
+  public Readable slice() {
+    return new BoundedReader(buffer.slice(), clock, version);
+  }
+
+  private void checkLength(int length) {
+    if (length < 0 || length > buffer.remaining()) {
+      throw malformed(
+          "a field declares " + length + " bytes, but " + buffer.remaining() + " remain");
+    }
+  }
+
+  private void countField() {
+    if (++fields >= UNTIMED_FIELDS && fields % FIELDS_PER_CLOCK_READING == 0) {
+      checkCost();
+    }
+  }
+
+  private void checkCost() {
+    if (fields > FIELDS_MAX) {
+      throw malformed("the message has more than " + FIELDS_MAX + " fields");
+    }
+    long now = clock.nanoTime();
+    if (fields == UNTIMED_FIELDS) {
+      startNanos = now;
+    }
+    checkTime(now - startNanos);
+  }
+
+  private static void checkTime(long nanos) {
+    if (nanos > READING_NANOS_MAX) {
+      throw malformed(
+          "the message took more than %d ms to read".formatted(READING_NANOS_MAX / 1_000_000));
+    }
+  }
+
+  static MalformedRequestException malformed(String message) {
+    return new MalformedRequestException(MalformedRequestException.Reason.MALFORMED, message);
+  }
+}

@@ -1,0 +1,133 @@
+package dev.ritsem.wire.protocol;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Readable;
+import org.apache.kafka.common.utils.internals.ImplicitLinkedHashMultiCollection;
+
+/**
+ * Finds arrays that would block the event loop in the keyed collections of the generated classes.
+ * Such a collection grows when its last element is added, which takes a time with the third power
+ * of the number of elements with equal hashes: 1.3 s for 3,000 topics of one name. Nothing can stop
+ * it then, so the elements of a large array are read once before, for their hashes.
+ */
+public final class KeyCollisions {
+  /** Smaller arrays are not checked: growing takes 50 ms at most. */
+  static final int ELEMENTS_MIN = 500;
+
+  /** Steps of growing that are allowed, some 0.2 s. */
+  private static final long STEPS_MAX = 300_000_000L;
+
+  /** Maximum distance of all elements together from where their hashes place them. */
+  private static final long DISTANCE_MAX = 100_000_000L;
+
+  /** The elements of a message's keyed collections. */
+  private static final ClassValue<List<Constructor<?>>> KEYED =
+      new ClassValue<>() {
+        @Override
+        protected List<Constructor<?>> computeValue(Class<?> message) {
+          List<Constructor<?>> elements = new ArrayList<>();
+          for (Method getter : message.getMethods()) {
+            Class<?> type = getter.getReturnType();
+            if (ImplicitLinkedHashMultiCollection.class.isAssignableFrom(type)
+                && type.getGenericSuperclass() instanceof ParameterizedType collection) {
+              elements.add(constructor((Class<?>) collection.getActualTypeArguments()[0]));
+            }
+          }
+          return elements;
+        }
+      };
+
+  private KeyCollisions() {}
+
+  private static Constructor<?> constructor(Class<?> element) {
+    try {
+      return element.getConstructor(Readable.class, short.class);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException("elements of " + element + " cannot be read", e);
+    }
+  }
+
+  /**
+   * Whether an array of this message is one to refuse.
+   *
+   * @param message the class that is being read
+   * @param count elements of the array
+   * @param elements returns a new reader at the first element
+   */
+  static boolean areIn(Class<?> message, int count, short version, Supplier<Readable> elements) {
+    for (Constructor<?> element : KEYED.get(message)) {
+      int[] hashes = new int[count];
+      if (readHashes(element, version, elements.get(), hashes) && isSlow(hashes)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** False if the array has other elements, or invalid ones, which reading the message reports. */
+  private static boolean readHashes(
+      Constructor<?> element, short version, Readable from, int[] hashes) {
+    try {
+      for (int i = 0; i < hashes.length; i++) {
+        hashes[i] = element.newInstance(from, version).hashCode();
+      }
+      return true;
+    } catch (ReflectiveOperationException e) {
+      return false;
+    }
+  }
+
+  /** Whether it takes long to add elements with these hashes to a collection that does not grow. */
+  public static boolean areSlowToAdd(int[] hashes, int capacity) {
+    return hashes.length >= ELEMENTS_MIN && !place(hashes, new BitSet(), new int[slots(capacity)]);
+  }
+
+  private static int slots(int capacity) {
+    return 2 * capacity + 1;
+  }
+
+  /** Places the elements as the collection does; false if they get too far from their hashes. */
+  private static boolean place(int[] hashes, BitSet taken, int[] distances) {
+    int slots = distances.length;
+    long total = 0;
+    for (int hash : hashes) {
+      int wanted = (hash & Integer.MAX_VALUE) % slots;
+      int free = taken.nextClearBit(wanted);
+      free = free < slots ? free : taken.nextClearBit(0);
+      taken.set(free);
+      distances[free] = Math.floorMod(free - wanted, slots);
+      total += distances[free];
+      if (total > DISTANCE_MAX) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Counts the steps by which a collection with these elements grows. */
+  static boolean isSlow(int[] hashes) {
+    BitSet taken = new BitSet(slots(hashes.length));
+    int[] distances = new int[slots(hashes.length)];
+    if (!place(hashes, taken, distances)) {
+      return true;
+    }
+    long steps = 0;
+    for (int start = taken.nextSetBit(0); start >= 0; ) {
+      int end = taken.nextClearBit(start);
+      long distance = 0;
+      for (int slot = start; slot < end; slot++) {
+        distance += distances[slot];
+      }
+      // Each element that leaves a run of taken slots moves the others.
+      steps += (end - start) * distance;
+      start = taken.nextSetBit(end);
+    }
+    return steps > STEPS_MAX;
+  }
+}

@@ -1,0 +1,102 @@
+package dev.ritsem.wire.protocol;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+
+/**
+ * Serialises responses:
+ *
+ * <pre>
+ *  length i32 | correlation id i32 | empty tags, if the header is flexible | body
+ * </pre>
+ *
+ * <p>ApiVersions responses never have a flexible header, at any version: the client does not yet
+ * know what the broker speaks when it reads one (KIP-511).
+ */
+public final class ResponseEncoder {
+  /** The objects of one partition in a fetch response; a session lets a small request have many. */
+  private static final int FETCHED_PARTITION_BYTES = 130;
+
+  private static final short FIRST_FLEXIBLE_HEADER = 1;
+  private static final int LENGTH_AND_CORRELATION_BYTES = 8;
+  private static final int EMPTY_TAGS_BYTES = 1;
+
+  private ResponseEncoder() {}
+
+  /** Like the long form, into a buffer on the heap. */
+  public static EncodedResponse encode(
+      ApiKeys api, short version, int correlationId, ApiMessage body) {
+    return encode(api, version, correlationId, body, ByteBuffer::allocate);
+  }
+
+  /**
+   * Serialises a response. Large record slices are passed on, not copied; all other bytes are
+   * written into one buffer.
+   *
+   * @param body the response; its {@link WireRecords} belong to the result from here on
+   * @param buffers called once; returns a buffer with the given number of bytes from its position
+   *     to its limit
+   */
+  public static EncodedResponse encode(
+      ApiKeys api,
+      short version,
+      int correlationId,
+      ApiMessage body,
+      IntFunction<ByteBuffer> buffers) {
+    boolean flexible = api.responseHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER;
+    ObjectSerializationCache cache = new ObjectSerializationCache();
+    MessageSizeAccumulator size = new MessageSizeAccumulator();
+    body.addSize(size, cache, version);
+    int inlineBytes =
+        LENGTH_AND_CORRELATION_BYTES
+            + (flexible ? EMPTY_TAGS_BYTES : 0)
+            + size.totalSize()
+            - sliceBytes(body);
+    FrameWriter writer = FrameWriter.notingSlices(buffers.apply(inlineBytes));
+    writer.writeInt(0);
+    writer.writeInt(correlationId);
+    if (flexible) {
+      writer.writeUnsignedVarint(0);
+    }
+    body.write(writer, cache, version);
+    return writer.finish();
+  }
+
+  /** How many bytes a response takes until it is sent, roughly. Records in files take none. */
+  public static long bytesInMemory(ApiMessage body, short version) {
+    MessageSizeAccumulator size = new MessageSizeAccumulator();
+    body.addSize(size, new ObjectSerializationCache(), version);
+    AtomicInteger inFiles = new AtomicInteger();
+    WireRecords.forEach(
+        body,
+        records -> {
+          if (records instanceof WireRecords wire && !wire.slice().isInMemory()) {
+            inFiles.addAndGet(wire.sizeInBytes());
+          }
+        });
+    long objects =
+        body instanceof FetchResponseData fetch
+            ? fetch.responses().stream().mapToLong(topic -> topic.partitions().size()).sum()
+            : 0;
+    return (long) size.totalSize() - inFiles.get() + objects * FETCHED_PARTITION_BYTES;
+  }
+
+  /** The number of bytes in record slices that are passed on. */
+  private static int sliceBytes(ApiMessage body) {
+    AtomicInteger bytes = new AtomicInteger();
+    WireRecords.forEach(
+        body,
+        records -> {
+          if (records instanceof WireRecords wire && !FrameWriter.isCopied(wire)) {
+            bytes.set(Math.addExact(bytes.get(), wire.sizeInBytes()));
+          }
+        });
+    return bytes.get();
+  }
+}

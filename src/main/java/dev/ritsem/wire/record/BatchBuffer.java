@@ -1,0 +1,57 @@
+package dev.ritsem.wire.record;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
+
+/**
+ * The heap buffer that a batch is written to; grows up to a bound. Beyond the bound it drops what
+ * is written and remembers the overflow, so that a codec can finish its stream.
+ */
+final class BatchBuffer extends ByteBufferOutputStream {
+  private static final int INITIAL_BYTES_MIN = 512;
+
+  private final int bytesMax;
+  private boolean overflowed;
+
+  /** Creates a buffer with space for a batch's header before its position. */
+  BatchBuffer(int initialBytes, int bytesMax) {
+    super(Math.max(INITIAL_BYTES_MIN, Math.min(initialBytes, bytesMax)));
+    this.bytesMax = bytesMax;
+    position(RecordBatch.HEADER_BYTES);
+  }
+
+  boolean overflowed() {
+    return overflowed;
+  }
+
+  @Override
+  public void write(int value) {
+    if (hasRoomFor(1)) {
+      super.write(value);
+    }
+  }
+
+  @Override
+  public void write(byte[] source, int offset, int length) {
+    if (hasRoomFor(length)) {
+      super.write(source, offset, length);
+    }
+  }
+
+  @Override
+  public void write(ByteBuffer source) {
+    if (hasRoomFor(source.remaining())) {
+      super.write(source);
+    }
+  }
+
+  /** Doubles the buffer; the superclass grows by a tenth, which needs more copies. */
+  private boolean hasRoomFor(int length) {
+    int left = bytesMax - position();
+    overflowed |= length > left;
+    if (!overflowed && length > remaining()) {
+      ensureRemaining(Math.max(length, Math.min(left, position())));
+    }
+    return !overflowed;
+  }
+}

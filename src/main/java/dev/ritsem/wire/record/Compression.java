@@ -1,0 +1,123 @@
+package dev.ritsem.wire.record;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.common.compress.Lz4Compression;
+import org.apache.kafka.common.compress.ZstdCompression;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
+
+/**
+ * The codec of a batch. Its number is in the batch's attributes, its name in {@code
+ * compression.type}.
+ *
+ * <p>Decompression accepts untrusted bytes: it streams, allocates no more than the input justifies,
+ * stops at a given number of bytes, and reports invalid input as {@link IOException}.
+ */
+public enum Compression {
+  NONE(0, "none"),
+  GZIP(1, "gzip"),
+  SNAPPY(2, "snappy"),
+  LZ4(3, "lz4"),
+  ZSTD(4, "zstd");
+
+  private static final Compression[] BY_ID = values();
+  private static final int GZIP_INPUT_BYTES = 8 * 1024;
+  private static final int GZIP_OUTPUT_BYTES = 16 * 1024;
+
+  // The codecs' buffers (a 64 KiB block, a 128 KiB window) are retained per thread: validation runs
+  // on few
+  // threads, and allocating new ones costs more than decompressing a small batch.
+  private static final ThreadLocal<BufferSupplier> BUFFERS =
+      ThreadLocal.withInitial(BufferSupplier::create);
+
+  private final int id;
+  private final String wireName;
+
+  Compression(int id, String wireName) {
+    this.id = id;
+    this.wireName = wireName;
+  }
+
+  /** The number in bits 0 to 2 of a batch's attributes. */
+  public int id() {
+    return id;
+  }
+
+  /** The name as {@code compression.type} writes it. */
+  public String wireName() {
+    return wireName;
+  }
+
+  /** The codec with a number, if any. */
+  public static Optional<Compression> ofId(int id) {
+    return id >= 0 && id < BY_ID.length ? Optional.of(BY_ID[id]) : Optional.empty();
+  }
+
+  /** The codec with a name, if any. */
+  public static Optional<Compression> ofName(String name) {
+    for (Compression compression : BY_ID) {
+      if (compression.wireName.equals(name)) {
+        return Optional.of(compression);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Reads compressed bytes, from the buffer's position to its limit. Must be used and closed on the
+   * thread that calls this.
+   *
+   * @param decompressedBytesMax reading further than this fails with a {@link
+   *     DecompressionLimitException}
+   * @throws IOException if the bytes have no valid header of this codec
+   */
+  public InputStream decompress(ByteBuffer compressed, long decompressedBytesMax)
+      throws IOException {
+    ByteBuffer input = compressed.duplicate();
+    try {
+      return new BoundedDecompression(open(input), decompressedBytesMax);
+    } catch (RuntimeException e) {
+      throw new IOException("not a " + wireName + " stream", e);
+    }
+  }
+
+  private InputStream open(ByteBuffer input) throws IOException {
+    return switch (this) {
+      case NONE -> new ByteBufferInputStream(input);
+      case GZIP ->
+          new BufferedInputStream(
+              new GzipInput(new ByteBufferInputStream(input), GZIP_INPUT_BYTES), GZIP_OUTPUT_BYTES);
+      case SNAPPY -> new SnappyInput(input);
+      case LZ4 ->
+          new Lz4Compression.Builder()
+              .build()
+              .wrapForInput(input, RecordBatch.MAGIC_V2, BUFFERS.get());
+      case ZSTD ->
+          new ZstdCompression.Builder()
+              .build()
+              .wrapForInput(input, RecordBatch.MAGIC_V2, BUFFERS.get());
+    };
+  }
+
+  /**
+   * A stream that compresses into the target. Closing it writes the end of the compressed data.
+   *
+   * @param level from {@link CompressionLevels#of}; ignored by codecs without levels
+   */
+  OutputStream compress(BatchBuffer target, int level) {
+    org.apache.kafka.common.compress.Compression codec =
+        switch (this) {
+          case NONE -> org.apache.kafka.common.compress.Compression.NONE;
+          case GZIP -> org.apache.kafka.common.compress.Compression.gzip().level(level).build();
+          case SNAPPY -> org.apache.kafka.common.compress.Compression.snappy().build();
+          case LZ4 -> org.apache.kafka.common.compress.Compression.lz4().level(level).build();
+          case ZSTD -> org.apache.kafka.common.compress.Compression.zstd().level(level).build();
+        };
+    return codec.wrapForOutput(target, RecordBatch.MAGIC_V2);
+  }
+}

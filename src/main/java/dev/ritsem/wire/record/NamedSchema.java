@@ -1,0 +1,26 @@
+package dev.ritsem.wire.record;
+
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The schema that a key or value names.
+ *
+ * @param id in front of the data; 0 if a header has a global id instead
+ * @param guid the global id; null if there is none
+ */
+public record NamedSchema(int id, @Nullable UUID guid) {
+  static NamedSchema of(int id) {
+    return new NamedSchema(id, null);
+  }
+
+  static NamedSchema of(UUID guid) {
+    return new NamedSchema(0, guid);
+  }
+
+  /** The id as people and registries write it. */
+  @Override
+  public String toString() {
+    return guid == null ? Integer.toString(id) : guid.toString();
+  }
+}

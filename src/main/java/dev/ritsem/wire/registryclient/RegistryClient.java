@@ -1,0 +1,213 @@
+package dev.ritsem.wire.registryclient;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.BoundedBody;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A blocking client for the HTTP API of Confluent's schema registry. If the registry responds with
+ * an error, the cause of the {@link IOException} is a {@link RegistryException}.
+ */
+public final class RegistryClient implements SchemaLookup {
+  private static final Duration CONNECT = Duration.ofSeconds(2);
+  private static final Duration RESPONSE = Duration.ofSeconds(5);
+  private static final int RESPONSE_BYTES_MAX = 4_000_000;
+
+  private static final int OK = 200;
+  private static final int NOT_FOUND = 404;
+  private static final int SERVER_ERRORS = 500;
+  private static final Set<Integer> RETRIABLE = Set.of(408, 429);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final List<URI> urls;
+  private final @Nullable String authorization;
+  private final HttpClient http;
+
+  /**
+   * @param properties with the names of {@link SchemaSettings}
+   * @throws SettingsException if a URL cannot be used
+   * @throws org.apache.kafka.common.KafkaException if a key cannot be used
+   */
+  public RegistryClient(Map<String, String> properties) {
+    this.urls =
+        Stream.of(property(properties, SchemaSettings.URL).orElse("").split(",", -1))
+            .map(RegistryClient::url)
+            .toList();
+    this.authorization = authorization(properties).orElse(null);
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
+    Map<String, String> tls = tls(properties);
+    if (!tls.isEmpty()) {
+      DefaultSslEngineFactory keys = new DefaultSslEngineFactory();
+      keys.configure(new ConfigDef().withClientSslSupport().parse(tls));
+      builder.sslContext(keys.sslContext());
+    }
+    this.http = builder.build();
+  }
+
+  private static URI url(String text) {
+    try {
+      URI url = URI.create(text.strip().replaceAll("/+$", ""));
+      if (url.getHost() != null && Set.of("http", "https").contains(url.getScheme())) {
+        return url;
+      }
+    } catch (IllegalArgumentException e) {
+      // The same message as for other texts that are not URLs.
+    }
+    throw new SettingsException(
+        SchemaSettings.URL_NAME + " must be a URL such as http://registry:8081");
+  }
+
+  /** Clients know most names without the prefix, too. */
+  private static Optional<String> property(Map<String, String> properties, String name) {
+    return Optional.ofNullable(
+        properties.getOrDefault(SchemaSettings.PREFIX + name, properties.get(name)));
+  }
+
+  private Optional<String> authorization(Map<String, String> properties) {
+    return property(properties, SchemaSettings.TOKEN)
+        .map(token -> "Bearer " + token)
+        .or(
+            () ->
+                property(properties, SchemaSettings.USER_INFO)
+                    .or(() -> Optional.ofNullable(urls.get(0).getUserInfo()))
+                    .map(user -> user.getBytes(StandardCharsets.UTF_8))
+                    .map(user -> "Basic " + Base64.getEncoder().encodeToString(user)));
+  }
+
+  /** Only the registry's own: brokers may have other keys. */
+  private static Map<String, String> tls(Map<String, String> properties) {
+    Map<String, String> tls = new HashMap<>();
+    properties.forEach(
+        (name, value) -> {
+          if (name.startsWith(SchemaSettings.PREFIX + "ssl.")) {
+            tls.put(name.substring(SchemaSettings.PREFIX.length()), value);
+          }
+        });
+    return tls;
+  }
+
+  @Override
+  public JsonNode withId(int id) throws IOException, InterruptedException {
+    return call("/schemas/ids/" + id, null);
+  }
+
+  /** Like {@link #withId}, but a Protobuf schema is the base64 of its file descriptor. */
+  public JsonNode serializedWithId(int id) throws IOException, InterruptedException {
+    return call("/schemas/ids/" + id + "?format=serialized", null);
+  }
+
+  @Override
+  public JsonNode version(String subject, int version) throws IOException, InterruptedException {
+    return call(pathOf(subject) + "/versions/" + version, null);
+  }
+
+  /** The version numbers of a subject. */
+  public JsonNode versions(String subject) throws IOException, InterruptedException {
+    return call(pathOf(subject) + "/versions", null);
+  }
+
+  /** The version of a subject that has this schema. */
+  public JsonNode find(String subject, JsonNode schema) throws IOException, InterruptedException {
+    return call(pathOf(subject), schema);
+  }
+
+  /** Adds a schema to a subject, unless the subject has it already. */
+  public void register(String subject, JsonNode schema) throws IOException, InterruptedException {
+    call(pathOf(subject) + "/versions", schema);
+  }
+
+  private static String pathOf(String subject) {
+    return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** Asks one registry after the other, until one gives a final response. */
+  private JsonNode call(String path, @Nullable JsonNode posted)
+      throws IOException, InterruptedException {
+    IOException failure = null;
+    for (URI url : urls) {
+      try {
+        return call(url, path, posted);
+      } catch (IOException e) {
+        if (isFinal(e)) {
+          throw e;
+        }
+        failure = e;
+      }
+    }
+    throw Objects.requireNonNull(failure);
+  }
+
+  /** Whether the registry has refused a request, so that repeating it is pointless. */
+  public static boolean isFinal(IOException failure) {
+    return failure.getCause() instanceof RegistryException refusal
+        && refusal.status() < SERVER_ERRORS
+        && !RETRIABLE.contains(refusal.status());
+  }
+
+  private JsonNode call(URI url, String path, @Nullable JsonNode posted)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(url + path))
+            .timeout(RESPONSE)
+            .header("Accept", "application/vnd.schemaregistry.v1+json, application/json");
+    if (authorization != null) {
+      request.header("Authorization", authorization);
+    }
+    if (posted != null) {
+      request
+          .header("Content-Type", "application/vnd.schemaregistry.v1+json")
+          .POST(HttpRequest.BodyPublishers.ofString(posted.toString()));
+    }
+    HttpResponse<byte[]> response;
+    try {
+      response =
+          http.send(request.build(), headers -> new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE));
+    } catch (IOException e) {
+      throw new IOException(
+          "the schema registry at %s:%d does not respond".formatted(url.getHost(), url.getPort()),
+          e);
+    }
+    int status = response.statusCode();
+    if (status == OK) {
+      return JSON.readTree(response.body());
+    }
+    IOException failure =
+        status == NOT_FOUND
+            ? new FileNotFoundException("not found in the schema registry")
+            : new IOException("the schema registry responded with status " + status);
+    failure.initCause(refusal(status, response.body()));
+    throw failure;
+  }
+
+  private static RegistryException refusal(int status, byte[] body) {
+    try {
+      JsonNode error = JSON.readTree(body);
+      return new RegistryException(
+          status, error.path("error_code").asInt(status), error.path("message").asText());
+    } catch (IOException e) {
+      return new RegistryException(status, status, "the response is not JSON");
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.ritsem.wire.registryclient;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * The registry of a cluster over Kafka's protocol, so it needs no address and no login of its own.
+ * Thread-safe; does not block.
+ */
+public final class RemoteRegistry {
+  private static final int ERRORS = 400;
+
+  /** Made with the first response. */
+  private static final class Json {
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+    private Json() {}
+  }
+
+  private final BrokerClient brokers;
+  private final BrokerId any;
+
+  /**
+   * @param any a broker of the cluster, which passes calls on to the leader
+   */
+  public RemoteRegistry(BrokerClient brokers, BrokerId any) {
+    this.brokers = brokers;
+    this.any = any;
+  }
+
+  /**
+   * Calls an operation.
+   *
+   * @param operation method and path, such as {@code GET /subjects/{subject}/versions}
+   * @param values of the variables in the path
+   * @param parameters of the query
+   * @param body a null node if there is none
+   * @return fails with a {@link RegistryException} that says what the registry did not like
+   */
+  public CompletionStage<JsonNode> call(
+      String operation, Map<String, String> values, Map<String, String> parameters, JsonNode body) {
+    ObjectNode call = JsonNodeFactory.instance.objectNode().put("operation", operation);
+    values.forEach(call.putObject("values")::put);
+    ObjectNode query = call.putObject("parameters");
+    parameters.forEach((name, value) -> query.putArray(name).add(value));
+    call.put("body", body.isNull() ? "" : body.toString());
+    return brokers
+        .send(
+            any,
+            ApiKeys.ENVELOPE,
+            new EnvelopeRequestData()
+                .setRequestData(StandardCharsets.UTF_8.encode(call.toString()))
+                .setRequestPrincipal(null)
+                .setClientHostAddress(new byte[0]))
+        .thenApply(response -> read(RegistryReply.from((EnvelopeResponseData) response)));
+  }
+
+  /**
+   * The body of a reply.
+   *
+   * @throws RegistryException if it is a refusal
+   */
+  public static JsonNode read(RegistryReply reply) {
+    JsonNode body = tree(reply);
+    if (reply.status() >= ERRORS) {
+      throw new RegistryException(
+          reply.status(), body.path("error_code").asInt(), body.path("message").asText());
+    }
+    return body;
+  }
+
+  private static JsonNode tree(RegistryReply reply) {
+    byte[] json = new byte[reply.body().remaining()];
+    reply.body().duplicate().get(json);
+    try {
+      return json.length == 0 ? MissingNode.getInstance() : Json.MAPPER.readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException("The registry's response is not valid JSON", e);
+    }
+  }
+}

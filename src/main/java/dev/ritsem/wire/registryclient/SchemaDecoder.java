@@ -1,0 +1,239 @@
+package dev.ritsem.wire.registryclient;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.schema.ParsedSchema;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes keys and values in Confluent's format: a zero byte, the id of the schema in four bytes,
+ * and the value. Schemas come from a registry. Thread-safe.
+ */
+public final class SchemaDecoder {
+  /** What the schemas may take. */
+  private static final int PART_OF_HEAP = 16;
+
+  private static final Duration WAIT = Duration.ofSeconds(3);
+
+  /**
+   * Names come from the schema, so a few bytes can stand for gigabytes of JSON. A value may have so
+   * many characters, and some for each of its bytes, up to a limit.
+   */
+  private static final int JSON_LENGTH_BASE = 64_000;
+
+  private static final int JSON_LENGTH_PER_BYTE = 100;
+  private static final int JSON_LENGTH_MAX = 8_000_000;
+
+  /** Each level takes some of the thread's stack. */
+  private static final int NESTED_MAX = 200;
+
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(NESTED_MAX).build())
+          .build();
+
+  private final KnownSchemas schemas;
+
+  /**
+   * Whether values that begin like those of a registry are such. Without a registry in the settings
+   * they may be numbers, and stay as they are if no schema fits.
+   */
+  private final boolean certain;
+
+  /** Null if the reader may see all schemas. */
+  private final @Nullable ReaderPermissions permissions;
+
+  /**
+   * Whether values are in the JSON encodings of the specifications, and not in those for people.
+   */
+  private final boolean standard;
+
+  /**
+   * A value.
+   *
+   * @param format for example {@code avro}
+   * @param json the value; null if it could not be decoded
+   * @param problem why it could not be decoded
+   */
+  public record Decoded(int schema, String format, @Nullable String json, String problem) {}
+
+  SchemaDecoder(KnownSchemas schemas, boolean certain) {
+    this(schemas, certain, null, false);
+  }
+
+  private SchemaDecoder(
+      KnownSchemas schemas,
+      boolean certain,
+      @Nullable ReaderPermissions permissions,
+      boolean standard) {
+    this.standard = standard;
+    this.permissions = permissions;
+    this.schemas = schemas;
+    this.certain = certain;
+  }
+
+  private static SchemaDecoder of(
+      SchemaLookup registry, boolean certain, Duration wait, Clock clock) {
+    return new SchemaDecoder(
+        new KnownSchemas(
+            registry::read,
+            Runtime.getRuntime().maxMemory() / PART_OF_HEAP,
+            IdleThreads.of("ritsem-schemas", 1),
+            wait,
+            clock),
+        certain);
+  }
+
+  /**
+   * A decoder with the registry that the properties name; empty if they name none.
+   *
+   * @param properties of a node or client, others among them
+   * @throws SettingsException if they cannot be used
+   */
+  public static Optional<SchemaDecoder> of(Map<String, String> properties, Clock clock) {
+    return of(properties, WAIT, clock);
+  }
+
+  /**
+   * As {@link #of(Map, Clock)}.
+   *
+   * @param wait how long readers wait for schemas that they see for the first time
+   */
+  public static Optional<SchemaDecoder> of(
+      Map<String, String> properties, Duration wait, Clock clock) {
+    if (properties.getOrDefault(SchemaSettings.URL_NAME, "").isBlank()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(of(new RegistryClient(properties), true, wait, clock));
+    } catch (KafkaException e) {
+      throw new SettingsException(
+          "Invalid TLS settings for the schema registry: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * A decoder with the registry of the cluster that has the records.
+   *
+   * @param wait how long readers wait for schemas that they see for the first time
+   */
+  public static SchemaDecoder of(RemoteRegistry registry, Duration wait, Clock clock) {
+    return of(new ClusterLookup(registry), false, wait, clock);
+  }
+
+  /**
+   * A decoder with the same cache, for one reader. Values whose schemas it may not read stay as
+   * they are.
+   *
+   * @param registry checks the permissions of that reader
+   */
+  public SchemaDecoder forReader(RemoteRegistry registry, Clock clock) {
+    return new SchemaDecoder(schemas, certain, new ReaderPermissions(registry, clock), standard);
+  }
+
+  /** The same for programs: see {@link ParsedSchema#writeStandardJson}. */
+  public SchemaDecoder inStandardJson() {
+    return new SchemaDecoder(schemas, certain, permissions, true);
+  }
+
+  /**
+   * Decodes a key or value.
+   *
+   * @param missing gets the id if the schema has to be read first, or if the registry is
+   *     unavailable
+   * @return null if the bytes have no schema
+   */
+  public @Nullable Decoded decode(@Nullable ByteBuffer bytes, Collection<Integer> missing) {
+    int id = SchemaPrefix.idOf(bytes);
+    if (bytes == null || id == 0) {
+      return null;
+    }
+    Decoded decoded = decode(id, bytes, missing);
+    return certain || decoded.json() != null ? decoded : null;
+  }
+
+  private Decoded decode(int id, ByteBuffer bytes, Collection<Integer> missing) {
+    KnownSchemas.Schema schema = schemas.find(id);
+    if (schema == null) {
+      return notKnown(id, missing);
+    }
+    if (schema.isUnavailable()) {
+      missing.add(id);
+    }
+    ParsedSchema parsed = schema.parsed();
+    if (parsed == null) {
+      return new Decoded(id, "", null, schema.problem());
+    }
+    Boolean mayRead = permissions == null ? Boolean.TRUE : permissions.mayRead(id);
+    if (mayRead == null) {
+      return notKnown(id, missing);
+    }
+    if (!mayRead) {
+      return new Decoded(id, "", null, "the user is not authorized to read its schema");
+    }
+    return decode(id, parsed, bytes.slice().position(SchemaPrefix.BYTES));
+  }
+
+  private static Decoded notKnown(int id, Collection<Integer> missing) {
+    missing.add(id);
+    return new Decoded(id, "", null, "the schema registry has not responded yet");
+  }
+
+  // Bytes that do not fit the schema make the libraries throw many kinds of exceptions.
+  @SuppressWarnings("IllegalCatch")
+  private Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
+    String format = schema.type().name().toLowerCase(Locale.ROOT);
+    LimitedText text =
+        new LimitedText(
+            Math.min(
+                JSON_LENGTH_MAX,
+                JSON_LENGTH_BASE + (long) JSON_LENGTH_PER_BYTE * value.remaining()));
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      if (standard) {
+        schema.writeStandardJson(value, json);
+      } else {
+        schema.writeJson(value, json);
+      }
+      if (value.hasRemaining()) {
+        throw new IOException("%d trailing bytes".formatted(value.remaining()));
+      }
+    } catch (LimitedText.TooLongException e) {
+      return new Decoded(id, format, null, "it is too large: " + e.getMessage());
+    } catch (IOException | RuntimeException e) {
+      return new Decoded(
+          id, format, null, "it does not match its schema: " + KnownSchemas.reason(e));
+    }
+    return new Decoded(id, format, text.toString(), "");
+  }
+
+  /** Requests schemas. The stage completes, without failure, when it is worth to decode again. */
+  public CompletionStage<Void> read(Collection<Integer> ids) {
+    List<Integer> wanted = List.copyOf(ids);
+    CompletionStage<Void> read =
+        schemas.read(wanted.stream().filter(id -> schemas.find(id) == null).toList());
+    ReaderPermissions reader = permissions;
+    return reader == null
+        ? read
+        : read.thenCompose(done -> reader.request(wanted.stream().filter(this::exists).toList()));
+  }
+
+  private boolean exists(int id) {
+    KnownSchemas.Schema schema = schemas.find(id);
+    return schema != null && schema.parsed() != null;
+  }
+}

@@ -1,0 +1,101 @@
+package dev.ritsem.wire.registryclient;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.wire.schema.ParsedSchema;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/**
+ * Turns values in JSON into those of a schema, in Confluent's format: a zero byte, the id of the
+ * schema in four bytes, and the value.
+ *
+ * @param id of the schema in the registry
+ */
+public record ValueEncoder(int id, ParsedSchema schema) {
+  private static final int NOT_FOUND = 404;
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .build();
+
+  /**
+   * With the latest schema of the values of a topic; empty if the registry has none.
+   *
+   * @param threads wait for the registry
+   */
+  public static CompletionStage<Optional<ValueEncoder>> ofValues(
+      String topic, RemoteRegistry registry, Executor threads) {
+    return registry
+        .call(
+            "GET /subjects/{subject}/versions/{version}",
+            Map.of("subject", topic + "-value", "version", "latest"),
+            Map.of(),
+            NullNode.instance)
+        .thenApplyAsync(latest -> Optional.of(read(latest, registry)), threads)
+        .handle(
+            (found, failure) ->
+                failure != null
+                        && CompletionCause.of(failure) instanceof RegistryException fault
+                        && fault.status() == NOT_FOUND
+                    ? CompletableFuture.completedFuture(Optional.<ValueEncoder>empty())
+                    : failure == null
+                        ? CompletableFuture.completedFuture(found)
+                        : CompletableFuture.<Optional<ValueEncoder>>failedFuture(failure))
+        .thenCompose(found -> found);
+  }
+
+  /**
+   * Reads a schema with those that it refers to. Blocks.
+   *
+   * @param schema with its id, as the registry returns a version
+   * @throws IllegalArgumentException if it is not valid
+   * @throws UncheckedIOException if a reference cannot be read
+   */
+  public static ValueEncoder read(JsonNode schema, RemoteRegistry registry) {
+    try {
+      return new ValueEncoder(
+          schema.path("id").asInt(), new ClusterLookup(registry).parse(schema).schema());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("Interrupted while reading a schema", e);
+    }
+  }
+
+  /** A value in JSON that fits the schema, from which a person can begin. */
+  public String example() {
+    return schema.example().toPrettyString();
+  }
+
+  /**
+   * The bytes of a value.
+   *
+   * @throws InvalidRequestException if it is no JSON or does not fit the schema; says where
+   */
+  public ByteBuffer encode(String json) {
+    try {
+      ByteBuffer value = schema.readJson(JSON.readTree(json));
+      return ByteBuffer.wrap(SchemaPrefix.prepend(id, value));
+    } catch (JsonProcessingException e) {
+      throw new InvalidRequestException("The value is not JSON: " + e.getOriginalMessage(), e);
+    } catch (IOException e) {
+      throw new InvalidRequestException(
+          "The value does not match schema %d: %s".formatted(id, e.getMessage()), e);
+    }
+  }
+}

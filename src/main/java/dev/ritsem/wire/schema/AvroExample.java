@@ -1,0 +1,73 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.avro.LogicalType;
+import org.apache.avro.LogicalTypes;
+import org.apache.avro.Schema;
+
+/** A value of an Avro schema, made of its defaults, empty texts and zeros. */
+final class AvroExample {
+  /** A few types that use each other twice make very many parts. */
+  private static final int PARTS_MAX = 1_000;
+
+  private static final int FIXED_BYTES_MAX = 1_000;
+
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+  /** The records around the present place; a type can contain itself. */
+  private final Set<String> open = new HashSet<>();
+
+  private int parts;
+
+  /** The value; lacks fields if it would be too large. */
+  JsonNode value(Schema schema) {
+    return switch (schema.getType()) {
+      case NULL -> JSON.nullNode();
+      case BOOLEAN -> JSON.booleanNode(false);
+      case INT, LONG -> number(schema.getLogicalType());
+      case FLOAT, DOUBLE -> JSON.numberNode(0.0);
+      case STRING -> JSON.textNode("");
+      case BYTES ->
+          schema.getLogicalType() instanceof LogicalTypes.Decimal
+              ? JSON.numberNode(0)
+              : JSON.textNode("");
+      case FIXED -> JSON.binaryNode(new byte[Math.min(schema.getFixedSize(), FIXED_BYTES_MAX)]);
+      case ENUM -> JSON.textNode(schema.getEnumSymbols().get(0));
+      case UNION -> value(schema.getTypes().get(0));
+      case ARRAY ->
+          open.contains(schema.getElementType().getFullName())
+              ? JSON.arrayNode()
+              : JSON.arrayNode().add(value(schema.getElementType()));
+      case MAP -> JSON.objectNode();
+      case RECORD -> record(schema);
+    };
+  }
+
+  private static JsonNode number(LogicalType type) {
+    return switch (type == null ? "" : type.getName()) {
+      case "date" -> JSON.textNode("2026-01-31");
+      case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
+          JSON.textNode("2026-01-31T12:00:00Z");
+      default -> JSON.numberNode(0);
+    };
+  }
+
+  private JsonNode record(Schema schema) {
+    ObjectNode record = JSON.objectNode();
+    open.add(schema.getFullName());
+    for (Schema.Field field : schema.getFields()) {
+      if (++parts > PARTS_MAX) {
+        break;
+      }
+      record.set(
+          field.name(),
+          field.hasDefaultValue() ? AvroInput.standard(field) : value(field.schema()));
+    }
+    open.remove(schema.getFullName());
+    return record;
+  }
+}

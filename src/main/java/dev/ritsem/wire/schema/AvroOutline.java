@@ -1,0 +1,122 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads how the types of Avro schemas are nested, before Avro's own parser does: that one needs a
+ * part of the thread's stack for each level, and goes through all types once for each named one.
+ */
+final class AvroOutline {
+  /** Levels of types with the types that they name: each takes some of the thread's stack. */
+  private static final int HEIGHT_MAX = 150;
+
+  /** Named types times all types. */
+  private static final long WORK_MAX = 20_000_000;
+
+  private static final Set<String> PRIMITIVES =
+      Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
+
+  /** The levels of each named type; 0 for those that are being read. */
+  private final Map<String, Integer> heights = new HashMap<>();
+
+  private final SchemaNames names = new SchemaNames();
+  private long types;
+  private long fixedBytesMax;
+
+  /**
+   * Reads a schema that may use those that were read before.
+   *
+   * @throws InvalidSchemaException if it exceeds a limit, or uses a name before it is defined
+   */
+  void read(String text) throws InvalidSchemaException {
+    JsonNode schema;
+    try {
+      schema = JsonText.read(text);
+    } catch (JsonProcessingException e) {
+      throw new InvalidSchemaException(e.getOriginalMessage(), e);
+    }
+    var unused = height(schema, "");
+  }
+
+  /** The size of the largest type {@code fixed} that was read. */
+  long fixedBytesMax() {
+    return fixedBytesMax;
+  }
+
+  long namesBytes() {
+    return names.sizeInBytes();
+  }
+
+  private int height(JsonNode schema, String namespace) throws InvalidSchemaException {
+    types++;
+    if (types * heights.size() > WORK_MAX) {
+      throw new InvalidSchemaException("it has too many types");
+    }
+    if (schema.isTextual()) {
+      return PRIMITIVES.contains(schema.textValue()) ? 1 : known(schema.textValue(), namespace);
+    }
+    int height = 0;
+    if (schema.isArray()) {
+      for (JsonNode branch : schema) {
+        height = Math.max(height, height(branch, namespace));
+      }
+      return above(height);
+    }
+    JsonNode type = schema.path("type");
+    return switch (type.asText()) {
+      case "array" -> above(height(schema.path("items"), namespace));
+      case "map" -> above(height(schema.path("values"), namespace));
+      case "record", "error", "enum", "fixed" -> named(schema, namespace);
+      default -> type.isMissingNode() ? 1 : height(type, namespace);
+    };
+  }
+
+  private int named(JsonNode schema, String outer) throws InvalidSchemaException {
+    String name = schema.path("name").asText();
+    String namespace =
+        name.contains(".")
+            ? name.substring(0, name.lastIndexOf('.'))
+            : schema.path("namespace").asText(outer);
+    String fullName = names.checked(name.contains(".") ? name : fullName(name, namespace));
+    names.count((long) namespace.length() * schema.path("aliases").size());
+    heights.put(fullName, 0);
+    if (schema.path("type").asText().equals("fixed")) {
+      fixedBytesMax = Math.max(fixedBytesMax, schema.path("size").asLong());
+    }
+    int height = 0;
+    for (JsonNode field : schema.path("fields")) {
+      height = Math.max(height, height(field.path("type"), namespace));
+    }
+    heights.put(fullName, above(height));
+    return above(height);
+  }
+
+  private static int above(int height) throws InvalidSchemaException {
+    if (height >= HEIGHT_MAX) {
+      throw new InvalidSchemaException(
+          "it is nested more than %d levels deep".formatted(HEIGHT_MAX));
+    }
+    return height + 1;
+  }
+
+  /** Other parsers than Java's newest need names to be defined first, as the specification says. */
+  private int known(String name, String namespace) throws InvalidSchemaException {
+    Integer height = name.contains(".") ? null : heights.get(fullName(name, namespace));
+    if (height == null) {
+      height = heights.get(name);
+    }
+    if (height == null) {
+      throw new InvalidSchemaException(
+          "type " + name + " is undefined, or is used before its definition");
+    }
+    return height;
+  }
+
+  private static String fullName(String name, String namespace) {
+    return namespace.isEmpty() ? name : namespace + '.' + name;
+  }
+}

@@ -1,0 +1,330 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds values that one JSON Schema accepts and another does not. A schema of the reader is
+ * compared with all schemas that the writer has for the same place: a value fits them all, so it is
+ * enough if one of them demands as much as the reader.
+ *
+ * <p>The answer errs on the careful side: some changes are named that break nothing, such as the
+ * same range in other words. The work is limited.
+ */
+final class JsonSchemaComparison {
+  private static final int STEPS_MAX = 500_000;
+  private static final int DEPTH_MAX = 120;
+  private static final List<String> UNIONS = List.of("anyOf", "oneOf");
+
+  private final LinkedJsonSchema reader;
+  private final LinkedJsonSchema writer;
+  private final JsonSchemaValidator read;
+  private final JsonSchemaValidator written;
+  private final JsonSchemaKeywordComparison keywords;
+  private final Problems problems = new Problems();
+
+  private final IdentityHashMap<JsonNode, Integer> numbers = new IdentityHashMap<>();
+
+  /** By the numbers of a reader's schema and the writer's: whether the first accepts the others. */
+  private final Map<List<Integer>, Boolean> compared = new HashMap<>();
+
+  /** Those that are true, in the order in which they were found. */
+  private final List<List<Integer>> accepted = new ArrayList<>();
+
+  /** Those that are being compared, with the level of the value. */
+  private final Map<List<Integer>, Integer> open = new HashMap<>();
+
+  /** Schemas without those that they contain by {@code allOf} and {@code $ref}. */
+  private final IdentityHashMap<JsonNode, JsonNode> alone = new IdentityHashMap<>();
+
+  /** By the alternatives of a union, the schema without them. */
+  private final IdentityHashMap<JsonNode, JsonNode> withoutUnion = new IdentityHashMap<>();
+
+  /** By a copy that lacks a keyword, the schema of the writer that it was made from. */
+  private final IdentityHashMap<JsonNode, JsonNode> originals = new IdentityHashMap<>();
+
+  private int steps;
+  private int depth;
+
+  private JsonSchemaComparison(
+      LinkedJsonSchema reader, LinkedJsonSchema writer, CompatibilityPolicy policy) {
+    this.reader = reader;
+    this.writer = writer;
+    this.read = new JsonSchemaValidator(reader);
+    this.written = new JsonSchemaValidator(writer);
+    this.keywords = new JsonSchemaKeywordComparison(this, problems, policy);
+  }
+
+  /** One sentence for each problem. */
+  static List<String> problems(
+      LinkedJsonSchema reader, LinkedJsonSchema writer, CompatibilityPolicy policy) {
+    JsonSchemaComparison comparison = new JsonSchemaComparison(reader, writer, policy);
+    try {
+      if (!comparison.areSame(reader.root(), writer.root())) {
+        comparison.steps = 0;
+        comparison.accepts(reader.root(), List.of(writer.root()), ValuePlace.ROOT);
+      }
+    } catch (SchemaLimitException e) {
+      return List.of("the schemas are too complex to compare: " + e.getMessage());
+    }
+    return comparison.problems.toList();
+  }
+
+  /** Whether a schema of the reader accepts all values that fit all of the writer's. */
+  boolean accepts(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    if (depth >= DEPTH_MAX) {
+      throw new SchemaLimitException(
+          "they are nested more than %,d levels deep".formatted(DEPTH_MAX));
+    }
+    step();
+    depth++;
+    try {
+      return acceptsAll(now, before, place);
+    } finally {
+      depth--;
+    }
+  }
+
+  /** Counts a piece of work. */
+  void step() {
+    if (++steps > STEPS_MAX) {
+      throw new SchemaLimitException("the comparison exceeds %,d steps".formatted(STEPS_MAX));
+    }
+  }
+
+  private boolean acceptsAll(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    if (now.isBoolean() && now.booleanValue()) {
+      return true;
+    }
+    JsonNode target = reader.target(now);
+    if (target != null) {
+      boolean isAccepted = accepts(target, before, place);
+      if (!isAccepted || reader.refStandsAlone()) {
+        return isAccepted;
+      }
+    }
+    List<JsonNode> parts = parts(before);
+    if (parts.stream().anyMatch(part -> part.isBoolean())) {
+      return true; // One of them is false: there are no values.
+    }
+    if (now.isBoolean()) {
+      problems.add(place + ": no value is allowed any more");
+      return false;
+    }
+    List<Integer> key = key(now, parts);
+    Boolean known = compared.get(key);
+    if (known != null) {
+      if (!known) {
+        problems.add(place + ": has the same incompatibility as reported elsewhere");
+      }
+      return known;
+    }
+    Integer level = open.putIfAbsent(key, place.level());
+    if (level != null) {
+      // A recursive schema: what holds for all members holds for their owner. But a schema that
+      // consists of itself accepts nothing.
+      return level < place.level();
+    }
+    int begun = accepted.size();
+    boolean isAccepted = compare(now, parts, place);
+    open.remove(key);
+    if (isAccepted) {
+      accepted.add(key);
+    } else {
+      // What was found since may rest on the assumption that this one is accepted.
+      List<List<Integer>> since = accepted.subList(begun, accepted.size());
+      since.forEach(compared::remove);
+      since.clear();
+    }
+    compared.put(key, isAccepted);
+    return isAccepted;
+  }
+
+  private List<Integer> key(JsonNode now, List<JsonNode> parts) {
+    Integer[] key = new Integer[parts.size() + 1];
+    for (int i = 0; i < parts.size(); i++) {
+      key[i + 1] = number(parts.get(i));
+    }
+    Arrays.sort(key, 1, key.length);
+    key[0] = number(now);
+    return List.of(key);
+  }
+
+  private Integer number(JsonNode node) {
+    return numbers.computeIfAbsent(node, one -> numbers.size());
+  }
+
+  /** The schemas with all those that they contain by {@code allOf} and {@code $ref}. */
+  private List<JsonNode> parts(List<JsonNode> schemas) {
+    Set<JsonNode> found = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<JsonNode> parts = new ArrayList<>();
+    Deque<JsonNode> open = new ArrayDeque<>(schemas);
+    while (!open.isEmpty()) {
+      JsonNode schema = open.remove();
+      if (!found.add(schema) || (schema.isBoolean() && schema.booleanValue())) {
+        continue;
+      }
+      step();
+      JsonNode target = writer.target(schema);
+      if (target != null) {
+        open.add(target);
+      }
+      if (target == null || !writer.refStandsAlone()) {
+        parts.add(
+            schema.has("allOf")
+                ? alone.computeIfAbsent(schema, one -> without(one, "allOf"))
+                : schema);
+        schema.path("allOf").forEach(open::add);
+      }
+    }
+    return parts;
+  }
+
+  private boolean compare(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    List<JsonNode> values = keywords.values(before);
+    if (values != null) {
+      return acceptsValues(now, before, values, place);
+    }
+    if (now.path("oneOf").size() > 1
+        && before.stream().anyMatch(one -> areSame(now.get("oneOf"), one.get("anyOf")))) {
+      problems.add(
+          place + ": anyOf changed to oneOf, which rejects values that match several alternatives");
+      return false;
+    }
+    int found = problems.count();
+    boolean isAccepted = acceptsWithoutUnions(now, before, place);
+    for (int i = 0; i < before.size() && !isAccepted; i++) {
+      for (String union : UNIONS) {
+        if (!isAccepted && before.get(i).has(union)) {
+          problems.keep(found);
+          isAccepted = acceptsEach(now, before, i, union, place);
+        }
+      }
+    }
+    if (!isAccepted && UNIONS.stream().anyMatch(now::has)) {
+      isAccepted = acceptsEachType(now, before, place);
+    }
+    if (isAccepted) {
+      problems.keep(found);
+    }
+    return isAccepted;
+  }
+
+  private boolean acceptsValues(
+      JsonNode now, List<JsonNode> before, List<JsonNode> values, ValuePlace place) {
+    boolean isAccepted = true;
+    for (JsonNode value : values) {
+      step();
+      if (before.stream().allMatch(part -> written.problem(part, value).isEmpty())
+          && !read.problem(now, value).isEmpty()) {
+        problems.add(place + ": the value " + value + " is no longer allowed");
+        isAccepted = false;
+      }
+    }
+    return isAccepted;
+  }
+
+  /** Whether the reader accepts the values of each alternative of the writer. */
+  private boolean acceptsEach(
+      JsonNode now, List<JsonNode> before, int position, String union, ValuePlace place) {
+    JsonNode schema = before.get(position);
+    List<JsonNode> parts = new ArrayList<>(before);
+    parts.set(
+        position, withoutUnion.computeIfAbsent(schema.get(union), one -> without(schema, union)));
+    boolean isAccepted = true;
+    for (JsonNode alternative : schema.get(union)) {
+      parts.add(alternative);
+      isAccepted &= accepts(now, parts, place);
+      parts.remove(parts.size() - 1);
+    }
+    return isAccepted;
+  }
+
+  private JsonNode without(JsonNode schema, String keyword) {
+    ObjectNode copy = ((ObjectNode) schema).objectNode();
+    copy.setAll((ObjectNode) schema);
+    originals.put(copy, whole(schema));
+    return copy.without(keyword);
+  }
+
+  /** A part of the writer's schema with the keywords that the comparison has taken out. */
+  JsonNode whole(JsonNode part) {
+    return originals.getOrDefault(part, part);
+  }
+
+  /** Schemas of the writer with all others that may apply to the same value. */
+  List<JsonNode> ofWriter(List<JsonNode> schemas) {
+    return JsonSchemaParts.inPlace(writer, schemas, alternative -> true, this::step);
+  }
+
+  /** The same for the reader, with the alternatives that accept all values of the writer. */
+  List<JsonNode> ofReader(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    int found = problems.count();
+    List<JsonNode> schemas =
+        JsonSchemaParts.inPlace(
+            reader, List.of(now), alternative -> accepts(alternative, before, place), this::step);
+    problems.keep(found);
+    return schemas;
+  }
+
+  /** For several types that have become alternatives of one type each. */
+  private boolean acceptsEachType(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    List<JsonNode> types = keywords.types(before);
+    if (types.size() < 2) {
+      return false;
+    }
+    int found = problems.count();
+    for (JsonNode type : types) {
+      List<JsonNode> parts = new ArrayList<>(before);
+      parts.add(type);
+      if (!accepts(now, parts, place)) {
+        problems.keep(found);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean acceptsWithoutUnions(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    boolean isAccepted = keywords.accept(now, before, place);
+    for (JsonNode part : now.path("allOf")) {
+      isAccepted &= accepts(part, before, place);
+    }
+    for (String union : UNIONS) {
+      if (now.has(union) && !acceptsOne(now.get(union), before, place)) {
+        problems.add(
+            place + ": no alternative of " + union + " accepts all previously allowed values");
+        isAccepted = false;
+      }
+    }
+    return isAccepted;
+  }
+
+  private boolean acceptsOne(JsonNode alternatives, List<JsonNode> before, ValuePlace place) {
+    int found = problems.count();
+    for (JsonNode alternative : alternatives) {
+      if (accepts(alternative, before, place)) {
+        problems.keep(found);
+        return true;
+      }
+    }
+    problems.keep(found);
+    return false;
+  }
+
+  /** Whether two schemas say the same, wherever their references lead. */
+  boolean areSame(@Nullable JsonNode now, @Nullable JsonNode before) {
+    return new JsonSchemaEquality(reader, writer, this::step).areSame(now, before);
+  }
+}

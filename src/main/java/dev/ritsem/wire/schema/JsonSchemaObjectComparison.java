@@ -1,0 +1,213 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Compares what schemas say about the properties of objects. */
+final class JsonSchemaObjectComparison {
+  private static final String UNEVALUATED = "unevaluatedProperties";
+
+  private final JsonSchemaComparison comparison;
+  private final Problems problems;
+  private final boolean isLenient;
+  private final JsonSchemaPatterns patterns = new JsonSchemaPatterns();
+
+  JsonSchemaObjectComparison(
+      JsonSchemaComparison comparison, Problems problems, CompatibilityPolicy policy) {
+    this.comparison = comparison;
+    this.problems = problems;
+    this.isLenient = policy == CompatibilityPolicy.LENIENT;
+  }
+
+  /** Whether a schema of the reader accepts all objects that fit the writer's schemas. */
+  boolean accept(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    boolean isAccepted = required(now, before, place);
+    Set<String> names = new LinkedHashSet<>();
+    Stream.concat(Stream.of(now), before.stream())
+        .forEach(schema -> schema.path("properties").fieldNames().forEachRemaining(names::add));
+    for (String name : names) {
+      isAccepted &= property(name, now, before, place.inside(name));
+    }
+    isAccepted &= others(now, before, place.inside("*"));
+    for (String keyword : List.of("propertyNames", UNEVALUATED)) {
+      if (now.has(keyword)
+          && before.stream()
+              .noneMatch(schema -> comparison.areSame(now.get(keyword), schema.get(keyword)))) {
+        problems.add(place + ": " + keyword + " was added or changed");
+        isAccepted = false;
+      }
+    }
+    isAccepted &= keepsEvaluated(now, before, place);
+    isAccepted &= dependencies(now, before, place);
+    return isAccepted;
+  }
+
+  /**
+   * A property that is removed, also from a composed schema, falls to {@code
+   * unevaluatedProperties}.
+   */
+  private boolean keepsEvaluated(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    JsonNode rest = now.path(UNEVALUATED);
+    if (rest.isMissingNode() || rest.booleanValue() || isLenient) {
+      return true;
+    }
+    List<JsonNode> closed =
+        before.stream().filter(one -> one.has(UNEVALUATED)).map(comparison::whole).toList();
+    Set<String> names = names(comparison.ofWriter(closed));
+    // The comparison may be about one of the writer's alternatives only.
+    names.retainAll(names(comparison.ofWriter(before)));
+    for (JsonNode schema : comparison.ofReader(now, before, place)) {
+      if (schema.has("additionalProperties") || (schema.has(UNEVALUATED) && !schema.equals(now))) {
+        return true;
+      }
+      names.removeIf(name -> evaluates(schema, name));
+    }
+    for (String name : names) {
+      problems.add(
+          place.inside(name)
+              + ": the property was removed, and unevaluatedProperties applies to it");
+    }
+    return names.isEmpty();
+  }
+
+  private Set<String> names(List<JsonNode> schemas) {
+    Set<String> names = new LinkedHashSet<>();
+    for (JsonNode schema : schemas) {
+      for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
+        comparison.step();
+        names.add(property.getKey());
+      }
+    }
+    return names;
+  }
+
+  private boolean evaluates(JsonNode schema, String name) {
+    comparison.step();
+    return schema.path("properties").has(name)
+        || schema.path("patternProperties").properties().stream()
+            .anyMatch(pattern -> patterns.matches(pattern.getKey(), name));
+  }
+
+  /** Readers fill in a property that is missing, if it has a default. */
+  private boolean required(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    Set<String> names = new LinkedHashSet<>();
+    for (JsonNode name : now.path("required")) {
+      comparison.step();
+      names.add(name.textValue());
+    }
+    for (JsonNode schema : before) {
+      for (JsonNode name : schema.path("required")) {
+        comparison.step();
+        names.remove(name.textValue());
+      }
+    }
+    names.removeIf(name -> now.path("properties").path(name).has("default"));
+    for (String name : names) {
+      problems.add(place.inside(name) + ": the property is now required and has no default");
+    }
+    return names.isEmpty();
+  }
+
+  private boolean property(String name, JsonNode now, List<JsonNode> before, ValuePlace place) {
+    boolean isNew = before.stream().noneMatch(schema -> schema.path("properties").has(name));
+    List<JsonNode> allowed = new ArrayList<>();
+    for (JsonNode schema : before) {
+      allowed.addAll(JsonSchemaParts.property(schema, name, patterns, false));
+    }
+    boolean wasAnything = allowed.stream().allMatch(schema -> schema.equals(BooleanNode.TRUE));
+    boolean isGone = !now.path("properties").has(name);
+    boolean isAccepted = true;
+    for (JsonNode schema : JsonSchemaParts.property(now, name, patterns, true)) {
+      boolean isForbidden = schema.equals(BooleanNode.FALSE);
+      if (isLenient && ((isNew && wasAnything) || (isGone && isForbidden))) {
+        continue;
+      }
+      int found = problems.count();
+      if (!comparison.accepts(schema, allowed, place)) {
+        isAccepted = false;
+        if (isNew && wasAnything) {
+          problems.keep(found);
+          problems.add(
+              place
+                  + ": the property was added, but existing objects may already contain it with"
+                  + " any value, because additionalProperties was not false");
+        } else if (isGone && isForbidden) {
+          problems.keep(found);
+          problems.add(
+              place + ": the property was removed, and additionalProperties does not allow it");
+        }
+      }
+    }
+    return isAccepted;
+  }
+
+  /** Properties that have no schema of their own on either side. */
+  private boolean others(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    boolean isAccepted = isAccepted(JsonSchemaParts.others(now), "", now, before, place);
+    for (Map.Entry<String, JsonNode> pattern : now.path("patternProperties").properties()) {
+      isAccepted &= isAccepted(pattern.getValue(), pattern.getKey(), now, before, place);
+    }
+    return isAccepted;
+  }
+
+  /**
+   * Whether one of the writer's schemas allows no other values for the properties of a pattern.
+   *
+   * @param pattern empty for those that fit no pattern of the reader
+   */
+  private boolean isAccepted(
+      JsonNode schema, String pattern, JsonNode now, List<JsonNode> before, ValuePlace place) {
+    int found = problems.count();
+    for (JsonNode old : before) {
+      boolean isAccepted = true;
+      for (JsonNode one : possible(old, pattern, now)) {
+        isAccepted = isAccepted && comparison.accepts(schema, List.of(one), place);
+      }
+      if (isAccepted) {
+        problems.keep(found);
+        return true;
+      }
+    }
+    return before.isEmpty() && comparison.accepts(schema, List.of(), place);
+  }
+
+  /** Any of these may apply to a property: whether two patterns fit one name is not known. */
+  private List<JsonNode> possible(JsonNode old, String pattern, JsonNode now) {
+    JsonNode patterns = old.path("patternProperties");
+    if (patterns.has(pattern)) {
+      return List.of(patterns.get(pattern));
+    }
+    List<JsonNode> possible = new ArrayList<>();
+    possible.add(JsonSchemaParts.others(old));
+    for (Map.Entry<String, JsonNode> other : patterns.properties()) {
+      comparison.step();
+      if (!pattern.isEmpty() || !now.path("patternProperties").has(other.getKey())) {
+        possible.add(other.getValue());
+      }
+    }
+    return possible;
+  }
+
+  private boolean dependencies(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    boolean isAccepted = true;
+    for (String keyword : List.of("dependencies", "dependentRequired", "dependentSchemas")) {
+      for (Map.Entry<String, JsonNode> dependency : now.path(keyword).properties()) {
+        String name = dependency.getKey();
+        if (before.stream()
+            .noneMatch(
+                schema ->
+                    comparison.areSame(dependency.getValue(), schema.path(keyword).get(name)))) {
+          problems.add(place.inside(name) + ": " + keyword + " was added or changed");
+          isAccepted = false;
+        }
+      }
+    }
+    return isAccepted;
+  }
+}

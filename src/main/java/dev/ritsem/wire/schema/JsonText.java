@@ -1,0 +1,114 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads and writes the JSON of schemas and values. Numbers keep all their digits. */
+final class JsonText {
+  /** Nested arrays and objects: each one takes some of the thread's stack. */
+  static final int NESTED_MAX = 500;
+
+  /** Tokens of a tree, each of which takes up to 100 bytes. No schema has more. */
+  private static final int TOKENS_MAX = SchemaType.LENGTH_MAX;
+
+  /** For texts that are checked without a tree. */
+  private static final JsonFactory STREAMING =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNestingDepth(NESTED_MAX).build())
+          .build();
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(NESTED_MAX)
+                          .maxTokenCount(TOKENS_MAX)
+                          .build())
+                  .build())
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .build();
+
+  private JsonText() {}
+
+  /**
+   * Reads one JSON value.
+   *
+   * @throws JsonProcessingException if the text is something else; the message names no source
+   */
+  static JsonNode read(String text) throws JsonProcessingException {
+    return JSON.readTree(text);
+  }
+
+  /**
+   * Checks that a text is one JSON value, without keeping it.
+   *
+   * @throws IOException if it is something else
+   */
+  static void check(String text) throws IOException {
+    try (JsonParser parser = STREAMING.createParser(text)) {
+      if (parser.nextToken() == null) {
+        throw new IOException("the value is empty");
+      }
+      parser.skipChildren();
+      if (parser.nextToken() != null) {
+        throw new IOException("unexpected content after the JSON value");
+      }
+    }
+  }
+
+  /** The text without spaces. */
+  static String write(JsonNode value) {
+    try {
+      return JSON.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException("cannot serialize a JSON tree", e);
+    }
+  }
+
+  /** The same value with the keys of all objects in order. */
+  static JsonNode sorted(JsonNode value) {
+    return sorted(value, false);
+  }
+
+  private static JsonNode sorted(JsonNode value, boolean simplifiesNumbers) {
+    if (value instanceof ArrayNode array) {
+      ArrayNode sorted = JSON.createArrayNode();
+      array.forEach(member -> sorted.add(sorted(member, simplifiesNumbers)));
+      return sorted;
+    }
+    if (value instanceof ObjectNode object) {
+      SortedMap<String, JsonNode> members = new TreeMap<>();
+      object
+          .fields()
+          .forEachRemaining(
+              member -> members.put(member.getKey(), sorted(member.getValue(), simplifiesNumbers)));
+      return JSON.createObjectNode().setAll(members);
+    }
+    if (simplifiesNumbers && value.isNumber()) {
+      return DecimalNode.valueOf(value.decimalValue().stripTrailingZeros());
+    }
+    return value;
+  }
+
+  /** A text that is the same for equal values, as JSON Schema compares them: 1 equals 1.0. */
+  static String key(JsonNode value) {
+    return write(sorted(value, true));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/** The JSON that a library writes for a value. Names come from the schema, so it can be huge. */
+final class LimitedJson extends ByteArrayOutputStream {
+  private static final int BYTES_MAX = 8_000_000;
+
+  @Override
+  public synchronized void write(int one) {
+    checkRoom(1);
+    super.write(one);
+  }
+
+  @Override
+  public synchronized void write(byte[] bytes, int from, int length) {
+    checkRoom(length);
+    super.write(bytes, from, length);
+  }
+
+  private void checkRoom(int more) {
+    if (more > BYTES_MAX - size()) {
+      throw new SchemaLimitException("its JSON form exceeds %,d bytes".formatted(BYTES_MAX));
+    }
+  }
+
+  void copyTo(JsonGenerator out) throws IOException {
+    out.writeRawValue(toString(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,130 @@
+package dev.ritsem.wire.schema;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.WireFormat;
+import com.google.protobuf.util.JsonFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the memory of messages before protobuf-java builds them: two bytes on the wire, or in
+ * JSON, can stand for a message of hundreds or thousands of bytes. For one value.
+ */
+final class ProtobufBudget {
+  static final String ANY = "google.protobuf.Any";
+
+  private static final long BYTES_MAX = 32_000_000;
+  private static final int MESSAGE_BYTES = 200;
+  private static final int BYTES_PER_DECLARED_FIELD = 4;
+  private static final int SCALAR_BYTES = 24;
+
+  /** A Value, its ListValue, and the first element. */
+  private static final int MESSAGES_PER_LIST = 3;
+
+  /** As in protobuf-java, which starts counting anew inside an {@code Any}. */
+  private static final int DEPTH_MAX = 100;
+
+  private final ExtensionRegistry extensions;
+  private final JsonFormat.TypeRegistry types;
+  private long bytes;
+
+  /**
+   * @param types those that an {@code Any} may hold
+   */
+  ProtobufBudget(ExtensionRegistry extensions, JsonFormat.TypeRegistry types) {
+    this.extensions = extensions;
+    this.types = types;
+  }
+
+  static long sizeOf(Descriptor type) {
+    return MESSAGE_BYTES + (long) BYTES_PER_DECLARED_FIELD * type.getFields().size();
+  }
+
+  static long sizeOfLargest(List<Descriptor> types) {
+    return types.stream().mapToLong(ProtobufBudget::sizeOf).max().orElse(MESSAGE_BYTES);
+  }
+
+  /**
+   * Counts the messages in JSON or in Protobuf's text format. With well-known types, each element
+   * of a list can be a message, and a list itself two.
+   *
+   * @throws SchemaLimitException if they are too many
+   */
+  void addText(String text, long messageBytes) {
+    add(
+        messageBytes * text.chars().filter(c -> c == '{').count()
+            + MESSAGES_PER_LIST * MESSAGE_BYTES * text.chars().filter(c -> c == '[').count()
+            + MESSAGE_BYTES * text.chars().filter(c -> c == ',').count());
+  }
+
+  /**
+   * Counts an encoded message.
+   *
+   * @throws SchemaLimitException if it has too many parts or levels
+   */
+  void addMessage(Descriptor type, ByteBuffer encoded) throws IOException {
+    addMessage(type, CodedInputStream.newInstance(encoded.duplicate()), 0);
+  }
+
+  private void addMessage(Descriptor type, CodedInputStream in, int depth) throws IOException {
+    if (depth > DEPTH_MAX) {
+      throw new SchemaLimitException(
+          "the value is nested more than %d levels deep".formatted(DEPTH_MAX));
+    }
+    add(sizeOf(type));
+    if (type.equals(Any.getDescriptor())) {
+      addPacked(Any.parseFrom(in), depth);
+      return;
+    }
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      FieldDescriptor field = field(type, WireFormat.getTagFieldNumber(tag));
+      int wireType = WireFormat.getTagWireType(tag);
+      if (wireType == WireFormat.WIRETYPE_START_GROUP
+          || wireType == WireFormat.WIRETYPE_END_GROUP) {
+        throw new IOException("the value has a group, which is not supported");
+      }
+      if (field == null || wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        add(field == null ? MESSAGE_BYTES : SCALAR_BYTES);
+        in.skipField(tag);
+      } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+        int outer = in.pushLimit(in.readRawVarint32());
+        addMessage(field.getMessageType(), in, depth + 1);
+        in.popLimit(outer);
+      } else {
+        int length = in.readRawVarint32();
+        in.skipRawBytes(length);
+        add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
+      }
+    }
+  }
+
+  private void addPacked(Any any, int depth) throws IOException {
+    add(any.getSerializedSize());
+    Descriptor type = types.find(any.getTypeUrl().substring(any.getTypeUrl().lastIndexOf('/') + 1));
+    if (type != null) {
+      addMessage(type, any.getValue().newCodedInput(), depth + 1);
+    }
+  }
+
+  private @Nullable FieldDescriptor field(Descriptor type, int number) {
+    ExtensionRegistry.ExtensionInfo extension =
+        type.isExtensionNumber(number)
+            ? extensions.findImmutableExtensionByNumber(type, number)
+            : null;
+    return extension == null ? type.findFieldByNumber(number) : extension.descriptor;
+  }
+
+  private void add(long more) {
+    bytes += more;
+    if (bytes > BYTES_MAX) {
+      throw new SchemaLimitException(
+          "the value would take more than %,d bytes of memory".formatted(BYTES_MAX));
+    }
+  }
+}

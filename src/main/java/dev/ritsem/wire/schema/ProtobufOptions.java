@@ -1,0 +1,132 @@
+package dev.ritsem.wire.schema;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.UninterpretedOption;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import com.google.protobuf.util.JsonFormat;
+import com.squareup.wire.schema.internal.parser.OptionElement;
+import com.squareup.wire.schema.internal.parser.OptionElement.Kind;
+import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Converts options between Wire's elements and the messages of a descriptor. */
+final class ProtobufOptions {
+  private final ExtensionRegistry extensions;
+  private final long messageBytes;
+  private final ProtobufBudget budget;
+
+  /** For compiling the options of one file. */
+  ProtobufOptions(ProtobufFiles files) {
+    this.extensions = files.extensions();
+    this.messageBytes = ProtobufBudget.sizeOfLargest(files.messages());
+    this.budget = new ProtobufBudget(extensions, JsonFormat.TypeRegistry.getEmptyTypeRegistry());
+  }
+
+  /**
+   * Sets options. Those that only Wire understands become uninterpreted options.
+   *
+   * @param scope the full name of what they belong to
+   */
+  void compile(List<OptionElement> options, String scope, Message.Builder target) {
+    for (OptionElement option : options) {
+      String value = ProtobufText.value(option.getKind(), option.getValue());
+      String name =
+          option.isParenthesized()
+              ? '[' + extension(option.getName(), scope) + ']'
+              : option.getName();
+      try {
+        budget.addText(value, messageBytes);
+        Message.Builder one = target.getDefaultInstanceForType().newBuilderForType();
+        TextFormat.merge(name + ": " + value, extensions, one);
+        target.mergeFrom(one.buildPartial());
+      } catch (TextFormat.ParseException | SchemaLimitException e) {
+        target.addRepeatedField(
+            target.getDescriptorForType().findFieldByName("uninterpreted_option"),
+            UninterpretedOption.newBuilder()
+                .addName(
+                    UninterpretedOption.NamePart.newBuilder()
+                        .setNamePart(option.getName())
+                        .setIsExtension(option.isParenthesized()))
+                .setAggregateValue(value)
+                .build());
+      }
+    }
+  }
+
+  private String extension(String name, String scope) {
+    return ProtobufScopes.resolve(
+        name, scope, full -> extensions.findImmutableExtensionByName(full) != null);
+  }
+
+  /**
+   * The elements for the options of a descriptor. Each member of a list is an option. The kind of
+   * an element matters only for plain strings.
+   */
+  static List<OptionElement> elements(Message options) {
+    List<OptionElement> elements = new ArrayList<>();
+    options
+        .getAllFields()
+        .forEach(
+            (field, all) -> {
+              for (Object value : all instanceof List<?> members ? members : List.of(all)) {
+                if (!(value instanceof UninterpretedOption raw)) {
+                  elements.add(
+                      new OptionElement(
+                          field.isExtension() ? field.getFullName() : field.getName(),
+                          Kind.STRING,
+                          value(field, value),
+                          field.isExtension()));
+                } else if (raw.getNameCount() == 1 && raw.hasAggregateValue()) {
+                  elements.add(
+                      new OptionElement(
+                          raw.getName(0).getNamePart(),
+                          Kind.ENUM,
+                          raw.getAggregateValue(),
+                          raw.getName(0).getIsExtension()));
+                }
+              }
+            });
+    return elements;
+  }
+
+  private static Object value(FieldDescriptor field, Object value) {
+    if (value instanceof List<?> members) {
+      return members.stream().map(member -> value(field, member)).toList();
+    }
+    if (value instanceof Message message) {
+      Map<String, Object> members = new LinkedHashMap<>();
+      message
+          .getAllFields()
+          .forEach(
+              (member, inner) ->
+                  members.put(
+                      member.isExtension() ? '[' + member.getFullName() + ']' : member.getName(),
+                      value(member, inner)));
+      return members;
+    }
+    if (value instanceof ByteString bytes) {
+      return bytes.toString(
+          bytes.isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
+    }
+    return value instanceof String
+        ? value
+        : new OptionPrimitive(Kind.NUMBER, literal(field, value));
+  }
+
+  private static String literal(FieldDescriptor field, Object value) {
+    return switch (field.getType()) {
+      case UINT32, FIXED32 -> Integer.toUnsignedString((Integer) value);
+      case UINT64, FIXED64 -> Long.toUnsignedString((Long) value);
+      case ENUM -> ((EnumValueDescriptor) value).getName();
+      default -> value.toString().replace("Infinity", "inf").replace("NaN", "nan");
+    };
+  }
+}

@@ -1,0 +1,228 @@
+package dev.ritsem.wire.schema;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.util.JsonFormat;
+import com.squareup.wire.schema.Linker;
+import com.squareup.wire.schema.Location;
+import com.squareup.wire.schema.ProtoFile;
+import com.squareup.wire.schema.Schema;
+import com.squareup.wire.schema.internal.parser.ProtoFileElement;
+import com.squareup.wire.schema.internal.parser.ProtoParser;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A file of Protobuf. Groups and editions are not supported, because Wire does not know them. */
+final class ProtobufSchema implements ParsedSchema {
+  private static final String DESCRIPTOR_FILE = "google/protobuf/descriptor.proto";
+
+  /** Never a valid text, because that has spaces and semicolons. */
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+=*");
+
+  /** A linked file of the size of those that need no reference. */
+  private static final long FILE_BYTES = 15_000;
+
+  private final Schema linked;
+  private final ProtoFile file;
+  private final ProtobufFiles compiled;
+  private final ProtobufValues values;
+  private final String canonicalText;
+  private final long expandedBytes;
+  private final boolean isFromDescriptor;
+
+  // Wire throws many kinds of exceptions for texts that are not valid.
+  @SuppressWarnings("IllegalCatch")
+  private ProtobufSchema(
+      String text, Map<String, ProtoFileElement> references, boolean isFromDescriptor)
+      throws InvalidSchemaException {
+    String path = "schema.proto";
+    while (references.containsKey(path)) {
+      path = '_' + path;
+    }
+    ProtoFileElement element = element(path, text, "The schema");
+    SchemaNames names = new SchemaNames();
+    Map<String, ProtoFileElement> sources;
+    try {
+      sources = withImports(references, path, element);
+      for (ProtoFileElement source : sources.values()) {
+        ProtobufOutline.check(source, sources.size(), names);
+      }
+      this.linked =
+          new Linker(new KnownProtoFiles(), ProtobufErrors.boundedCollector(), true, false)
+              .link(sources.values().stream().map(ProtoFile.Companion::get).toList());
+      this.compiled = new ProtobufFiles(linked, sources, path);
+    } catch (DescriptorValidationException | InvalidSchemaException | RuntimeException e) {
+      throw invalid("The schema", e);
+    }
+    this.file = Objects.requireNonNull(linked.protoFile(path));
+    this.values = new ProtobufValues(compiled);
+    this.canonicalText = ProtobufText.canonical(element);
+    this.isFromDescriptor = isFromDescriptor;
+    this.expandedBytes = names.sizeInBytes() + FILE_BYTES * sources.size() + canonicalText.length();
+  }
+
+  /**
+   * See {@link SchemaType#parse}.
+   *
+   * @param text a {@code .proto} file, or the base64 of a {@code FileDescriptorProto}
+   */
+  static ProtobufSchema parse(String text, List<ReferencedSchema> references)
+      throws InvalidSchemaException {
+    Map<String, ProtoFileElement> files = new LinkedHashMap<>();
+    for (ReferencedSchema reference : references) {
+      files.putIfAbsent(
+          reference.name(),
+          element(reference.name(), reference.text(), "The reference " + reference.name()));
+    }
+    return BASE64.matcher(text).matches()
+        ? ofDescriptor(text, files)
+        : new ProtobufSchema(text, files, false);
+  }
+
+  // Wire throws many kinds of exceptions for texts that are not valid.
+  @SuppressWarnings("IllegalCatch")
+  static ProtoFileElement element(String path, String text, String what)
+      throws InvalidSchemaException {
+    try {
+      ProtobufOutline.check(text);
+      ProtoFileElement file = ProtoParser.Companion.parse(Location.get(path), text);
+      ProtobufOutline.check(file, 1, new SchemaNames());
+      return file;
+    } catch (InvalidSchemaException | RuntimeException e) {
+      throw invalid(what, e);
+    }
+  }
+
+  /** Custom options can be read only when the files that define them are compiled. */
+  @SuppressWarnings("IllegalCatch")
+  private static ProtobufSchema ofDescriptor(
+      String base64, Map<String, ProtoFileElement> references) throws InvalidSchemaException {
+    try {
+      byte[] bytes = Base64.getDecoder().decode(base64);
+      ProtobufSchema draft =
+          new ProtobufSchema(textOf(bytes, ExtensionRegistry.getEmptyRegistry()), references, true);
+      return new ProtobufSchema(textOf(bytes, draft.compiled.extensions()), references, true);
+    } catch (IOException | RuntimeException e) {
+      throw invalid("The schema", e);
+    }
+  }
+
+  private static String textOf(byte[] descriptor, ExtensionRegistry options) throws IOException {
+    new ProtobufBudget(options, JsonFormat.TypeRegistry.getEmptyTypeRegistry())
+        .addMessage(FileDescriptorProto.getDescriptor(), ByteBuffer.wrap(descriptor));
+    return ProtobufText.canonical(
+        ProtobufDescriptorReader.read(FileDescriptorProto.parseFrom(descriptor, options)));
+  }
+
+  private static InvalidSchemaException invalid(String what, Exception e) {
+    return new InvalidSchemaException(
+        what + " is not valid Protobuf: " + String.valueOf(e.getMessage()).replaceAll("\\s+", " "),
+        e);
+  }
+
+  /** A file, its references, and the known files that these import. */
+  private static Map<String, ProtoFileElement> withImports(
+      Map<String, ProtoFileElement> references, String path, ProtoFileElement element) {
+    Map<String, ProtoFileElement> files = new LinkedHashMap<>(references);
+    files.put(path, element);
+    files.computeIfAbsent(DESCRIPTOR_FILE, KnownProtoFiles::element);
+    Deque<ProtoFileElement> open = new ArrayDeque<>(files.values());
+    while (!open.isEmpty()) {
+      ProtoFileElement file = open.remove();
+      for (String imported :
+          Stream.concat(file.getImports().stream(), file.getPublicImports().stream()).toList()) {
+        if (!files.containsKey(imported)) {
+          ProtoFileElement known = KnownProtoFiles.element(imported);
+          files.put(imported, known);
+          open.add(known);
+        }
+      }
+    }
+    return files;
+  }
+
+  @Override
+  public SchemaType type() {
+    return SchemaType.PROTOBUF;
+  }
+
+  @Override
+  public long expandedBytes() {
+    return expandedBytes;
+  }
+
+  @Override
+  public String canonicalText() {
+    return canonicalText;
+  }
+
+  /** A descriptor has one form for all the spellings of a text. */
+  @Override
+  public String normalizedText() {
+    return ProtobufText.sorted(ProtobufDescriptorReader.read(compiled.descriptor()));
+  }
+
+  /** A descriptor does not know how its text was spelled. */
+  @Override
+  public boolean standsFor(ParsedSchema stored, boolean normalize, boolean sameReferences) {
+    return ParsedSchema.super.standsFor(stored, normalize || isFromDescriptor, sameReferences);
+  }
+
+  @Override
+  public String text(String format) {
+    return format.equals("serialized")
+        ? Base64.getEncoder().encodeToString(compiled.descriptor().toByteArray())
+        : canonicalText;
+  }
+
+  @Override
+  public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
+    return writer instanceof ProtobufSchema other
+        ? ProtobufComparison.problems(linked, file, other.linked, other.file)
+        : List.of("the schema type is " + writer.type() + ", not " + type());
+  }
+
+  @Override
+  public void writeJson(ByteBuffer value, JsonGenerator out) throws IOException {
+    values.writeReadable(values.decode(value), out);
+  }
+
+  @Override
+  public void writeStandardJson(ByteBuffer value, JsonGenerator out) throws IOException {
+    values.writeStandard(values.decode(value), out);
+  }
+
+  @Override
+  public byte[] bytesOf(String json) throws IOException {
+    JsonText.check(json);
+    return values.encode(json);
+  }
+
+  @Override
+  public String problemOf(ByteBuffer value) {
+    return ValueCheck.problem(value, (bytes, nowhere) -> values.decode(bytes));
+  }
+
+  /** The first message of the file. */
+  @Override
+  public ByteBuffer readJson(JsonNode value) throws IOException {
+    return ByteBuffer.wrap(values.encode(value.toString()));
+  }
+
+  @Override
+  public JsonNode example() {
+    return values.example();
+  }
+}

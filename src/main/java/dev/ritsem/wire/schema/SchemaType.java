@@ -1,0 +1,104 @@
+package dev.ritsem.wire.schema;
+
+import java.util.List;
+
+/** A kind of schema, with the name that it has in the API of registries. */
+public enum SchemaType {
+  /** Apache Avro; the type of schemas that name none. */
+  AVRO,
+
+  /** Protocol Buffers, versions 2 and 3. */
+  PROTOBUF,
+
+  /** JSON Schema, from draft 4 to 2020-12. */
+  JSON;
+
+  /** Characters of one schema: a record of the default size holds no more. */
+  public static final int LENGTH_MAX = 1_000_000;
+
+  /** Characters of a schema with all those that it uses. */
+  private static final int TOTAL_LENGTH_MAX = 4_000_000;
+
+  /** The weight of texts that are parsed at once, which is about 80 MB. */
+  private static final int WEIGHT_MAX = 4_000_000;
+
+  /** Schemas that one schema uses, directly or not. */
+  public static final int REFERENCES_MAX = 200;
+
+  /** What a parsed Protobuf schema takes even if it is empty, in characters. */
+  private static final int PROTOBUF_WEIGHT_MIN = 1_200;
+
+  /**
+   * The memory of a parsed schema for a {@link SchemaCache}, in characters of an ordinary text. It
+   * includes all schemas that it uses.
+   */
+  public long weight(ParsedSchema parsed, String text, List<ReferencedSchema> references) {
+    return weight(text, references) + parsed.expandedBytes() / SchemaCache.BYTES_PER_CHARACTER;
+  }
+
+  /** The part of the weight that is known before parsing. */
+  long weight(String text, List<ReferencedSchema> references) {
+    return (this == PROTOBUF ? PROTOBUF_WEIGHT_MIN : 0)
+        + weight(text)
+        + references.stream().mapToLong(one -> weight(one.text())).sum();
+  }
+
+  /** Brackets create containers. In Protobuf, blocks and maps create types, and = a field. */
+  private long weight(String text) {
+    return text.chars()
+        .mapToLong(
+            c ->
+                switch (c) {
+                  case '[' -> 8;
+                  case '{' -> this == PROTOBUF ? 45 : 8;
+                  case '<' -> this == PROTOBUF ? 60 : 1;
+                  case '=' -> this == PROTOBUF ? 22 : 1;
+                  default -> 1;
+                })
+        .sum();
+  }
+
+  /** The characters of a schema and of all that it uses. */
+  private static long length(String text, List<ReferencedSchema> references) {
+    return text.length() + references.stream().mapToLong(one -> one.text().length()).sum();
+  }
+
+  /**
+   * Reads a schema.
+   *
+   * @param text as a client sent it, or as it is stored
+   * @param references all schemas that it uses, directly or through others; each after the ones
+   *     that it uses itself
+   * @throws InvalidSchemaException if the text or a reference is no schema of this type, or exceeds
+   *     a limit; the message says which
+   */
+  public ParsedSchema parse(String text, List<ReferencedSchema> references)
+      throws InvalidSchemaException {
+    long length = length(text, references);
+    if (text.length() > LENGTH_MAX
+        || length > TOTAL_LENGTH_MAX
+        || references.size() > REFERENCES_MAX) {
+      throw new InvalidSchemaException(
+          ("The schema has %,d characters, or %,d including its %,d references. The"
+                  + " limits are %,d, %,d and %,d")
+              .formatted(
+                  text.length(),
+                  length,
+                  references.size(),
+                  LENGTH_MAX,
+                  TOTAL_LENGTH_MAX,
+                  REFERENCES_MAX));
+    }
+    if (weight(text, references) > WEIGHT_MAX) {
+      throw new InvalidSchemaException(
+          "The schema and its references would take more than %,d bytes of memory"
+              .formatted(WEIGHT_MAX * SchemaCache.BYTES_PER_CHARACTER));
+    }
+    // The libraries of a type are loaded with its first schema.
+    return switch (this) {
+      case AVRO -> AvroSchema.parse(text, references);
+      case PROTOBUF -> ProtobufSchema.parse(text, references);
+      case JSON -> JsonSchema.parse(text, references);
+    };
+  }
+}

@@ -1,0 +1,9 @@
+package dev.ritsem.wire.transport;
+
+/** How this client names itself to brokers (KIP-511). */
+public final class ClientSoftware {
+  public static final String NAME = "ritsem";
+  public static final String VERSION = "0.2.0";
+
+  private ClientSoftware() {}
+}

@@ -1,0 +1,26 @@
+package dev.ritsem.wire.transport;
+
+/**
+ * A change of the connection to a broker, for applications that watch whether their streams are
+ * connected.
+ */
+public sealed interface ConnectionEvent {
+  BrokerAddress broker();
+
+  /** A connection is ready: versions are agreed on, requests can be sent. */
+  record Connected(BrokerAddress broker) implements ConnectionEvent {}
+
+  /**
+   * A connection that was ready has ended.
+   *
+   * @param reason why, for people
+   */
+  record Disconnected(BrokerAddress broker, String reason) implements ConnectionEvent {}
+
+  /**
+   * An attempt to connect failed.
+   *
+   * @param reason why, for people
+   */
+  record ConnectFailed(BrokerAddress broker, String reason) implements ConnectionEvent {}
+}

@@ -1,0 +1,176 @@
+package dev.ritsem.wire.transport;
+
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.wire.transport.RequestMemory.Paused;
+import dev.ritsem.wire.transport.RequestMemory.Share;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory of one connection. What it takes itself, responses that the client does not read, and
+ * those that wait for earlier ones are a claim of a {@link SharedBudget}: without room the
+ * connection is closed. Requests are in the owner's share of the {@link RequestMemory}: without
+ * room the connection has to wait. Those of a client that has yet to authenticate belong to the
+ * claim too, so that it neither waits for other clients nor delays them.
+ *
+ * <p>Used on the connection's event loop only.
+ */
+public final class ConnectionMemory {
+  private static final RequestMemory UNLIMITED = new RequestMemory(Long.MAX_VALUE);
+
+  /** Without a claim the connection is one that this node has made. */
+  private SharedBudget<Object>.@Nullable Claim claim;
+
+  private final RequestMemory requests;
+  private Share share;
+
+  /** Whether the client has yet to authenticate. */
+  private boolean anonymous = true;
+
+  /** Whether the connection waits while there is no memory. */
+  private boolean waits = true;
+
+  private long requestBytes;
+
+  /** The part of them that belongs to an incomplete frame. */
+  private long incompleteBytes;
+
+  private long unreadBytes;
+  private long waitingBytes;
+  private boolean ended;
+
+  /**
+   * @param owner of the requests, for the time being
+   */
+  public ConnectionMemory(RequestMemory requests, Object owner) {
+    this.requests = requests;
+    this.share = requests.join(owner);
+  }
+
+  /** For connections that this node has made. */
+  static ConnectionMemory unlimited() {
+    ConnectionMemory memory = new ConnectionMemory(UNLIMITED, UNLIMITED);
+    memory.neverWait();
+    return memory;
+  }
+
+  /**
+   * The client has to authenticate.
+   *
+   * @param held is released when the connection has ended, or belongs to another owner
+   */
+  public void ofUnauthenticated(SharedBudget<Object>.Claim held) {
+    replaceClaim(held);
+    held.add(requestBytes);
+  }
+
+  /**
+   * The client is known.
+   *
+   * @param held as above
+   */
+  public void ofKnown(Object owner, SharedBudget<Object>.Claim held) {
+    anonymous = false;
+    replaceClaim(held);
+    if (!ended && !share.belongsTo(owner)) {
+      Share next = requests.join(owner);
+      next.countIncomplete(incompleteBytes);
+      next.reserve(requestBytes);
+      share.countIncomplete(-incompleteBytes);
+      share.release(requestBytes);
+      share.leave();
+      share = next;
+    }
+  }
+
+  private void replaceClaim(SharedBudget<Object>.Claim held) {
+    if (claim != null) {
+      claim.release();
+    }
+    claim = held;
+    held.add(unreadBytes + waitingBytes);
+    if (ended) {
+      held.release();
+    }
+  }
+
+  /** Whether the client has yet to authenticate. */
+  public boolean isUnauthenticated() {
+    return anonymous;
+  }
+
+  /** The connection reads on even if there is no memory. */
+  void neverWait() {
+    waits = false;
+  }
+
+  public void reserve(long more) {
+    changeRequests(more);
+    share.reserve(more);
+  }
+
+  public void release(long less) {
+    changeRequests(-less);
+    share.release(less);
+  }
+
+  void reserveIncomplete(long more) {
+    incompleteBytes += more;
+    share.countIncomplete(more);
+    reserve(more);
+  }
+
+  /** The frame is complete, or given up. */
+  void releaseIncomplete() {
+    long less = incompleteBytes;
+    incompleteBytes = 0;
+    share.countIncomplete(-less);
+    release(less);
+  }
+
+  private void changeRequests(long more) {
+    requestBytes += more;
+    if (claim != null && anonymous) {
+      claim.add(more);
+    }
+  }
+
+  /** How much of the responses waits for the client to read it. */
+  void unread(long bytes) {
+    if (claim != null && bytes != unreadBytes) {
+      claim.add(bytes - unreadBytes);
+      unreadBytes = bytes;
+    }
+  }
+
+  /** Responses that wait for earlier ones take more, or less if it is negative. */
+  public void waiting(long more) {
+    waitingBytes += more;
+    if (claim != null && more != 0) {
+      claim.add(more);
+    }
+  }
+
+  /** Whether a frame should get no more memory than it needs at once. */
+  boolean isShort() {
+    return waits && !anonymous && !share.hasRoom();
+  }
+
+  boolean mayRead(Paused connection, boolean midFrame) {
+    return !waits || anonymous || share.mayRead(connection, midFrame);
+  }
+
+  void frameEnded(Paused connection) {
+    share.frameEnded(connection);
+  }
+
+  /** The connection is closed. Requests that are still pending release their bytes later. */
+  void end() {
+    if (!ended) {
+      ended = true;
+      share.leave();
+      if (claim != null) {
+        claim.release();
+      }
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package dev.ritsem.wire.transport;
+
+import dev.ritsem.base.config.Setting;
+import dev.ritsem.base.config.Settings;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A few threads that own sockets. A node has one set: the actors that own the logs run there as
+ * well (see {@code EventLoopsSetup}), so it is made before the actor system and ends after it. The
+ * clients of an actor system share another.
+ */
+public final class EventLoops {
+  private static final int LOOPS_MAX = 64;
+
+  /** How many loops a node has. */
+  public static final Setting<Integer> NUM_NETWORK_THREADS =
+      Setting.ofInt("num.network.threads", 0)
+          .between(0, LOOPS_MAX)
+          .unit("threads")
+          .documentation(
+              "Number of event loop threads, which own the sockets and logs and process requests"
+                  + " to completion. 0: one thread per two cores.")
+          .build();
+
+  private static final int PAGE_BYTES = 8_192;
+
+  /**
+   * Pool chunks of 4 MB: requests of up to 1 MB, which clients usually keep to, come out of them.
+   */
+  private static final int CHUNK_ORDER = 9;
+
+  /** Buffers of one size that a loop keeps at hand. */
+  private static final int CACHED_BUFFERS = 128;
+
+  private final MultiThreadIoEventLoopGroup group;
+  private final PooledByteBufAllocator allocator;
+  private final List<EventLoop> loops = new ArrayList<>();
+
+  /** One loop beside the others; made with its first use. */
+  private @Nullable MultiThreadIoEventLoopGroup aside;
+
+  private EventLoops(int count, String name, boolean daemon) {
+    this.group = group(count, name, daemon);
+    this.allocator =
+        new PooledByteBufAllocator(
+            true, 0, count, PAGE_BYTES, CHUNK_ORDER, CACHED_BUFFERS, CACHED_BUFFERS, false);
+    for (EventExecutor loop : group) {
+      loops.add((EventLoop) loop);
+    }
+  }
+
+  private static MultiThreadIoEventLoopGroup group(int count, String name, boolean daemon) {
+    return new MultiThreadIoEventLoopGroup(
+        count, new DefaultThreadFactory(name, daemon), ClosingIoHandler.factory());
+  }
+
+  /** A node's loops, with the number of {@code num.network.threads}. */
+  public static EventLoops of(Settings settings) {
+    return of(settings.get(NUM_NETWORK_THREADS));
+  }
+
+  /**
+   * A node's loops.
+   *
+   * @param count 0 for one per two cores: a loop that does everything for a request needs no pool
+   *     behind it, and the kernel's share of the work and the compiler want cores too
+   */
+  public static EventLoops of(int count) {
+    int byCores = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    return new EventLoops(Math.min(LOOPS_MAX, count == 0 ? byCores : count), "ritsem-loop", false);
+  }
+
+  /** Loops for clients. Their threads do not keep the JVM alive. */
+  public static EventLoops ofClients(int count) {
+    return new EventLoops(count, "ritsem-client", true);
+  }
+
+  /** The loops, each a single-threaded executor; always in the same order. */
+  public List<EventLoop> executors() {
+    return List.copyOf(loops);
+  }
+
+  /** All loops together: each task goes to the next one. */
+  public ScheduledExecutorService timers() {
+    return group;
+  }
+
+  /** An event loop for rare, small tasks that must not wait behind records. */
+  public synchronized EventLoop aside() {
+    if (aside == null) {
+      aside = group(1, "ritsem-aside", false);
+    }
+    return (EventLoop) aside.iterator().next();
+  }
+
+  /** The memory of everything that goes through these sockets. */
+  public ByteBufAllocator allocator() {
+    return allocator;
+  }
+
+  /** For a connection that may be on any loop. */
+  public EventLoopGroup group() {
+    return group;
+  }
+
+  /** Stops the event loops; queued tasks still run, until the timeout. */
+  public synchronized CompletionStage<Void> close(Duration timeout) {
+    CompletionStage<Void> closed = close(group, timeout);
+    MultiThreadIoEventLoopGroup beside = aside;
+    return beside == null ? closed : closed.thenCompose(first -> close(beside, timeout));
+  }
+
+  /**
+   * Closes the sockets of event loops, and ends them; queued tasks still run, until the timeout.
+   */
+  public static CompletionStage<Void> close(EventLoopGroup group, Duration timeout) {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    group
+        .shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .addListener(future -> closed.complete(null));
+    return closed;
+  }
+}

@@ -1,0 +1,286 @@
+package dev.ritsem.wire.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Splits the received bytes of a connection into frames: a 4-byte length and that many bytes.
+ *
+ * <p>A frame that is complete in a read buffer is a view of it. Any other is assembled in a
+ * separate buffer, into which the socket is read directly ({@link #bufferForReading}). This buffer
+ * grows with the received bytes, at most fourfold at a time: an announced length reserves at most
+ * {@value #FIRST_BYTES} bytes.
+ *
+ * <p>Used on the connection's event loop only.
+ */
+public final class FrameAssembler {
+  /** What to do with a frame. */
+  public interface Receiver {
+    /**
+     * Takes one frame.
+     *
+     * @param holder the buffer in which it lies; retain it to use the bytes later
+     * @param start where in the holder it begins
+     * @param length how long it is
+     */
+    void onFrame(ByteBuf holder, int start, int length);
+
+    /**
+     * Whether another frame is welcome now. If not, {@link FrameAssembler#resume} is called later.
+     */
+    boolean wantsFrames();
+  }
+
+  /** A frame whose length is not allowed. */
+  public static final class FrameLengthException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    FrameLengthException(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  private static final int LENGTH_BYTES = 4;
+
+  /** What a TLS connection begins with: a handshake record of version 3. */
+  private static final int TLS_HANDSHAKE = 0x1603;
+
+  /** First capacity of a frame's own buffer. */
+  private static final int FIRST_BYTES = 65_536;
+
+  /** What a connection's earlier frames can earn it as a first capacity. */
+  private static final int PROVEN_BYTES_MAX = 1_048_576;
+
+  private static final int READ_BYTES_MIN = 2_048;
+  private static final int READ_BYTES_MAX = 32_768;
+
+  /**
+   * The read size after a large frame. It is small, so that nearly all of the next large frame is
+   * read directly into its own buffer and not copied.
+   */
+  private static final int LARGE_FRAME_BYTES = 32_768;
+
+  private static final int READ_BYTES_AFTER_LARGE_FRAME = 1_024;
+
+  private int frameBytesMax;
+  private final ConnectionMemory memory;
+  private final Receiver receiver;
+
+  /** First capacity of the next frame's own buffer. */
+  private int firstBytes = FIRST_BYTES;
+
+  /** How much the next read of an unknown frame takes. */
+  private int readBytes = READ_BYTES_MIN;
+
+  /** Bytes that have been read, begin with a length, and wait until frames are welcome again. */
+  private @Nullable ByteBuf backlog;
+
+  /** The frame that is being assembled, without its length; else null. */
+  private @Nullable ByteBuf partial;
+
+  /** Full length of {@link #partial}. */
+  private int partialLength;
+
+  /** The first bytes of a length, and how many; 0 to 3. */
+  private int lengthPrefix;
+
+  private int lengthPrefixBytes;
+
+  public FrameAssembler(int frameBytesMax, ConnectionMemory memory, Receiver receiver) {
+    this.frameBytesMax = frameBytesMax;
+    this.memory = memory;
+    this.receiver = receiver;
+  }
+
+  /** Allows frames of another length from the next one on. */
+  public void allow(int bytesMax) {
+    frameBytesMax = bytesMax;
+  }
+
+  /** Whether a frame has begun and is not complete. */
+  public boolean midFrame() {
+    return partial != null || lengthPrefixBytes > 0;
+  }
+
+  /** How long the frame that is being assembled will be; 0 if there is none. */
+  public int lengthInProgress() {
+    return partial == null ? 0 : partialLength;
+  }
+
+  /** Whether bytes wait that could not be taken. */
+  public boolean hasBacklog() {
+    return backlog != null;
+  }
+
+  /** The buffer into which the socket is read next; one reference goes to the reader. */
+  ByteBuf bufferForReading(ByteBufAllocator allocator) {
+    if (partial == null) {
+      return allocator.directBuffer(readBytes);
+    }
+    ByteBuf frame = withRoom(partial);
+    return frame.retain();
+  }
+
+  /** Takes over the read buffer, with its reference. */
+  @SuppressWarnings("ReferenceEquality") // Whether it is the very buffer that was handed out.
+  public void onBytes(ByteBuf bytes) {
+    try {
+      if (bytes == partial) {
+        finishIfComplete();
+        return;
+      }
+      adaptReadSize(bytes);
+      if (backlog != null) {
+        appendToBacklog(bytes);
+      } else {
+        cut(bytes);
+      }
+    } finally {
+      bytes.release();
+    }
+  }
+
+  /** Passes on complete frames as long as the receiver accepts them. */
+  public void resume() {
+    ByteBuf waiting = backlog;
+    if (waiting == null) {
+      return;
+    }
+    backlog = null;
+    try {
+      cut(waiting);
+    } finally {
+      waiting.release();
+    }
+  }
+
+  /** Releases bytes that are not a complete frame. */
+  public void close() {
+    if (backlog != null) {
+      backlog.release();
+      backlog = null;
+    }
+    if (partial != null) {
+      memory.releaseIncomplete();
+      partial.release();
+      partial = null;
+    }
+  }
+
+  private void cut(ByteBuf bytes) {
+    while (bytes.isReadable()) {
+      if (!receiver.wantsFrames()) {
+        backlog = bytes.retain();
+        return;
+      }
+      if (partial != null) {
+        fillPartial(bytes);
+      } else if (lengthPrefixBytes > 0 || bytes.readableBytes() < LENGTH_BYTES) {
+        readLengthByte(bytes);
+      } else {
+        int length = checkLength(bytes.readInt());
+        if (bytes.readableBytes() >= length) {
+          int start = bytes.readerIndex();
+          bytes.skipBytes(length);
+          receiver.onFrame(bytes, start, length);
+        } else {
+          startPartial(length, bytes);
+        }
+      }
+    }
+  }
+
+  private void readLengthByte(ByteBuf bytes) {
+    lengthPrefix = (lengthPrefix << 8) | bytes.readUnsignedByte();
+    lengthPrefixBytes++;
+    if (lengthPrefixBytes == LENGTH_BYTES) {
+      int length = checkLength(lengthPrefix);
+      lengthPrefix = 0;
+      lengthPrefixBytes = 0;
+      startPartial(length, bytes);
+      finishIfComplete();
+    }
+  }
+
+  private int checkLength(int length) {
+    if (length < 0 || length > frameBytesMax) {
+      if (length >>> Short.SIZE == TLS_HANDSHAKE) {
+        throw new FrameLengthException("the peer uses TLS, but this listener does not");
+      }
+      throw new FrameLengthException(
+          "invalid frame size of %d bytes; the maximum is %d".formatted(length, frameBytesMax));
+    }
+    return length;
+  }
+
+  private void startPartial(int length, ByteBuf bytes) {
+    if (length >= LARGE_FRAME_BYTES) {
+      readBytes = READ_BYTES_AFTER_LARGE_FRAME;
+    }
+    int capacity = memory.isShort() ? READ_BYTES_MIN : firstBytes;
+    ByteBuf frame = bytes.alloc().directBuffer(Math.min(length, capacity), length);
+    memory.reserveIncomplete(frame.capacity());
+    partial = frame;
+    partialLength = length;
+  }
+
+  private void fillPartial(ByteBuf bytes) {
+    ByteBuf frame = withRoom(partial);
+    int count = Math.min(frame.writableBytes(), bytes.readableBytes());
+    frame.writeBytes(bytes, count);
+    finishIfComplete();
+  }
+
+  private void finishIfComplete() {
+    ByteBuf frame = partial;
+    if (frame == null || frame.readableBytes() < partialLength) {
+      return;
+    }
+    partial = null;
+    memory.releaseIncomplete();
+    firstBytes = Math.max(firstBytes, Math.min(partialLength, PROVEN_BYTES_MAX));
+    try {
+      receiver.onFrame(frame, 0, partialLength);
+    } finally {
+      frame.release();
+    }
+  }
+
+  /** The same frame, in a larger buffer if it has filled its own. */
+  private ByteBuf withRoom(@Nullable ByteBuf frame) {
+    if (frame == null) {
+      throw new IllegalStateException("no frame is being assembled");
+    }
+    if (frame.isWritable()) {
+      return frame;
+    }
+    int capacity = (int) Math.min(partialLength, 4L * frame.capacity());
+    ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);
+    memory.reserveIncomplete(capacity - frame.capacity());
+    larger.writeBytes(frame);
+    frame.release();
+    partial = larger;
+    return larger;
+  }
+
+  private void appendToBacklog(ByteBuf bytes) {
+    ByteBuf waiting = backlog;
+    if (waiting == null) {
+      throw new IllegalStateException("there is no backlog");
+    }
+    ByteBuf both = bytes.alloc().directBuffer(waiting.readableBytes() + bytes.readableBytes());
+    both.writeBytes(waiting).writeBytes(bytes);
+    waiting.release();
+    backlog = both;
+  }
+
+  private void adaptReadSize(ByteBuf bytes) {
+    int read = bytes.readableBytes();
+    if (!bytes.isWritable()) {
+      readBytes = Math.min(READ_BYTES_MAX, 4 * readBytes);
+    } else if (read < readBytes / 4 || readBytes < READ_BYTES_MIN) {
+      readBytes = Math.max(READ_BYTES_MIN, readBytes / 2);
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package dev.ritsem.wire.transport;
+
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.PublicKey;
+import java.security.interfaces.ECKey;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SecurityConfig;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes TLS engines of BoringSSL, a fork of OpenSSL, which need less than half of the processor
+ * time of the JVM's. The JVM's are used where the platform has no BoringSSL, where a setting
+ * chooses a part of the JVM's TLS, and for keys that BoringSSL does not accept.
+ */
+public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
+  private static final Logger log = LoggerFactory.getLogger(OpenSslEngineFactory.class);
+
+  /** Settings that only the JVM's TLS can follow. */
+  private static final List<String> FOR_THE_JVM =
+      List.of(
+          SslConfigs.SSL_PROVIDER_CONFIG,
+          SslConfigs.SSL_CIPHER_SUITES_CONFIG,
+          SslConfigs.SSL_SECURE_RANDOM_IMPLEMENTATION_CONFIG,
+          SecurityConfig.SECURITY_PROVIDERS_CONFIG);
+
+  /** An error of BoringSSL, with its name in capitals at the end. */
+  private static final Pattern ERROR = Pattern.compile("error:\\w+:.*:([A-Z0-9_]+)");
+
+  /** P-384. BoringSSL rejects signatures with P-521 and Ed25519. */
+  private static final int CURVE_BITS_MAX = 384;
+
+  /** Null if the JVM accepts, or if there is no private key to do it with. */
+  private @Nullable SslContext accepting;
+
+  /** Null if the JVM dials. */
+  private @Nullable SslContext dialling;
+
+  @Override
+  public void configure(Map<String, ?> configs) {
+    super.configure(configs);
+    if (FOR_THE_JVM.stream().anyMatch(name -> isGiven(configs.get(name)))) {
+      return;
+    }
+    if (!OpenSsl.isAvailable()) {
+      log.info(
+          "Using the JDK's TLS implementation: {}", OpenSsl.unavailabilityCause().getMessage());
+      return;
+    }
+    try {
+      if (!accepts(keystore()) || !accepts(truststore())) {
+        log.info("Using the JDK's TLS implementation: found keys other than RSA, P-256 and P-384");
+        return;
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(
+              text(configs, SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG));
+      trust.init(truststore());
+      SslContextBuilder client = SslContextBuilder.forClient();
+      if (keystore() != null) {
+        KeyManagerFactory keys = keys(keystore(), configs);
+        client.keyManager(keys);
+        accepting =
+            build(
+                SslContextBuilder.forServer(keys).clientAuth(clientAuth(configs)), trust, configs);
+      }
+      dialling = build(client, trust, configs);
+    } catch (GeneralSecurityException | SSLException | IllegalArgumentException e) {
+      throw new KafkaException(e);
+    }
+  }
+
+  private static boolean isGiven(@Nullable Object value) {
+    return value instanceof Collection<?> several ? !several.isEmpty() : value != null;
+  }
+
+  private static boolean accepts(@Nullable KeyStore store) throws KeyStoreException {
+    if (store != null) {
+      for (String alias : Collections.list(store.aliases())) {
+        PublicKey key = store.getCertificate(alias).getPublicKey();
+        if (key instanceof ECKey curve
+            ? curve.getParams().getOrder().bitLength() > CURVE_BITS_MAX
+            : !key.getAlgorithm().equals("RSA")) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private static KeyManagerFactory keys(KeyStore keystore, Map<String, ?> configs)
+      throws GeneralSecurityException {
+    KeyManagerFactory keys =
+        KeyManagerFactory.getInstance(text(configs, SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG));
+    keys.init(
+        keystore,
+        Stream.of(SslConfigs.SSL_KEY_PASSWORD_CONFIG, SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG)
+            .map(configs::get)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .map(password -> ((Password) password).value().toCharArray())
+            .orElse(null));
+    return keys;
+  }
+
+  private static ClientAuth clientAuth(Map<String, ?> configs) {
+    return switch (String.valueOf(configs.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG))
+        .toLowerCase(Locale.ROOT)) {
+      case "required" -> ClientAuth.REQUIRE;
+      case "requested" -> ClientAuth.OPTIONAL;
+      default -> ClientAuth.NONE;
+    };
+  }
+
+  /** The garbage collector frees a context, because engines may be created at any time. */
+  private static SslContext build(
+      SslContextBuilder builder, TrustManagerFactory trust, Map<String, ?> configs)
+      throws SSLException {
+    Collection<?> protocols =
+        (Collection<?>)
+            Objects.requireNonNull(configs.get(SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG));
+    return builder
+        .sslProvider(SslProvider.OPENSSL)
+        .trustManager(trust)
+        .protocols(protocols.stream().map(String::valueOf).toList())
+        .build();
+  }
+
+  /** The message of a failed handshake, for people. */
+  public static String describe(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    Matcher error = ERROR.matcher(message);
+    return error.matches() ? error.group(1).toLowerCase(Locale.ROOT).replace('_', ' ') : message;
+  }
+
+  private static String text(Map<String, ?> configs, String name) {
+    return String.valueOf(configs.get(name));
+  }
+
+  @Override
+  public SSLEngine createServerSslEngine(String peerHost, int peerPort) {
+    return accepting == null
+        ? super.createServerSslEngine(peerHost, peerPort)
+        : accepting.newEngine(UnpooledByteBufAllocator.DEFAULT, peerHost, peerPort);
+  }
+
+  @Override
+  public SSLEngine createClientSslEngine(
+      String peerHost, int peerPort, String endpointIdentification) {
+    if (dialling == null) {
+      return super.createClientSslEngine(peerHost, peerPort, endpointIdentification);
+    }
+    SSLEngine engine = dialling.newEngine(UnpooledByteBufAllocator.DEFAULT, peerHost, peerPort);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm(endpointIdentification);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+}

@@ -1,0 +1,98 @@
+package dev.ritsem.base.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClientPatternTest {
+  /** As long as names of topics may be. */
+  private static final String LONG_NAME = "a".repeat(249);
+
+  @Test
+  void selectsByTheWholeText() {
+    assertThat(
+            select("billing-[0-9]{1,3}-(a|b).*", "billing-17-a", "billing-17-c", "x-billing-1-a"))
+        .containsExactly("billing-17-a");
+  }
+
+  private static List<String> select(String regex, String... from) {
+    return ClientPattern.compile(regex).select(List.of(from), Function.identity(), () -> 0);
+  }
+
+  /** One more repetition would need gigabytes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"(a{1000}){1000}", "((((a{100}){100}){100}){100})", "(", "[", "x**"})
+  void malformedAndTooLargePatternsAreRefused(String regex) {
+    assertInvalid(() -> ClientPattern.compile(regex));
+  }
+
+  @Test
+  void nestedGroupsAreRefused() {
+    assertInvalid(() -> ClientPattern.compile("(".repeat(10_000) + "a" + ")".repeat(10_000)));
+  }
+
+  /** The library recurses for each optional part: this pattern would end a thread's stack. */
+  @Test
+  void aChainOfOptionalPartsFailsAlone() throws Exception {
+    Runnable[] task = {() -> assertInvalid(() -> select("(a?){1000}".repeat(15) + "b", LONG_NAME))};
+    Throwable[] failure = new Throwable[1];
+    Thread small = new Thread(null, task[0], "small-stack", 256 * 1024);
+    small.setUncaughtExceptionHandler((thread, fault) -> failure[0] = fault);
+
+    small.start();
+    small.join();
+
+    assertThat(failure[0]).isNull();
+  }
+
+  @Test
+  void matchingEndsWhenItsTimeIsOver() {
+    AtomicLong cpuNanos = new AtomicLong();
+    List<String> names = Collections.nCopies(10_000, LONG_NAME);
+    ClientPattern pattern = ClientPattern.compile("(a?){1000}b");
+
+    assertInvalid(
+        () ->
+            pattern.select(
+                names,
+                Function.identity(),
+                () -> cpuNanos.getAndAdd(ClientPattern.SELECTION_NANOS_MAX / 3)));
+    assertThat(cpuNanos.get()).isLessThan(10 * ClientPattern.SELECTION_NANOS_MAX);
+  }
+
+  @Test
+  void aFullQueueIsRetriable() {
+    PatternThread busy =
+        new PatternThread(
+            task -> {
+              throw new RejectedExecutionException("full");
+            },
+            () -> 0);
+
+    assertThatThrownBy(
+            () -> busy.select("a", List.of("a"), Function.identity()).toCompletableFuture().join())
+        .isInstanceOf(CompletionException.class)
+        .extracting(fault -> ((WireException) CompletionCause.of(fault)).error())
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
+  private static void assertInvalid(ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            WireException.class,
+            refusal -> assertThat(refusal.error()).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION));
+  }
+}

@@ -1,0 +1,63 @@
+package dev.ritsem.broker.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.coordinator.Counters.Action;
+import dev.ritsem.broker.coordinator.Counters.Added;
+import dev.ritsem.testing.Patience;
+import dev.ritsem.testing.TestActors;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.CompressionLevels;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Coordinators whose topic clients write to, too. */
+class ClientRecordsTest {
+  private static final String ENTITY = CoordinatorFixture.entityOf(0);
+
+  @RegisterExtension final TestActors actors = TestActors.plain();
+
+  private final CoordinatorFixture broker = new CoordinatorFixture(actors.system(), "counters");
+  private final FakePartition partition = broker.partitions.get(0);
+
+  @BeforeEach
+  void serve() {
+    broker.createTopic();
+    broker.lead(0, 1);
+    assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("1");
+  }
+
+  @Test
+  void recordsOfClientsAreLoaded() {
+    partition.store(batch(10));
+
+    Patience.await(() -> broker.tell(ENTITY, Action.READ, 0).await().equals("11"));
+    assertThat(broker.askUntilServed(ENTITY, Action.ADD, 100)).isEqualTo("111");
+  }
+
+  @Test
+  void aDecisionWithoutTheRecordsBeforeItIsNotConfirmed() {
+    partition.storeInSilence(batch(10));
+
+    assertThat(broker.tell(ENTITY, Action.ADD, 100).await()).isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("111");
+  }
+
+  private static ByteBuffer batch(long amount) {
+    Added event = new Added(ENTITY, amount);
+    try (BatchBuilder builder =
+        new BatchBuilder(Compression.NONE, CompressionLevels.DEFAULTS, 1024)) {
+      builder.append(
+          0,
+          ByteBuffer.wrap(Counters.FORMAT.key(event)),
+          ByteBuffer.wrap(Objects.requireNonNull(Counters.FORMAT.value(event))),
+          List.of());
+      return builder.build();
+    }
+  }
+}

@@ -1,0 +1,542 @@
+package dev.ritsem.broker.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.coordinator.Counters.Action;
+import dev.ritsem.broker.coordinator.Counters.Counter;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.testing.Patience;
+import dev.ritsem.testing.TestActors;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class CoordinatorRuntimeTest {
+  private static final String ENTITY = CoordinatorFixture.entityOf(0);
+
+  @RegisterExtension final TestActors actors = TestActors.plain();
+
+  private final CoordinatorFixture broker = new CoordinatorFixture(actors.system());
+  private final FakePartition partition = broker.partitions.get(0);
+
+  // Which requests are served.
+
+  @Test
+  void withoutItsTopicRequestsAreRejected() {
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
+  void partitionsOfOtherLeadersAreNotServed() {
+    broker.createTopic();
+    broker.lead(1, 1);
+    assertThat(broker.askUntilServed(CoordinatorFixture.entityOf(1), Action.ADD, 1)).isEqualTo("1");
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
+  void withoutTheLeaseRequestsAreRejected() {
+    serve(1);
+    assertThat(add(1)).isEqualTo("1");
+    broker.lease.set(false);
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("NOT_COORDINATOR");
+    broker.lease.set(true);
+    partition.hold();
+    AwaitedReply<Long> write = broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    broker.lease.set(false);
+    partition.commit();
+    assertThat(write.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
+  void aCrowdedPartitionServesOnlyItsEntities() {
+    serve(1);
+    add(1);
+    List<String> names =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "more-" + i)
+            .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
+            .limit(CoordinatorFixture.ENTITIES_MAX)
+            .toList();
+    for (String name : names.subList(1, names.size())) {
+      assertThat(broker.tell(name, Action.ADD, 1).await()).isEqualTo("1");
+    }
+
+    assertThat(broker.tell(names.get(0), Action.ADD, 1).await())
+        .isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    assertThat(add(1)).isEqualTo("2");
+  }
+
+  @Test
+  void anEntityWithALongIdCountsAsSeveral() {
+    serve(1);
+    List<String> names =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "x".repeat(32_000) + i)
+            .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
+            .limit(4)
+            .toList();
+
+    assertThat(names.stream().map(name -> broker.tell(name, Action.ADD, 1).await()).toList())
+        .containsExactly("1", "1", "1", "COORDINATOR_NOT_AVAILABLE");
+  }
+
+  // Loading.
+
+  @Test
+  void aPartitionIsServedAfterAllPossiblyCommittedRecordsAreLoaded() {
+    serve(1);
+    add(5);
+    partition.hold();
+    broker.tell(ENTITY, Action.ADD, 10);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    leaveAndReturn(3);
+    Patience.await("the partition is to be loaded", () -> loading());
+    partition.commit();
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("15");
+  }
+
+  @Test
+  void truncatedRecordsAreNotLoaded() {
+    serve(1);
+    add(5);
+    partition.hold();
+    AwaitedReply<Long> lost = broker.tell(ENTITY, Action.ADD, 10);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    partition.follow(2);
+    assertThat(lost.await()).isEqualTo("NOT_COORDINATOR");
+    partition.truncate();
+    partition.commit();
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    broker.lead(0, 3);
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("5");
+  }
+
+  @Test
+  void aLeadershipThatEndsWhileItIsLoadedNeverServes() {
+    broker.createTopic();
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load is due", () -> broker.keptLoads() == 1);
+    partition.follow(2);
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    broker.runLoads();
+    Patience.await("the leadership is given up", () -> answer().equals("NOT_COORDINATOR"));
+    assertThat(answer()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
+  void aLoadThatEndsAfterItsLeadershipDoesNotAffectTheNextOne() {
+    serve(1);
+    add(1);
+    partition.follow(2);
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    broker.keepLoads();
+    broker.lead(0, 3);
+    Patience.await("the first load is due", () -> broker.keptLoads() == 1);
+    partition.follow(4);
+    broker.elect(0, CoordinatorFixture.OTHER, 4);
+    broker.lead(0, 5);
+    Patience.await("the second load is due", () -> broker.keptLoads() == 2);
+    broker.runLoads();
+    assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("2");
+    assertThat(broker.tell(ENTITY, Action.ADD, 1).await()).isEqualTo("3");
+  }
+
+  @Test
+  void theImageMayArriveBeforeOrAfterTheLeadership() {
+    broker.createTopic();
+    broker.elect(0, CoordinatorFixture.SELF, 1);
+    Patience.await("the partition is to be loaded", () -> loading());
+    partition.lead(1);
+    assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("1");
+  }
+
+  @Test
+  void stateMachinesGetTheLeaderEpochOfTheirCoordinator() {
+    serve(1);
+    add(1);
+    leaveAndReturn(3);
+    // Earlier requests may be answered by the previous coordinator.
+    Patience.await("the second coordinator begins", () -> broker.leaderEpochs.size() == 2);
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("1");
+    broker.lead(0, 4);
+    assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("2");
+    assertThat(broker.leaderEpochs).as("nobody else can have led between 3 and 4").contains(1, 3);
+    assertThat(broker.leaderEpochs).doesNotContain(4);
+  }
+
+  @Test
+  void aPartitionThatCannotBeReadIsLoadedAgain() {
+    broker.createTopic();
+    partition.store(batch("unreadable", 0));
+    broker.keepLoads();
+    broker.lead(0, 1);
+    // The first load has a snapshot of the log, so it still reads the removed record.
+    Patience.await("the first load is due", () -> broker.keptLoads() == 1);
+    assertThat(answer()).isEqualTo("COORDINATOR_LOAD_IN_PROGRESS");
+    partition.removeLast();
+    broker.runLoads();
+    Patience.await("the second coordinator begins", () -> broker.leaderEpochs.size() == 2);
+    assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("1");
+  }
+
+  @Test
+  void requestsWaitForAShortLoadAndKeepTheirOrder() {
+    broker.createTopic();
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load is due", () -> broker.keptLoads() == 1);
+    var first = broker.tell(ENTITY, Action.ADD, 1);
+    var second = broker.tell(ENTITY, Action.ADD, 10);
+    broker.runLoads();
+    assertThat(List.of(first.await(), second.await(), add(100))).containsExactly("1", "11", "111");
+  }
+
+  @Test
+  void requestsThatWaitForALoadAreRefusedWhenTheLeadershipMoves() {
+    broker.createTopic();
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load is due", () -> broker.keptLoads() == 1);
+    var waiting = broker.tell(ENTITY, Action.ADD, 1);
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    assertThat(waiting.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  // Fencing.
+
+  @Test
+  void aReplacedCoordinatorThatDoesNotKnowItCommitsNothing() {
+    serve(1);
+    add(1);
+    long before = partition.logEnd();
+    partition.followInSilence(2);
+    assertThat(broker.tell(ENTITY, Action.ADD, 1).await()).isEqualTo("NOT_COORDINATOR");
+    partition.lead(3);
+    assertThat(broker.tell(ENTITY, Action.ADD, 1).await())
+        .isIn("NOT_COORDINATOR", "COORDINATOR_LOAD_IN_PROGRESS");
+    assertThat(partition.logEnd()).isEqualTo(before);
+  }
+
+  @Test
+  void anAppendInFlightIsAnsweredWhenTheLeadershipMoves() {
+    serve(1);
+    partition.hold();
+    AwaitedReply<Long> inFlight = broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    AwaitedReply<Long> behind = broker.tell(ENTITY, Action.ADD, 1);
+    AwaitedReply<Long> waiting = broker.tell(ENTITY, Action.READ_LATER, 1_000_000);
+    partition.followInSilence(2);
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    assertThat(inFlight.await()).isEqualTo("NOT_COORDINATOR");
+    assertThat(behind.await()).isEqualTo("NOT_COORDINATOR");
+    assertThat(waiting.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
+  void theNextCoordinatorWaitsForTheLastAppendOfThePreviousOne() {
+    serve(1);
+    add(1);
+    partition.hold();
+    broker.tell(ENTITY, Action.ADD, 10);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    // The partition is loaded again in the same epoch, because an entity is beyond help.
+    assertThat(broker.tell(doomedEntity(), Action.BREAK, 1).await())
+        .isEqualTo("UNKNOWN_SERVER_ERROR");
+    Patience.await("the partition is to be loaded", () -> loading());
+    partition.commit();
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("11");
+  }
+
+  @Test
+  void aCoordinatorContinuesWhenTheSameBrokerStaysLeader() {
+    serve(1);
+    add(1);
+    AwaitedReply<Long> waiting = broker.tell(ENTITY, Action.READ_LATER, 300);
+    // A supervisor that skips the image of an epoch cannot know who led in it.
+    broker.partitions.get(0).lead(2);
+    assertThat(add(1)).as("before the image has the epoch").isEqualTo("2");
+    broker.elect(0, CoordinatorFixture.SELF, 2);
+    assertThat(add(1)).isEqualTo("3");
+    assertThat(waiting.await()).matches("[0-9]+");
+  }
+
+  // Appending.
+
+  @Test
+  void appendsDuringABatchAreSentAsOneBatch() {
+    serve(1);
+    add(1);
+    partition.hold();
+    broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    List<AwaitedReply<Long>> replies = new ArrayList<>();
+    for (String entityId : List.of(ENTITY, otherEntity(), ENTITY, otherEntity())) {
+      replies.add(broker.tell(entityId, Action.ADD, 1));
+    }
+    // An entity that refuses a request has passed on all earlier appends.
+    for (String entityId : List.of(ENTITY, otherEntity())) {
+      assertThat(broker.tell(entityId, Action.REFUSE, 0).await()).isEqualTo("INVALID_REQUEST");
+    }
+    partition.commit();
+    assertThat(replies.stream().map(AwaitedReply::await)).containsExactly("3", "1", "4", "2");
+    assertThat(partition.batchCount()).as("two were there before").isEqualTo(3);
+  }
+
+  /** A batch has one producer, so theirs cannot go out together as others do. */
+  @Test
+  void transactionsOfManyProducersWaitForReplicasTogether() {
+    serve(1);
+    add(1);
+    partition.hold();
+    List<AwaitedReply<Long>> replies = new ArrayList<>();
+    List<CompletionStage<ErrorCode>> ends = new ArrayList<>();
+    for (int producer = 10; producer < 20; producer++) {
+      replies.add(broker.tell(ENTITY, Action.ADD_IN_OWN_TRANSACTION, producer));
+    }
+    Patience.await("all are in the log", () -> partition.unansweredAppends() == 10);
+    for (int producer = 10; producer < 20; producer++) {
+      ends.add(
+          broker.runtime.endTransaction(
+              0, new TransactionEnd(producer, (short) 0, 1, true, (short) 0)));
+    }
+    Patience.await("their markers too", () -> partition.unansweredAppends() == 20);
+    partition.commit();
+
+    assertThat(replies.stream().map(AwaitedReply::await)).containsOnly("1");
+    for (CompletionStage<ErrorCode> end : ends) {
+      assertThat(end.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join())
+          .isEqualTo(ErrorCode.NONE);
+    }
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("146");
+  }
+
+  @Test
+  void aRejectedAppendChangesNothingAndTheNextOneSucceeds() {
+    serve(1);
+    add(1);
+    partition.refuseWith(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(broker.tell(ENTITY, Action.ADD, 10).await()).isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    partition.refuseWith(ErrorCode.NONE);
+    assertThat(broker.tell(ENTITY, Action.ADD, 100).await()).isEqualTo("101");
+  }
+
+  @Test
+  void anAppendThatTimesOutIsNotAcknowledgedButStays() {
+    serve(1);
+    partition.hold();
+    AwaitedReply<Long> write = broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    partition.timeOut();
+    assertThat(write.await()).isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    partition.commit();
+    assertThat(broker.tell(ENTITY, Action.ADD, 1).await()).isEqualTo("2");
+  }
+
+  @Test
+  void aTransactionCountsWhenItsEndIsCommitted() throws Exception {
+    serve(1);
+    assertThat(broker.tell(ENTITY, Action.ADD_IN_TRANSACTION, 5).await()).isEqualTo("0");
+    partition.hold();
+    var ended =
+        broker.runtime.endTransaction(0, new TransactionEnd(7, (short) 0, 1, true, (short) 0));
+    Patience.await("the marker is there", () -> partition.unansweredAppends() == 1);
+    assertThat(ended.toCompletableFuture()).isNotDone();
+    partition.commit();
+    assertThat(ended.toCompletableFuture().get(60, TimeUnit.SECONDS)).isEqualTo(ErrorCode.NONE);
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("5");
+    leaveAndReturn(3);
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("5");
+  }
+
+  @Test
+  void aTransactionContinuesWithTheNextCoordinator() {
+    serve(1);
+    broker.tell(ENTITY, Action.ADD_IN_TRANSACTION, 5).await();
+    leaveAndReturn(3);
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("0");
+    // Earlier requests may have been answered by the previous coordinator.
+    Patience.await("the transaction has ended", () -> endOfTransaction() == ErrorCode.NONE);
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("5");
+  }
+
+  private ErrorCode endOfTransaction() {
+    return broker
+        .runtime
+        .endTransaction(0, new TransactionEnd(7, (short) 0, 1, true, (short) 0))
+        .toCompletableFuture()
+        .orTimeout(20, TimeUnit.SECONDS)
+        .join();
+  }
+
+  // All entities, and the end.
+
+  @Test
+  void emptyStateMachinesAreRemoved() throws Exception {
+    serve(1);
+    add(1);
+    for (int i = 0; i < 50; i++) {
+      broker.tell(otherEntity() + i, Action.READ, 0);
+    }
+    add(1);
+    Patience.await("they are forgotten", () -> entityIds().equals(List.of(ENTITY)));
+  }
+
+  @Test
+  void aRemovedStateMachineIsCreatedAgainWithItsTimers() {
+    serve(1);
+    AwaitedReply<Long> early = broker.tell(ENTITY, Action.READ_LATER, 1);
+    assertThat(early.await()).isEqualTo("0");
+    assertThat(entityIds()).isEmpty();
+
+    assertThat(broker.tell(ENTITY, Action.READ_LATER, 1).await()).isEqualTo("0");
+    assertThat(add(1)).isEqualTo("1");
+  }
+
+  @Test
+  void allEntitiesOfALargePartitionHaveTheirTurns() {
+    broker.createTopic();
+    List<String> names =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "one-" + i)
+            .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
+            .limit(250)
+            .toList();
+    names.forEach(name -> partition.store(batch(name, 1)));
+    broker.lead(0, 1);
+    assertThat(broker.askUntilServed(names.get(249), Action.READ, 0)).isEqualTo("1");
+
+    assertThat(entityIds()).containsExactlyInAnyOrderElementsOf(names);
+    broker.createTopic("new");
+    Patience.await(
+        "all know the new topic",
+        () ->
+            collect(one -> TopicsImage.of(one.image()).find("new") == null ? null : one.entityId())
+                    .size()
+                == 250);
+    List<AwaitedReply<Long>> timed =
+        names.stream().map(name -> broker.tell(name, Action.READ_LATER, 5)).toList();
+    assertThat(timed).allSatisfy(reply -> assertThat(reply.await()).isEqualTo("1"));
+  }
+
+  @Test
+  void allStateMachinesCanBeQueriedWhenAllPartitionsAreLoaded() {
+    serve(1);
+    add(1);
+    broker.keepLoads();
+    broker.lead(1, 1);
+    assertThat(broker.runtime.collect(Counter::entityId).toCompletableFuture())
+        .failsWithin(20, TimeUnit.SECONDS)
+        .withThrowableOfType(ExecutionException.class)
+        .withMessageContaining("is being loaded");
+    broker.runLoads();
+    broker.askUntilServed(CoordinatorFixture.entityOf(1), Action.ADD, 2);
+    assertThat(entityIds()).containsExactlyInAnyOrder(ENTITY, CoordinatorFixture.entityOf(1));
+  }
+
+  @Test
+  void waitingRequestsAreAnsweredWhenTheNodeStops() throws Exception {
+    serve(1);
+    AwaitedReply<Long> waiting = broker.tell(ENTITY, Action.READ_LATER, 1_000_000);
+    partition.hold();
+    AwaitedReply<Long> write = broker.tell(ENTITY, Action.ADD, 1);
+    broker.runtime.close().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    assertThat(waiting.await()).isEqualTo("NOT_COORDINATOR");
+    assertThat(write.await()).isEqualTo("NOT_COORDINATOR");
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("COORDINATOR_NOT_AVAILABLE");
+  }
+
+  @Test
+  void theNodeStopsWithoutTheLastAppendOfAFailedCoordinator() throws Exception {
+    serve(1);
+    partition.hold();
+    broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    assertThat(broker.tell(doomedEntity(), Action.BREAK, 1).await())
+        .isEqualTo("UNKNOWN_SERVER_ERROR");
+    Patience.await("the partition is to be loaded", () -> loading());
+    broker.runtime.close().toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  private void serve(int leaderEpoch) {
+    broker.createTopic();
+    broker.lead(0, leaderEpoch);
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("0");
+  }
+
+  /** Another broker leads for one epoch. */
+  private void leaveAndReturn(int leaderEpoch) {
+    partition.follow(leaderEpoch - 1);
+    broker.elect(0, CoordinatorFixture.OTHER, leaderEpoch - 1);
+    broker.lead(0, leaderEpoch);
+  }
+
+  private String add(long amount) {
+    return broker.tell(ENTITY, Action.ADD, amount).await();
+  }
+
+  private String answer() {
+    return broker.tell(ENTITY, Action.READ, 0).await();
+  }
+
+  private boolean loading() {
+    return answer().equals("COORDINATOR_LOAD_IN_PROGRESS");
+  }
+
+  private List<String> entityIds() {
+    return collect(Counter::entityId);
+  }
+
+  private List<String> collect(Function<Counter, @Nullable String> query) {
+    try {
+      return broker.runtime.collect(query).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    } catch (InterruptedException | ExecutionException | TimeoutException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Of the same partition. */
+  private static String otherEntity() {
+    return entityId("other");
+  }
+
+  /** One that cannot be made again after a fault, of the same partition. */
+  private static String doomedEntity() {
+    return entityId("doomed");
+  }
+
+  private static String entityId(String prefix) {
+    for (int i = 0; ; i++) {
+      if (CoordinatorTopic.partitionOf(prefix + i, CoordinatorFixture.PARTITIONS) == 0) {
+        return prefix + i;
+      }
+    }
+  }
+
+  private static ByteBuffer batch(String entityId, long amount) {
+    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      builder.append(
+          1,
+          ByteBuffer.wrap(entityId.getBytes(StandardCharsets.UTF_8)),
+          ByteBuffer.allocate(Long.BYTES).putLong(0, amount),
+          List.of());
+      return builder.build();
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.ritsem.broker.coordinator.group.classic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol.Subscription;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.testing.Seeds;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ConsumerProtocolTest {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void subscriptionsOfEveryVersionAreRead(int version) {
+    Subscription read =
+        ConsumerProtocol.subscription(Consumers.subscription(version, List.of(1, 2))).orElseThrow();
+
+    assertThat(read.topics()).containsExactly(Consumers.TOPIC);
+    assertThat(read.owned())
+        .isEqualTo(
+            version == 0
+                ? Set.of()
+                : Set.of(
+                    new TopicPartition(Consumers.TOPIC, 1),
+                    new TopicPartition(Consumers.TOPIC, 2)));
+    assertThat(read.hasGeneration()).isEqualTo(version >= 2);
+  }
+
+  @Test
+  void assignmentsAreReadAndNoBytesMeanAnEmptyOne() {
+    assertThat(ConsumerProtocol.assignment(Consumers.assignment(7)))
+        .contains(Set.of(new TopicPartition(Consumers.TOPIC, 7)));
+    assertThat(ConsumerProtocol.assignment(Bytes.EMPTY)).contains(Set.of());
+  }
+
+  @Test
+  void theRackOfAMemberIsRead() {
+    assertThat(
+            ConsumerProtocol.subscription(Consumers.subscriptionOf("rack-7"))
+                .map(Subscription::rackId))
+        .contains("rack-7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 9})
+  void assignmentsAreWrittenAsConsumersReadThem(int version) {
+    Set<TopicPartition> partitions =
+        Set.of(new TopicPartition("a", 3), new TopicPartition("a", 1), new TopicPartition("b", 0));
+    Bytes written = ConsumerProtocol.writeAssignment(version, partitions);
+    assertThat(Consumers.partitionsOf(written)).containsExactlyInAnyOrder("a-1", "a-3", "b-0");
+    assertThat(ConsumerProtocol.assignment(written)).contains(partitions);
+    assertThat(ConsumerProtocol.hasUserData(written)).isFalse();
+    assertThat(ConsumerProtocol.hasUserData(Consumers.assignmentWithUserData())).isTrue();
+  }
+
+  @Test
+  void aNonSubscriptionIsDetected() {
+    assertThat(ConsumerProtocol.subscription(Bytes.EMPTY)).isEmpty();
+    assertThat(ConsumerProtocol.subscription(GroupUnderTest.bytes("not a subscription"))).isEmpty();
+    assertThat(ConsumerProtocol.topics(List.of(Bytes.EMPTY))).isNull();
+  }
+
+  @Test
+  void corruptBytesAreReadOrRejected() {
+    Seeds.forEach(
+        ConsumerProtocolTest.class,
+        50,
+        seed -> {
+          Random random = Seeds.random(seed);
+          byte[] bytes = Consumers.subscription(3, List.of(1, 2, 3)).array().clone();
+          for (int i = 0; i < 3; i++) {
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+          }
+          Bytes damaged = Bytes.wrap(Arrays.copyOf(bytes, random.nextInt(bytes.length + 1)));
+          ConsumerProtocol.subscription(damaged);
+          ConsumerProtocol.assignment(damaged);
+          ConsumerProtocol.hasUserData(damaged);
+        });
+  }
+}

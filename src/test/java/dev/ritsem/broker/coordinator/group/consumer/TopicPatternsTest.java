@@ -1,0 +1,110 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.PatternThread;
+import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
+import dev.ritsem.broker.coordinator.group.type.GroupRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the group receives, and when. */
+class TopicPatternsTest {
+  private final ConsumerGroupDriver cluster = new ConsumerGroupDriver();
+  private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private final List<GroupRequest> received = new ArrayList<>();
+  private final TopicPatterns patterns =
+      new TopicPatterns(new PatternThread(tasks::add, () -> 0), () -> cluster.image, received::add);
+
+  @BeforeEach
+  void topics() {
+    cluster.topic("orders-1", 1);
+    cluster.topic("orders-2", 1);
+    cluster.topic("other", 1);
+  }
+
+  private static ConsumerHeartbeat of(Heartbeat heartbeat) {
+    return heartbeat.request(topic -> !topic.equals("orders-2"), new Answer<>());
+  }
+
+  private void runAll() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+  }
+
+  @Test
+  void aHeartbeatComesWithTheTopicsThatItsClientMaySee() {
+    patterns.tell(of(Heartbeat.join("a").subscribing(null, "orders-.*")));
+    assertThat(received).as("matched by the caller").isEmpty();
+
+    runAll();
+
+    assertThat(match(0).topics()).containsExactly("orders-1");
+    assertThat(match(0).refusal()).isNull();
+  }
+
+  private PatternMatch match(int index) {
+    return java.util.Objects.requireNonNull(((ConsumerHeartbeat) received.get(index)).match());
+  }
+
+  /** A consumer that closes while it joins would otherwise stay a member until its session ends. */
+  @Test
+  void aMembersHeartbeatsKeepTheirOrder() {
+    patterns.tell(of(Heartbeat.join("a").subscribing(null, "orders-.*")));
+    patterns.tell(of(Heartbeat.of("a", ConsumerHeartbeat.LEAVE_EPOCH)));
+    patterns.tell(of(Heartbeat.of("b", 1)));
+
+    runAll();
+    patterns.tell(of(Heartbeat.of("a", 1)));
+
+    assertThat(received)
+        .extracting(beat -> ((ConsumerHeartbeat) beat).memberId())
+        .containsExactly("b", "a", "a", "a");
+    assertThat(received)
+        .extracting(beat -> ((ConsumerHeartbeat) beat).memberEpoch())
+        .containsExactly(1, 0, -1, 1);
+  }
+
+  @Test
+  void membersWithTheSamePatternAreMatchedOnce() {
+    patterns.tell(of(Heartbeat.join("a").subscribing(null, "orders-.*")));
+    runAll();
+
+    patterns.tell(of(Heartbeat.join("b").subscribing(null, "orders-.*")));
+
+    // The permissions may differ.
+    assertThat(tasks).hasSize(1);
+    runAll();
+    assertThat(match(1).topics()).containsExactly("orders-1");
+  }
+
+  @Test
+  void theGroupGetsTheReasonForABadPattern() {
+    patterns.tell(of(Heartbeat.join("a").subscribing(null, "[")));
+    runAll();
+
+    assertThat(match(0).refusal())
+        .isNotNull()
+        .hasMessageContaining("SubscribedTopicRegex `[` is not a valid regular expression")
+        .extracting("error")
+        .isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
+  }
+
+  @Test
+  void patternsAreMatchedAgainOnDemand() {
+    patterns.match("group", Set.of("orders-.*", "other"), topic -> true);
+    runAll();
+
+    assertThat(((PatternsMatched) received.get(0)).matches())
+        .extracting(PatternMatch::topics)
+        .containsExactlyInAnyOrder(List.of("orders-1", "orders-2"), List.of("other"));
+  }
+}

@@ -1,0 +1,75 @@
+package dev.ritsem.broker.coordinator.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.testing.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The merged batches of a share partition say of each offset what the single changes say. */
+class ShareStateTest {
+  private static final int SEEDS = 300;
+  private static final int OFFSETS = 40;
+
+  private record Offset(short count, DeliveryState state) {}
+
+  @Test
+  void changesAreMergedAsIfEachOffsetWereStoredAlone() {
+    Seeds.forEach(getClass(), SEEDS, ShareStateTest::merge);
+  }
+
+  private static void merge(long seed) {
+    Random random = Seeds.random(seed);
+    ShareState state = new ShareState(0, 0, 0, ShareState.NO_COUNT, List.of());
+    Map<Long, Offset> single = new TreeMap<>();
+    for (int write = 0; write < 20; write++) {
+      long start = random.nextInt(5) == 0 ? random.nextInt(OFFSETS) : ShareState.NO_OFFSET;
+      List<StateBatch> changes = new ArrayList<>();
+      for (int i = random.nextInt(3); i > 0; i--) {
+        long first = random.nextInt(OFFSETS);
+        DeliveryState to =
+            List.of(DeliveryState.AVAILABLE, DeliveryState.ACKNOWLEDGED, DeliveryState.ARCHIVED)
+                .get(random.nextInt(3));
+        changes.add(
+            new StateBatch(first, first + random.nextInt(10), to, (short) random.nextInt(4)));
+      }
+      state = state.after(1, start, 0, changes);
+      changes.forEach(change -> store(single, change));
+      long from = state.startOffset();
+      single.keySet().removeIf(offset -> offset < from);
+
+      assertThat(offsets(state)).isEqualTo(single);
+      assertThat(state.after(1, start, 0, changes)).as("repeated write").isEqualTo(state);
+    }
+  }
+
+  private static void store(Map<Long, Offset> single, StateBatch change) {
+    for (long offset = change.firstOffset(); offset <= change.lastOffset(); offset++) {
+      single.merge(
+          offset,
+          new Offset(change.deliveryCount(), change.state()),
+          (old, now) ->
+              now.count() > old.count()
+                      || (now.count() == old.count() && now.state().compareTo(old.state()) > 0)
+                  ? now
+                  : old);
+    }
+  }
+
+  private static Map<Long, Offset> offsets(ShareState state) {
+    Map<Long, Offset> offsets = new TreeMap<>();
+    long end = state.startOffset();
+    for (StateBatch batch : state.batches()) {
+      assertThat(batch.firstOffset()).as("in order, without overlaps").isGreaterThanOrEqualTo(end);
+      end = batch.lastOffset() + 1;
+      for (long offset = batch.firstOffset(); offset < end; offset++) {
+        offsets.put(offset, new Offset(batch.deliveryCount(), batch.state()));
+      }
+    }
+    return offsets;
+  }
+}

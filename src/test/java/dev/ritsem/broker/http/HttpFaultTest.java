@@ -1,0 +1,48 @@
+package dev.ritsem.broker.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.junit.jupiter.api.Test;
+
+/** What failures inside a node mean for HTTP clients. */
+class HttpFaultTest {
+  @Test
+  void aSlowBrokerIsNoFailureOfTheNode() {
+    HttpException fault = HttpException.of(new CompletionException(new TimeoutException("5 s")));
+
+    assertThat(fault.status()).isEqualTo(503);
+    assertThat(fault).hasMessageContaining("Try again");
+  }
+
+  @Test
+  void aRefusalOfTheRegistryIsNoFailureOfTheNode() {
+    byte[] body = "{\"error_code\":40301,\"message\":\"no permission\"}".getBytes(UTF_8);
+    ByteBuffer refusal = ByteBuffer.allocate(Integer.BYTES + body.length).putInt(403).put(body);
+    RemoteRegistry registry =
+        new RemoteRegistry(
+            (broker, api, request, version) ->
+                CompletableFuture.completedFuture(
+                    new EnvelopeResponseData().setResponseData(refusal.flip())),
+            new BrokerId(1));
+
+    HttpException fault =
+        registry
+            .call("GET /subjects", Map.of(), Map.of(), NullNode.instance)
+            .handle((answer, failure) -> HttpException.of(failure))
+            .toCompletableFuture()
+            .join();
+
+    assertThat(fault.status()).isEqualTo(403);
+    assertThat(fault).hasMessage("no permission");
+  }
+}

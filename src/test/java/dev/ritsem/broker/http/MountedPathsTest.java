@@ -1,0 +1,50 @@
+package dev.ritsem.broker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MountedPathsTest {
+  private final List<String> created = new ArrayList<>();
+  private final HttpPaths paths =
+      new HttpPaths(List.of(path("/metrics")))
+          .mount("", () -> create("/{file*}"))
+          .mount("/kafka", () -> create("/kafka/topics"));
+
+  @Test
+  void aServiceIsCreatedOnceByItsFirstRequest() {
+    assertThat(route("/metrics")).isEqualTo("/metrics");
+    assertThat(created).isEmpty();
+
+    assertThat(route("/kafka/topics")).isEqualTo("/kafka/topics");
+    assertThat(route("/kafka/topics/")).isEqualTo("/kafka/topics");
+    assertThat(created).containsExactly("/kafka/topics");
+  }
+
+  @Test
+  void aPrefixMatchesWholeSegmentsOnly() {
+    assertThat(route("/kafkaesque")).isEqualTo("/{file*}");
+    assertThatThrownBy(() -> route("/kafka")).isInstanceOf(HttpException.class);
+  }
+
+  @Test
+  void twoServicesCannotShareAPrefix() {
+    assertThatThrownBy(() -> paths.mount("/kafka", List::of)).hasMessageContaining("/kafka");
+  }
+
+  private String route(String request) {
+    return paths.find("GET", request).path().template().text();
+  }
+
+  private List<HttpPath> create(String template) {
+    created.add(template);
+    return List.of(path(template));
+  }
+
+  private static HttpPath path(String template) {
+    return HttpPath.get(template, "A test.").answer(call -> HttpReply.json(template));
+  }
+}

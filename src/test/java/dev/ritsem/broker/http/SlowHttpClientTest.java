@@ -1,0 +1,138 @@
+package dev.ritsem.broker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.node.NodeSettings;
+import dev.ritsem.testing.Seeds;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Clients that take their time, in the channel's own time. */
+class SlowHttpClientTest {
+  private static final int LIMIT_S = 100;
+
+  private static final int RESPONSE_BYTES = 100;
+
+  private final SharedBudget<String> memory = new SharedBudget<>(3 * RESPONSE_BYTES);
+
+  private final EmbeddedChannel channel =
+      new EmbeddedChannel() {
+        @Override
+        protected SocketAddress remoteAddress0() {
+          return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_000);
+        }
+      };
+
+  /** Serves the channel with a connection of the HTTP server. */
+  private void open() {
+    HttpLogin login =
+        HttpLogin.of(
+            NodeSettings.of(Map.of("listeners", "PLAINTEXT://localhost:0")),
+            (user, mechanism) -> null,
+            SystemClock.INSTANCE);
+    channel.freezeTime();
+    channel
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(),
+            new HttpConnection(
+                new HttpConnection.Parts(
+                    new HttpPaths(
+                        List.of(
+                            HttpPath.get("/text", "A text.")
+                                .forEveryone()
+                                .answer(
+                                    call ->
+                                        HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))))),
+                    new HttpUsers(
+                        login,
+                        new HttpSessions(Seeds.random(1), SystemClock.INSTANCE),
+                        new FairExecutor(Runnable::run, 1),
+                        Runnable::run,
+                        0),
+                    new SiteCheck(Set.of("localhost"), Set.of(), true),
+                    new OpenConnections(),
+                    Runnable::run,
+                    memory,
+                    null)));
+    channel.pipeline().fireChannelActive();
+  }
+
+  private void pass() {
+    channel.advanceTimeBy(1, TimeUnit.SECONDS);
+    channel.runScheduledPendingTasks();
+  }
+
+  private void send(String text) {
+    channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
+  }
+
+  @Test
+  void theHeadersHaveATimeLimitHoweverManyBytesCome() {
+    open();
+    int seconds = 0;
+    while (channel.isOpen() && seconds < LIMIT_S) {
+      send("G");
+      pass();
+      seconds++;
+    }
+
+    assertThat(seconds).isEqualTo(30);
+  }
+
+  @Test
+  void aResponseThatIsNeverReadHasATimeLimit() {
+    channel.pipeline().addLast(new FullSocket());
+    open();
+    send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    int seconds = 0;
+    while (channel.isOpen() && seconds < LIMIT_S) {
+      pass();
+      seconds++;
+    }
+
+    assertThat(seconds).isEqualTo(60);
+  }
+
+  @Test
+  void aResponseTakesMemoryUntilItIsReceived() {
+    channel.pipeline().addLast(new FullSocket());
+    open();
+    send("GET /text HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    channel.runPendingTasks();
+    assertThat(memory.used()).isEqualTo(RESPONSE_BYTES);
+
+    memory.claim("another", RESPONSE_BYTES, () -> {});
+    memory.claim("127.0.0.1", RESPONSE_BYTES, () -> {});
+    assertThat(channel.isOpen()).isTrue();
+    memory.claim("127.0.0.1", RESPONSE_BYTES, () -> {});
+
+    assertThat(channel.isOpen()).as("the oldest response of the client with the most").isFalse();
+    assertThat(memory.used()).isEqualTo(3 * RESPONSE_BYTES);
+  }
+
+  /** The client's buffers are full: nothing is ever written. */
+  private static final class FullSocket extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+      ReferenceCountUtil.release(message);
+    }
+  }
+}

@@ -1,0 +1,479 @@
+package dev.ritsem.broker.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Props;
+import akka.actor.typed.eventstream.EventStream;
+import akka.persistence.testkit.PersistenceTestKitPlugin;
+import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
+import akka.persistence.testkit.javadsl.PersistenceTestKit;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.metadata.MetadataSerializer;
+import dev.ritsem.broker.metadata.MetadataSubjects;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
+import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
+import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
+import dev.ritsem.broker.metadata.broker.BrokerRequest.UnfenceBroker;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.Endpoint;
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.broker.metadata.feature.FeaturesImage;
+import dev.ritsem.broker.metadata.feature.SupportedFeatures;
+import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.producer.ProducerIdControl;
+import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ConfirmVersion;
+import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
+import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
+import dev.ritsem.broker.metadata.quorum.QuorumNode;
+import dev.ritsem.broker.metadata.quota.MutationQuotas;
+import dev.ritsem.broker.metadata.topic.NewPartitions;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicRef;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
+import dev.ritsem.broker.metadata.topic.TopicResult;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.testing.Patience;
+import dev.ritsem.testing.Seeds;
+import dev.ritsem.testing.TestActors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class ControllerActorTest {
+  private static final BrokerId NODE = new BrokerId(1);
+  private static final long ANSWER_MAX_S = 60;
+
+  @RegisterExtension final TestActors actors = TestActors.with(config());
+
+  private final PersistenceTestKit journal = PersistenceTestKit.create(actors.system());
+  private final ImagePublisher publisher = new ImagePublisher();
+  private final Random random = Seeds.random(11);
+  private int lives;
+
+  private static Config config() {
+    return MetadataSerializer.config()
+        .withFallback(PersistenceTestKitPlugin.config())
+        .withFallback(PersistenceTestKitSnapshotPlugin.config())
+        .withFallback(
+            ConfigFactory.parseString(
+                """
+                akka.persistence.testkit.events.serialize = true
+                akka.persistence.testkit.snapshots.serialize = true
+                """));
+  }
+
+  @Test
+  void formatsANewClusterAndStartsAnEpoch() throws Exception {
+    List<ClusterImage> seen = new CopyOnWriteArrayList<>();
+    publisher.subscribe(seen::add);
+    Controller controller = controller(1_000);
+
+    registerNode(controller);
+
+    ClusterImage image = publisher.current();
+    assertThat(image.clusterId()).isEqualTo(ClusterFixture.CLUSTER_ID);
+    assertThat(image.controllerId()).isEqualTo(NODE);
+    assertThat(image.controllerEpoch()).isEqualTo(1);
+    assertThat(FeaturesImage.of(image).finalized()).hasSameSizeAs(SupportedFeatures.ALL);
+    assertThat(seen).extracting(ClusterImage::version).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aResponseFollowsThePublishedImage() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+
+    TopicResult created = answer(create(controller, "a")).get(0);
+    assertThat(published("a").id()).isEqualTo(created.id());
+
+    answer(
+        controller.ask(
+            new CreatePartitions(List.of(NewPartitions.increaseTo("a", 4)), false, null)));
+    assertThat(published("a").partitions()).hasSize(4);
+
+    answer(
+        controller.ask(
+            new AlterTopicConfigs(
+                List.of(
+                    ConfigAlteration.incremental(
+                        "a", List.of(ConfigOperation.set("retention.ms", "5")))),
+                false)));
+    assertThat(published("a").configs()).isEqualTo(Map.of("retention.ms", "5"));
+
+    answer(controller.ask(new DeleteTopics(List.of(TopicRef.of(created.id())), null)));
+    assertThat(TopicsImage.of(publisher.current()).find("a")).isNull();
+  }
+
+  @Test
+  void startsANewEpochWhenABrokerHasANewerImage() throws Exception {
+    ActorRef<ControllerActor.Command> actor = spawn(1_000);
+    Controller controller = new ControllerProxy(actor, actors.system(), publisher);
+    registerNode(controller);
+    int epoch = publisher.current().controllerEpoch();
+
+    actor.tell(new ControllerActor.NewerImage(publisher.current().version()));
+    answer(create(controller, "a"));
+    assertThat(publisher.current().controllerEpoch()).isEqualTo(epoch);
+
+    actor.tell(new ControllerActor.NewerImage(publisher.current().version() + 1));
+    answer(create(controller, "b"));
+    assertThat(publisher.current().controllerEpoch()).isEqualTo(epoch + 1);
+  }
+
+  @Test
+  void startsANewEpochWhenItsWriterHasStopped() throws Exception {
+    registerNode(controller(1_000));
+    int epoch = publisher.current().controllerEpoch();
+
+    actors.system().eventStream().tell(new EventStream.Publish<>(new QuorumNode.WriterStopped()));
+
+    Patience.await("a new epoch", () -> publisher.current().controllerEpoch() == epoch + 1);
+  }
+
+  @Test
+  void aRestartPreservesAllAcknowledgedChanges() throws Exception {
+    ActorRef<ControllerActor.Command> first = spawn(1_000);
+    Controller controller = new ControllerProxy(first, actors.system(), publisher);
+    registerNode(controller);
+    answer(create(controller, "a"));
+    long block = answer(controller.ask(new ReserveProducerIds()));
+    ClusterImage before = publisher.current();
+    stop(first);
+
+    ImagePublisher republished = new ImagePublisher();
+    Controller again = new ControllerProxy(spawn(1_000, republished), actors.system(), republished);
+
+    assertThat(answer(again.ask(new ReserveProducerIds()))).isEqualTo(block + 1_000);
+    ClusterImage after = republished.current();
+    assertThat(TopicsImage.of(after)).isEqualTo(TopicsImage.of(before));
+    assertThat(BrokersImage.of(after).byId()).isEqualTo(BrokersImage.of(before).byId());
+    assertThat(after.controllerEpoch()).isEqualTo(before.controllerEpoch() + 1);
+  }
+
+  @Test
+  void recoversFromSnapshotsAndTheFewEventsAfterThem() throws Exception {
+    ActorRef<ControllerActor.Command> first = spawn(3);
+    Controller controller = new ControllerProxy(first, actors.system(), publisher);
+    registerNode(controller);
+    for (int topic = 0; topic < 20; topic++) {
+      answer(create(controller, "topic-" + topic));
+    }
+    // Akka skips a snapshot while it deletes the previous one's events, until more events arrive.
+    Patience.awaitAsserted(
+        () -> {
+          answer(controller.ask(new ReserveProducerIds()));
+          assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
+              .as("events that two snapshots have made superfluous are gone")
+              .hasSizeLessThan(15);
+        });
+    ClusterImage before = publisher.current();
+    stop(first);
+
+    ImagePublisher republished = new ImagePublisher();
+    registerNode(new ControllerProxy(spawn(3, republished), actors.system(), republished));
+
+    assertThat(TopicsImage.of(republished.current())).isEqualTo(TopicsImage.of(before));
+    assertThat(republished.current().version()).isGreaterThan(before.version());
+  }
+
+  @Test
+  void earlyRequestsAreAnsweredInOrder() throws Exception {
+    Controller controller = controller(1_000);
+    List<CompletionStage<Long>> blocks = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      blocks.add(controller.ask(new ReserveProducerIds()));
+    }
+
+    for (int i = 0; i < 200; i++) {
+      assertThat(answer(blocks.get(i))).isEqualTo(i * 1_000L);
+    }
+  }
+
+  @Test
+  void producerIdsAreReturnedAfterTheyArePersisted() throws Exception {
+    Controller controller = controller(1_000);
+
+    long block = answer(controller.ask(new ReserveProducerIds()));
+
+    assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
+        .contains(new ProducerIdsReserved(block, 1_000));
+  }
+
+  @Test
+  void returnsTheVersionOfAnImageWithAllCommittedChanges() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+    answer(create(controller, "a"));
+    long withTopic = publisher.current().version();
+
+    assertThat(answer(controller.ask(new ConfirmVersion())))
+        .as("something is committed for each answer")
+        .isEqualTo(withTopic + 1);
+    assertThat(answer(controller.ask(new ConfirmVersion()))).isEqualTo(withTopic + 2);
+  }
+
+  @Test
+  void aRejectionOfTheWholeRequestHasAReason() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+
+    assertRefused(
+        ErrorCode.POLICY_VIOLATION,
+        controller.ask(new CreateTopics(List.of(new NewTopic("a", 20_000, 1, Map.of())), false)));
+    assertRefused(
+        ErrorCode.BROKER_ID_NOT_REGISTERED, controller.ask(new FenceBroker(new BrokerId(9), 1)));
+  }
+
+  @Test
+  void aTimeoutIsReported() {
+    ActorRef<ControllerActor.Command> nobody =
+        actors.kit().createTestProbe(ControllerActor.Command.class).ref();
+    Controller controller = new ControllerProxy(nobody, actors.system(), publisher);
+
+    assertRefused(
+        ErrorCode.REQUEST_TIMED_OUT,
+        controller.ask(
+            new CreateTopics(List.of(NewTopic.withDefaults("a")), false), Duration.ofMillis(50)));
+  }
+
+  @Test
+  void theNumberOfPendingRequestsIsLimited() {
+    ActorRef<ControllerActor.Command> nobody =
+        actors.kit().createTestProbe(ControllerActor.Command.class).ref();
+    Controller controller = new ControllerProxy(nobody, actors.system(), publisher);
+    for (int i = 0; i < ControllerProxy.IN_FLIGHT_MAX; i++) {
+      assertThat(controller.ask(new ReserveProducerIds()).toCompletableFuture()).isNotDone();
+    }
+
+    assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, controller.ask(new ReserveProducerIds()));
+  }
+
+  @Test
+  void continuesAfterAFailureOfTheJournal() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+    answer(create(controller, "a"));
+
+    journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
+    CompletionStage<List<TopicResult>> unknown =
+        controller.ask(
+            new CreateTopics(List.of(NewTopic.withDefaults("b")), false), Duration.ofMillis(500));
+    assertRefused(ErrorCode.REQUEST_TIMED_OUT, unknown);
+
+    assertThat(answer(create(controller, "c")).get(0).error()).isEqualTo(ErrorCode.NONE);
+    assertThat(TopicsImage.of(publisher.current()).find("a")).isNotNull();
+    assertThat(TopicsImage.of(publisher.current()).find("b")).isNull();
+    assertThat(publisher.current().controllerEpoch()).isEqualTo(2);
+  }
+
+  @Test
+  void requestsWaitForTheNewEpochAfterAFailureOfTheJournal() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+
+    journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
+    var unused = create(controller, "b");
+    answer(create(controller, "c"));
+
+    assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
+        .filteredOn(event -> event instanceof ControllerElected || event instanceof TopicCreated)
+        .hasExactlyElementsOfTypes(
+            ControllerElected.class, ControllerElected.class, TopicCreated.class);
+  }
+
+  /** A request whose decision has a fault, or leads to an event that contradicts the image. */
+  private record Faulty(boolean inEvent) implements ControllerRequest<Integer> {}
+
+  @Test
+  void aFaultInOneDecisionDoesNotEndTheController() throws Exception {
+    SubjectControl faulty =
+        decisions ->
+            decisions.on(
+                Faulty.class,
+                (image, request) -> {
+                  if (request.inEvent()) {
+                    return new ControllerResult<>(List.of(new TopicDeleted(TopicId.ZERO)), 1);
+                  }
+                  throw new IllegalStateException("a fault");
+                });
+    ActorRef<ControllerActor.Command> actor =
+        spawnIn(
+            deployment(),
+            ClusterFixture.settings(),
+            new ControllerCore(List.of(new ProducerIdControl(), faulty)),
+            publisher);
+    Controller controller = new ControllerProxy(actor, actors.system(), publisher);
+
+    assertRefused(ErrorCode.UNKNOWN_SERVER_ERROR, controller.ask(new Faulty(false)));
+    assertRefused(ErrorCode.UNKNOWN_SERVER_ERROR, controller.ask(new Faulty(true)));
+
+    assertThat(answer(controller.ask(new ReserveProducerIds()))).isZero();
+  }
+
+  @Test
+  void continuesAfterARejectionOfTheJournal() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+
+    journal.rejectNextPersisted(ControllerActor.PERSISTENCE_ID.id());
+    assertRefused(
+        ErrorCode.REQUEST_TIMED_OUT,
+        controller.ask(
+            new CreateTopics(List.of(NewTopic.withDefaults("b")), false), Duration.ofMillis(500)));
+
+    assertThat(answer(create(controller, "c")).get(0).error()).isEqualTo(ErrorCode.NONE);
+    assertThat(TopicsImage.of(publisher.current()).find("b")).isNull();
+  }
+
+  @Test
+  void stopsOnTheHistoryOfAnotherCluster() throws Exception {
+    ActorRef<ControllerActor.Command> first = spawn(1_000);
+    registerNode(new ControllerProxy(first, actors.system(), publisher));
+    stop(first);
+
+    ActorRef<ControllerActor.Command> anonymous =
+        spawnIn(new ControllerDeployment("another", true, NODE, journalId(), snapshotsId()), 1_000);
+
+    actors.probe(Object.class).expectTerminated(anonymous, Duration.ofSeconds(ANSWER_MAX_S));
+  }
+
+  @Test
+  void aNodeWithoutAClusterIdJoinsTheExistingCluster() throws Exception {
+    ActorRef<ControllerActor.Command> first = spawn(1_000);
+    registerNode(new ControllerProxy(first, actors.system(), publisher));
+    stop(first);
+
+    ImagePublisher republished = new ImagePublisher();
+    ActorRef<ControllerActor.Command> fresh =
+        spawnIn(
+            new ControllerDeployment("drawn", false, NODE, journalId(), snapshotsId()),
+            1_000,
+            republished);
+    answer(new ControllerProxy(fresh, actors.system(), republished).ask(new ReserveProducerIds()));
+
+    assertThat(republished.current().clusterId()).isEqualTo(ClusterFixture.CLUSTER_ID);
+    assertThat(republished.current().controllerEpoch()).isEqualTo(2);
+  }
+
+  private TopicImage published(String topic) {
+    return Objects.requireNonNull(TopicsImage.of(publisher.current()).find(topic));
+  }
+
+  private CompletionStage<List<TopicResult>> create(Controller controller, String name) {
+    return controller.ask(new CreateTopics(List.of(NewTopic.withDefaults(name)), false));
+  }
+
+  private BrokerRegistration registerNode(Controller controller) throws Exception {
+    BrokerRegistration registered =
+        answer(
+            controller.ask(
+                new RegisterBroker(
+                    NODE,
+                    ClusterFixture.CLUSTER_ID,
+                    new UUID(3, 4),
+                    List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "", 9092)),
+                    null,
+                    List.of())));
+    return answer(controller.ask(new UnfenceBroker(NODE, registered.epoch())));
+  }
+
+  private Controller controller(int snapshotEveryEvents) {
+    return new ControllerProxy(spawn(snapshotEveryEvents), actors.system(), publisher);
+  }
+
+  private ActorRef<ControllerActor.Command> spawn(int snapshotEveryEvents) {
+    return spawn(snapshotEveryEvents, publisher);
+  }
+
+  private ActorRef<ControllerActor.Command> spawn(int snapshotEvery, ImagePublisher to) {
+    return spawnIn(deployment(), snapshotEvery, to);
+  }
+
+  private ActorRef<ControllerActor.Command> spawnIn(
+      ControllerDeployment deployment, int snapshotEvery) {
+    return spawnIn(deployment, snapshotEvery, new ImagePublisher());
+  }
+
+  private ActorRef<ControllerActor.Command> spawnIn(
+      ControllerDeployment deployment, int snapshotEvery, ImagePublisher to) {
+    ControllerSettings settings =
+        new ControllerSettings(1, 1, true, snapshotEvery, ElectionSettings.of(Settings.defaults()));
+    ControllerCore core =
+        MetadataSubjects.control(
+            settings,
+            ClusterFixture.configRules(new ClusterFixture.FewConfigs()),
+            registered -> false,
+            new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
+            Sources.of(SystemClock.INSTANCE, random));
+    return spawnIn(deployment, settings, core, to);
+  }
+
+  private ActorRef<ControllerActor.Command> spawnIn(
+      ControllerDeployment deployment,
+      ControllerSettings settings,
+      ControllerCore core,
+      ImagePublisher to) {
+    return actors.spawn(
+        ControllerActor.create(
+            deployment, settings, core, List::of, CommitListener.publishingTo(to)),
+        "controller-" + lives++,
+        Props.empty());
+  }
+
+  private static ControllerDeployment deployment() {
+    return new ControllerDeployment(
+        ClusterFixture.CLUSTER_ID, true, NODE, journalId(), snapshotsId());
+  }
+
+  private static String journalId() {
+    return PersistenceTestKitPlugin.PluginId();
+  }
+
+  private static String snapshotsId() {
+    return PersistenceTestKitSnapshotPlugin.PluginId();
+  }
+
+  private void stop(ActorRef<ControllerActor.Command> controller) {
+    actors.kit().stop(controller, Duration.ofSeconds(ANSWER_MAX_S));
+  }
+
+  private static <T> T answer(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(ANSWER_MAX_S, TimeUnit.SECONDS);
+  }
+
+  private static void assertRefused(ErrorCode error, CompletionStage<?> stage) {
+    assertThatThrownBy(() -> answer(stage))
+        .isInstanceOf(ExecutionException.class)
+        .cause()
+        .isInstanceOfSatisfying(WireException.class, e -> assertThat(e.error()).isEqualTo(error));
+  }
+}

@@ -1,0 +1,66 @@
+package dev.ritsem.broker.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.time.Clock;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A subject with 20 versions, each of which takes a second to process. */
+class CallDeadlineTest {
+  private static final String TIMED_OUT = "500 {\"error_code\":50002,";
+
+  private final RegistryInMemory registry = new RegistryInMemory();
+
+  private static final class TickingClock implements Clock {
+    private long seconds;
+
+    @Override
+    public long nowMs() {
+      return TimeUnit.SECONDS.toMillis(seconds);
+    }
+
+    @Override
+    public long nanoTime() {
+      return TimeUnit.SECONDS.toNanos(seconds++);
+    }
+  }
+
+  @BeforeEach
+  void registerVersions() {
+    for (int i = 1; i <= 20; i++) {
+      assertThat(registry.register("a", schema(i))).startsWith("200 ");
+    }
+    registry.useClock(new TickingClock());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/compatibility/subjects/a/versions?level=FULL_TRANSITIVE",
+        "/subjects/a",
+        "/subjects/a/versions"
+      })
+  void comparingWithAllVersionsTimesOut(String path) {
+    assertThat(registry.post(path, RegistryInMemory.body(schema(21)))).startsWith(TIMED_OUT);
+    assertThat(registry.get("/subjects/a/versions/21")).startsWith("404 ");
+  }
+
+  @Test
+  void callsThatParseFewVersionsSucceed() {
+    assertThat(registry.register("a", schema(1))).startsWith("200 ");
+    assertThat(registry.get("/schemas")).startsWith("200 ");
+    assertThat(
+            registry.post("/compatibility/subjects/a/versions", RegistryInMemory.body(schema(21))))
+        .isEqualTo("200 {\"is_compatible\":true}");
+  }
+
+  private static String schema(int version) {
+    return "{'type':'record','name':'R','fields':[{'name':'f%d','type':'int','default':0}]}"
+        .formatted(version)
+        .replace('\'', '"');
+  }
+}

@@ -1,0 +1,156 @@
+package dev.ritsem.broker.registry;
+
+import static dev.ritsem.testing.Patience.awaitAsserted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.config.SchemaValidation.Subjects;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import dev.ritsem.broker.server.handler.record.TopicSchemas.Payloads;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.NamedSchema;
+import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The schemas of records at a node that does not lead the topic of the registry. */
+class RegisteredSchemasTest {
+  private final LeaderElsewhere leader = new LeaderElsewhere();
+  private final RequestAccess ada = new RequestAccess(new SomeRequest("ada"), null);
+
+  @Test
+  void schemasOfRecordsAreKnownForAMinute() throws Exception {
+    RegisteredSchemas schemas = new RegisteredSchemas(leader.registry(), leader.clock, 1_000_000);
+    Payloads rides = new Payloads("rides", false, Subjects.TOPIC);
+    NamedSchema ride = new NamedSchema(7, null);
+    leader.reply = number -> "{\"7\":{\"problem\":\"\"}}";
+    assertThat(schemas.problem(rides, ride, ada)).as("has to be looked up").isNull();
+    schemas.find(rides, Set.of(ride), ada).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    leader.clock.advanceMs(59_000);
+    assertThat(schemas.problem(rides, ride, ada)).isEmpty();
+    assertThat(leader.asked).hasSize(1);
+
+    leader.fence();
+    leader.clock.advanceMs(3_000);
+    assertThat(schemas.problem(rides, ride, ada)).isEmpty();
+    assertThat(schemas.problem(rides, ride, ada)).as("without the registry, too").isEmpty();
+  }
+
+  @Test
+  void aDeletedSchemaIsForgottenWithTheNextQuestion() throws Exception {
+    RegisteredSchemas schemas = new RegisteredSchemas(leader.registry(), leader.clock, 1_000_000);
+    Payloads rides = new Payloads("rides", false, Subjects.TOPIC);
+    NamedSchema ride = new NamedSchema(7, null);
+    leader.reply =
+        number -> "{\"7\":{\"problem\":\"%s\"}}".formatted(number == 1 ? "" : "it was deleted");
+    schemas.find(rides, Set.of(ride), ada).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    leader.clock.advanceMs(61_000);
+
+    assertThat(schemas.problem(rides, ride, ada)).as("the question is on its way").isEmpty();
+    awaitAsserted(() -> assertThat(schemas.problem(rides, ride, ada)).isNull());
+  }
+
+  /** Each look at the clock takes a second. */
+  @Test
+  void aBatchThatTakesTooLongToReadIsTooLarge() {
+    leader.reply = number -> avro("guid", "int");
+    Clock slow =
+        new Clock() {
+          private final AtomicLong seconds = new AtomicLong();
+
+          @Override
+          public long nowMs() {
+            return 0;
+          }
+
+          @Override
+          public long nanoTime() {
+            return TimeUnit.SECONDS.toNanos(seconds.incrementAndGet());
+          }
+        };
+    PayloadReader reader = new PayloadReader(leader.registry(), slow, 1_000_000);
+
+    assertThat(read(reader, 4)).isEqualTo("[]");
+    assertThat(read(reader, 12)).contains("MESSAGE_TOO_LARGE", "send smaller batches");
+  }
+
+  @Test
+  void aBatchWhoseSchemasDoNotFitIntoMemoryIsTooLarge() {
+    leader.reply = number -> avro("guid", "int");
+    // Room for ten times "int" with its quotes.
+    PayloadReader reader = new PayloadReader(leader.registry(), leader.clock, 1_000);
+
+    assertThat(read(reader, 1, 10)).isEqualTo("[]");
+    assertThat(read(reader, 1, 11)).contains("MESSAGE_TOO_LARGE", "schemas is too large");
+  }
+
+  private String read(PayloadReader reader, int records) {
+    return read(reader, records, 1);
+  }
+
+  private String read(PayloadReader reader, int records, int schemas) {
+    List<NamedSchema> used =
+        IntStream.rangeClosed(1, schemas).mapToObj(id -> new NamedSchema(id, null)).toList();
+    return reader
+        .read(batch(records), false, true, used, ada)
+        .handle(
+            (errors, failure) ->
+                CompletionCause.ofNullable(failure) instanceof BatchRejected refusal
+                    ? refusal.error() + " " + refusal.getMessage()
+                    : String.valueOf(errors))
+        .toCompletableFuture()
+        .orTimeout(60, TimeUnit.SECONDS)
+        .join();
+  }
+
+  /** Records with schema 1 and the byte 10. */
+  private static ValidatedBatches batch(int records) {
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      for (int i = 0; i < records; i++) {
+        batch.append(0, null, ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 1, 10}), List.of());
+      }
+      return BatchValidator.validate(batch.build(), BatchRules.DEFAULTS, 0, Origin.CLIENT);
+    }
+  }
+
+  /** The topic of the registry was deleted, perhaps, and its ids begin anew. */
+  @Test
+  void anIdWithAnotherSchemaIsReadAnew() throws Exception {
+    RegisteredSchemas schemas = new RegisteredSchemas(leader.registry(), leader.clock, 1_000_000);
+    Payloads rides = new Payloads("rides", false, Subjects.TOPIC);
+    NamedSchema ride = new NamedSchema(1, null);
+    Set<NamedSchema> used = Set.of(ride);
+    leader.reply = number -> avro("first", "boolean");
+    assertThat(get(schemas.read(batch(1), null, used, ada)).toString()).contains("neither 0 nor 1");
+
+    leader.reply = number -> "{\"1\":{\"problem\":\"\",\"guid\":\"first\"}}";
+    get(schemas.find(rides, used, ada));
+    assertThat(get(schemas.read(batch(1), null, used, ada))).isNotEmpty();
+    leader.reply = number -> "{\"1\":{\"problem\":\"\",\"guid\":\"second\"}}";
+    get(schemas.find(rides, used, ada));
+    leader.reply = number -> avro("second", "int");
+    assertThat(get(schemas.read(batch(1), null, used, ada))).isEmpty();
+  }
+
+  private static String avro(String guid, String type) {
+    return "{\"type\":\"AVRO\",\"text\":\"\\\"%s\\\"\",\"guid\":\"%s\",\"references\":{}}"
+        .formatted(type, guid);
+  }
+
+  private static <T> T get(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+}

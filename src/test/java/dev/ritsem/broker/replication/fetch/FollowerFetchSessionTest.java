@@ -1,0 +1,431 @@
+package dev.ritsem.broker.replication.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.Waiter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FollowerFetchSessionTest {
+  private static final int MAX_BYTES = 1_048_576;
+
+  private final SimulatedLoop loop = new SimulatedLoop();
+  private final Map<TopicId, ModelPartition> partitions = new HashMap<>();
+  private final Sent out = new Sent();
+  private final FollowerFetchSession session =
+      new FollowerFetchSession(
+          new FollowerId(new BrokerId(2), 9),
+          (topicId, partition) -> partitions.get(topicId),
+          out,
+          ReplicationThrottle.NONE,
+          loop);
+  private long lastFetchId;
+
+  /** The sent frames; a test limits how many bytes are accepted. */
+  private final class Sent implements FollowerConnectionPort {
+    final List<String> answers = new ArrayList<>();
+    final List<Integer> sizes = new ArrayList<>();
+    int pings;
+    int takesAnswers = Integer.MAX_VALUE;
+    String closed = "";
+
+    @Override
+    public boolean isWritable() {
+      return takesAnswers > 0;
+    }
+
+    @Override
+    public void send(long fetchId, FollowerFetchResponse answer) {
+      takesAnswers--;
+      if (answer instanceof FollowerFetchResponse.Records records) {
+        int bytes = records.records().sizeInBytes();
+        sizes.add(bytes);
+        answers.add(
+            "%d: %d bytes, hw %d, start %d"
+                .formatted(fetchId, bytes, records.highWatermark(), records.logStartOffset()));
+        records.records().release();
+      } else if (answer instanceof FollowerFetchResponse.Refused refused) {
+        answers.add(fetchId + ": " + refused.error());
+      } else {
+        answers.add(fetchId + ": diverging");
+      }
+    }
+
+    @Override
+    public void sendPing() {
+      pings++;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      loop.execute(task);
+    }
+
+    @Override
+    public Waiter after(long delayMs, Runnable task) {
+      return loop.after(delayMs, task);
+    }
+
+    @Override
+    public void close(String reason) {
+      closed = reason;
+      session.onClosed();
+    }
+  }
+
+  @BeforeEach
+  void open() {
+    session.onOpened();
+  }
+
+  @Test
+  void aFetchWithRecordsIsAnsweredImmediately() {
+    ModelPartition partition = partition(1);
+    partition.append(10);
+    fetch(partition, 4, 0);
+    assertThat(out.answers).containsExactly("1: 48 bytes, hw 4, start 0");
+    assertThat(partition.slicesOut).isZero();
+    assertThat(partition.waiters()).isZero();
+  }
+
+  @Test
+  void aFetchWithoutRecordsIsAnsweredWhenTheLogGrows() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+    partition.append(1);
+    assertThat(out.answers).isEmpty(); // not on the appender's thread
+    loop.runDue();
+    assertThat(out.answers).containsExactly("1: 8 bytes, hw 0, start 0");
+    partition.append(1);
+    settle();
+    assertThat(out.answers).hasSize(1); // there is no fetch
+  }
+
+  @Test
+  void newHighWatermarksAreCollectedAndTheFetchStays() {
+    ModelPartition one = partition(1);
+    ModelPartition two = partition(2);
+    one.append(3);
+    two.append(3);
+    fetch(one, 3, 0);
+    fetch(two, 3, 0);
+    loop.advanceMs(49);
+    assertThat(out.answers).isEmpty();
+    loop.advanceMs(1);
+    assertThat(out.answers)
+        .containsExactly("1: 0 bytes, hw 3, start 0", "2: 0 bytes, hw 3, start 0");
+    out.answers.clear();
+    loop.advanceMs(400);
+    assertThat(out.answers).isEmpty();
+    one.advanceLogStart(2);
+    settle();
+    assertThat(out.answers).containsExactly("1: 0 bytes, hw 3, start 2");
+    out.answers.clear();
+    one.append(1);
+    loop.runDue();
+    assertThat(out.answers).containsExactly("1: 8 bytes, hw 3, start 2");
+  }
+
+  @Test
+  void aHighWatermarkSentWithRecordsIsNotRepeated() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+    for (int i = 0; i < 20; i++) {
+      partition.append(1);
+      loop.advanceMs(10);
+      fetch(partition, i + 1, i);
+    }
+    assertThat(out.answers).hasSize(20).allMatch(answer -> answer.contains("8 bytes"));
+  }
+
+  @Test
+  void aThousandWaitingFetchesCostNothing() {
+    for (int i = 0; i < 1000; i++) {
+      fetch(partition(i), 0, 0);
+    }
+    settle();
+    out.answers.clear();
+    int asked = asked();
+    for (int i = 0; i < 60; i++) {
+      loop.advanceMs(Keepalive.PING_AFTER_MS);
+      session.onFrame(frame(PeerFrame.PING));
+    }
+    assertThat(out.answers).isEmpty();
+    assertThat(asked()).isEqualTo(asked);
+    assertThat(out.pings).as("in 54 s, of which 44 s at rest").isBetween(22, 28);
+    Objects.requireNonNull(partitions.get(new TopicId(7, 500))).append(1);
+    loop.runDue();
+    assertThat(out.answers).hasSize(1);
+    assertThat(asked()).isEqualTo(asked + 1);
+  }
+
+  @Test
+  void partitionsTakeTurnsAndShareTheBytes() {
+    ModelPartition large = partition(1);
+    ModelPartition small = partition(2);
+    large.append(1_000_000);
+    small.append(10);
+    out.takesAnswers = 0;
+    fetch(large, 0, 0);
+    fetch(small, 0, 0);
+    out.takesAnswers = 1;
+    session.onWritable();
+    assertThat(out.sizes).containsExactly(FollowerFetchSession.FAIR_BYTES);
+    fetch(large, FollowerFetchSession.FAIR_BYTES / 8, 0);
+    out.takesAnswers = 1;
+    session.onWritable();
+    assertThat(out.sizes).endsWith(80);
+    out.takesAnswers = 1;
+    session.onWritable();
+    assertThat(out.sizes).endsWith(MAX_BYTES); // alone again
+  }
+
+  @Test
+  void forABlockedConnectionNothingIsReadButTheOwnerGetsTheOffset() {
+    ModelPartition partition = partition(1);
+    partition.append(10);
+    out.takesAnswers = 0;
+    fetch(partition, 7, 0);
+    assertThat(partition.followerEnd).isEqualTo(7);
+    assertThat(out.answers).isEmpty();
+    assertThat(partition.slicesOut).isZero();
+    out.takesAnswers = 1;
+    session.onWritable();
+    assertThat(out.answers).containsExactly("1: 24 bytes, hw 7, start 0");
+  }
+
+  @Test
+  void onlyFetchesForUnknownPartitionsAreLimited() {
+    TopicId known = partition(1).topicId;
+    out.takesAnswers = 0;
+
+    for (int i = 0; i <= FollowerFetchSession.READY_MAX; i++) {
+      fetch(known, i, 0, 0);
+    }
+
+    assertThatThrownBy(() -> fetch(new TopicId(9, 9), 0, 0, 0))
+        .isInstanceOf(PeerProtocolException.class);
+  }
+
+  @Test
+  void anotherFetchReplacesTheEarlierOne() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+    partition.append(1);
+    settle();
+    assertThat(out.answers).containsExactly("2: 8 bytes, hw 0, start 0");
+    assertThat(partition.waiters()).isZero();
+  }
+
+  @Test
+  void aCancelledFetchIsNotAnswered() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+    ByteBuffer forget = ByteBuffer.allocate(100);
+    PeerFrame.writeForget(forget, lastFetchId, partition.topicId, 0);
+    session.onFrame(forget.flip().position(PeerFrame.LENGTH_BYTES));
+    assertThat(partition.linksLost).isEqualTo(1);
+    assertThat(partition.waiters()).isZero();
+    partition.append(1);
+    settle();
+    assertThat(out.answers).isEmpty();
+    fetch(partition, 0, 0);
+    assertThat(out.answers).containsExactly("2: 8 bytes, hw 0, start 0");
+  }
+
+  @Test
+  void cancellingAnEarlierFetchDoesNotAffectTheNextOne() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    fetch(partition, 0, 0);
+    ByteBuffer forget = ByteBuffer.allocate(100);
+    PeerFrame.writeForget(forget, 1, partition.topicId, 0);
+    session.onFrame(forget.flip().position(PeerFrame.LENGTH_BYTES));
+    partition.append(1);
+    loop.runDue();
+    assertThat(out.answers).contains("2: 8 bytes, hw 0, start 0");
+  }
+
+  @Test
+  void theEndOfALeadershipRejectsTheWaitingFetch() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+    partition.newLeadership();
+    loop.runDue();
+    assertThat(out.answers).containsExactly("1: FENCED_LEADER_EPOCH");
+    assertThat(partition.waiters()).isZero();
+  }
+
+  @Test
+  void aFetchOfANewerLeaderEpochWaitsForTheRole() {
+    ModelPartition partition = partition(1);
+    partition.leaderEpoch = 4;
+    fetch(partition, 0, 0);
+    settle();
+    assertThat(out.answers).isEmpty();
+    assertThat(partition.followerEnd).isZero();
+    partition.append(3);
+    partition.newLeadership();
+    loop.runDue();
+    assertThat(out.answers).containsExactly("1: 24 bytes, hw 0, start 0");
+    assertThat(partition.waiters()).isZero();
+  }
+
+  @Test
+  void aFetchThatWaitsForTheRoleIsRejectedInTheEpochAfterIt() {
+    ModelPartition partition = partition(1);
+    partition.leaderEpoch = 4;
+    fetch(partition, 0, 0);
+    partition.leaderEpoch = 5;
+    partition.newLeadership();
+    loop.runDue();
+    assertThat(out.answers).containsExactly("1: FENCED_LEADER_EPOCH");
+  }
+
+  @Test
+  void aMissingPartitionIsRejectedAndLookedUpAgain() {
+    ModelPartition partition = new ModelPartition(1);
+    fetch(partition, 0, 0);
+    assertThat(out.answers).containsExactly("1: UNKNOWN_TOPIC_ID");
+    partitions.put(partition.topicId, partition);
+    partition.append(1);
+    fetch(partition, 0, 0);
+    assertThat(out.answers).contains("2: 8 bytes, hw 0, start 0");
+  }
+
+  @Test
+  void aFollowerGetsTheOffsetAtWhichItsLogDiverges() {
+    fetch(partition(1), 5, 0);
+    assertThat(out.answers).containsExactly("1: diverging");
+  }
+
+  @Test
+  void theEndOfTheConnectionReleasesEverything() {
+    ModelPartition parked = partition(1);
+    ModelPartition answered = partition(2);
+    answered.append(1);
+    fetch(parked, 0, 0);
+    fetch(answered, 0, 0);
+    session.onClosed();
+    session.onClosed();
+    assertThat(parked.linksLost).isEqualTo(1);
+    assertThat(answered.linksLost).isEqualTo(1);
+    assertThat(parked.waiters()).isZero();
+    out.answers.clear();
+    parked.append(1);
+    loop.advanceMs(10_000);
+    assertThat(out.answers).isEmpty();
+    assertThat(out.pings).isZero();
+  }
+
+  @Test
+  void afterAnIdleTimeTheNextRecordMustBeAcknowledgedInTime() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    for (int i = 0; i < 20; i++) {
+      loop.advanceMs(i < 12 ? Keepalive.PING_AFTER_MS : Keepalive.REST_PING_AFTER_MS);
+      session.onFrame(frame(PeerFrame.PING));
+    }
+    loop.advanceMs(2_500);
+
+    partition.append(1);
+    loop.advanceMs(1_990);
+    assertThat(out.closed).isEmpty();
+    loop.advanceMs(20);
+    assertThat(out.closed).contains("2000 ms");
+  }
+
+  /** A replica that was idle learns only from a response that its leader has no more records. */
+  @Test
+  void aFetchThatReplacesAnUnansweredOneGetsTheOffsetsAgain() {
+    ModelPartition partition = partition(1);
+    fetch(partition, 0, 0);
+    settle();
+    out.answers.clear();
+
+    fetch(partition, 0, 0);
+    settle();
+
+    assertThat(out.answers).containsExactly("2: 0 bytes, hw 0, start 0");
+  }
+
+  @Test
+  void aFollowerWithoutDataIsDisconnected() {
+    loop.advanceMs(1_990);
+    assertThat(out.closed).isEmpty();
+    assertThat(out.pings).isEqualTo(2);
+    loop.advanceMs(20);
+    assertThat(out.closed).contains("2000 ms");
+  }
+
+  @Test
+  void aPausedProcessDoesNotDisconnectItsFollower() {
+    loop.advanceMs(600);
+    loop.standStillMs(3_000);
+    loop.advanceMs(1_000);
+    assertThat(out.closed).isEmpty();
+    loop.advanceMs(1_500);
+    assertThat(out.closed).contains("2000 ms");
+  }
+
+  @Test
+  void invalidFramesOfTheFollowerAreRejected() {
+    assertThatThrownBy(() -> session.onFrame(frame(PeerFrame.RECORDS)))
+        .isInstanceOf(PeerProtocolException.class);
+  }
+
+  private static ByteBuffer frame(byte type) {
+    return ByteBuffer.wrap(new byte[] {type});
+  }
+
+  private ModelPartition partition(long number) {
+    ModelPartition partition = new ModelPartition(number);
+    partitions.put(partition.topicId, partition);
+    return partition;
+  }
+
+  private int asked() {
+    return partitions.values().stream().mapToInt(partition -> partition.answers).sum();
+  }
+
+  private void fetch(ModelPartition partition, long offset, long seenHighWatermark) {
+    fetch(partition.topicId, 0, offset, seenHighWatermark);
+  }
+
+  private void fetch(TopicId topic, int partition, long offset, long seenHighWatermark) {
+    ByteBuffer bytes = ByteBuffer.allocate(100);
+    PeerFrame.writeFetch(
+        bytes,
+        ++lastFetchId,
+        new FollowerFetchRequest(topic, partition, 5, offset, -1, seenHighWatermark, MAX_BYTES));
+    session.onFrame(bytes.flip().position(PeerFrame.LENGTH_BYTES));
+    session.onReadComplete();
+    loop.runDue();
+  }
+
+  /** Until all changes of offsets are sent. */
+  private void settle() {
+    loop.advanceMs(100);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.ritsem.broker.replication.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+class PeerHandshakeTest {
+  private static final BrokerId LEADER = new BrokerId(1);
+  private static final FollowerId FOLLOWER = new FollowerId(new BrokerId(2), 77);
+
+  @Test
+  void aRequestIsReadAsItWasWritten() {
+    PeerHandshake.Request request =
+        PeerHandshake.readRequest(PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 3));
+
+    assertThat(request)
+        .isEqualTo(
+            new PeerHandshake.Request(
+                0, "the-cluster", LEADER, FOLLOWER, (short) 3, (short) 3, (short) 3));
+    assertThat(PeerHandshake.answer(request, "the-cluster", LEADER))
+        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 3));
+  }
+
+  @Test
+  void anotherClusterBrokerOrVersionHasItsOwnError() {
+    PeerHandshake.Request request =
+        PeerHandshake.readRequest(PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 0));
+
+    assertThat(PeerHandshake.answer(request, "another", LEADER).error())
+        .isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
+    assertThat(PeerHandshake.answer(request, "the-cluster", new BrokerId(9)).error())
+        .isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
+    PeerHandshake.Request newer =
+        new PeerHandshake.Request(
+            5, "the-cluster", LEADER, FOLLOWER, (short) 0, (short) 1, (short) 2);
+    assertThat(PeerHandshake.answer(newer, "the-cluster", LEADER))
+        .isEqualTo(new PeerHandshake.Response(5, ErrorCode.UNSUPPORTED_VERSION, (short) 0));
+  }
+
+  @Test
+  void theHighestCommonVersionIsChosen() {
+    PeerHandshake.Request wider =
+        new PeerHandshake.Request(5, "c", LEADER, FOLLOWER, (short) 0, (short) 0, (short) 9);
+    assertThat(PeerHandshake.answer(wider, "c", LEADER).version())
+        .isEqualTo(PeerHandshake.HIGHEST_VERSION);
+  }
+
+  @Test
+  void aResponseIsReadAsItWasWrittenAndNeverAVersionThatWasNotOffered() {
+    PeerHandshake.Response response =
+        new PeerHandshake.Response(4, ErrorCode.INCONSISTENT_CLUSTER_ID, (short) 0);
+    assertThat(PeerHandshake.readResponse(bytes(response))).isEqualTo(response);
+
+    ByteBuffer strange = bytes(new PeerHandshake.Response(4, ErrorCode.NONE, (short) 4));
+    assertThatThrownBy(() -> PeerHandshake.readResponse(strange))
+        .isInstanceOf(PeerProtocolException.class);
+  }
+
+  @Test
+  void aRequestOfTheWrongLengthIsRejected() {
+    ByteBuffer request = PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 0);
+    for (int length = 0; length < request.limit(); length++) {
+      ByteBuffer cut = request.duplicate().limit(length);
+      assertThatThrownBy(() -> PeerHandshake.readRequest(cut))
+          .isInstanceOf(PeerProtocolException.class);
+    }
+    ByteBuffer longer = ByteBuffer.allocate(request.limit() + 1).put(request).position(0);
+    assertThatThrownBy(() -> PeerHandshake.readRequest(longer))
+        .isInstanceOf(PeerProtocolException.class);
+    ByteBuffer manyConnections = PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 64);
+    assertThatThrownBy(() -> PeerHandshake.readRequest(manyConnections))
+        .isInstanceOf(PeerProtocolException.class);
+  }
+
+  private static ByteBuffer bytes(PeerHandshake.Response response) {
+    ByteBuffer bytes = ByteBuffer.allocate(PeerHandshake.RESPONSE_BYTES);
+    PeerHandshake.writeResponse(bytes, response);
+    return bytes.flip();
+  }
+}

@@ -1,0 +1,95 @@
+package dev.ritsem.broker.replication.hosting;
+
+import static dev.ritsem.broker.replication.hosting.ReplicationTestNode.SELF;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.replication.role.Leaders;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Patience;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What stays of deleted topics in the snapshot store of the replicas. */
+class DeletedTopicsTest {
+  private static final Path HOME = Path.of("/node");
+  private static final TopicId HOSTED = new TopicId(1, 1);
+  private static final TopicId MOVED = new TopicId(2, 2);
+  private static final TopicId STAYING = new TopicId(3, 3);
+  private static final Settings CHECKS_OFTEN =
+      Settings.of(
+          LogSettings.all(),
+          Map.of(
+              LogSettings.RETENTION_CHECK_INTERVAL_MS.name(), new Settings.Given("10", "a test")));
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+
+  @Test
+  void theSnapshotsOfDeletedTopicsAreRemovedAlsoIfTheirReplicaWasMovedAway() {
+    ClusterImage image =
+        Leaders.cluster(ReplicationTestNode.CLUSTER_ID, SELF)
+            .apply(created(HOSTED, "hosted"))
+            .apply(created(MOVED, "moved"))
+            .apply(created(STAYING, "staying"));
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withSettings(
+            CHECKS_OFTEN,
+            image,
+            disk,
+            HOME,
+            List.of(HOME.resolve("data")),
+            new ManualClock(1_700_000_000_000L))) {
+      node.awaitReady();
+      int epoch = 1;
+      for (; snapshots() < 3; epoch++) {
+        node.publish(ledBy(SELF, epoch, HOSTED, MOVED, STAYING));
+        node.awaitPublished();
+      }
+
+      node.publish(ledBy(new BrokerId(2), epoch, MOVED), new TopicDeleted(HOSTED));
+      Patience.await("the replica that may come back keeps its snapshot", () -> snapshots() == 2);
+
+      node.publish(new TopicDeleted(MOVED));
+      Patience.await("only the existing topic has a snapshot", () -> snapshots() == 1);
+    }
+  }
+
+  /** A compacted replica is never idle, so it journals each role. */
+  private static TopicCreated created(TopicId id, String name) {
+    List<BrokerId> self = List.of(SELF);
+    return new TopicCreated(
+        new TopicImage(
+            name,
+            id,
+            List.of(PartitionRegistration.initial(self, self)),
+            Map.of("cleanup.policy", "compact")));
+  }
+
+  private static PartitionsChanged ledBy(BrokerId only, int epoch, TopicId... topics) {
+    PartitionRegistration registration =
+        new PartitionRegistration(List.of(only), List.of(only), only, epoch, epoch);
+    return new PartitionsChanged(
+        Stream.of(topics).map(topic -> new PartitionChange(topic, 0, registration)).toList());
+  }
+
+  private long snapshots() {
+    return disk.files().stream()
+        .filter(
+            file ->
+                file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")))
+        .count();
+  }
+}

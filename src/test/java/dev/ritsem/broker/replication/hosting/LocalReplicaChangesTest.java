@@ -1,0 +1,75 @@
+package dev.ritsem.broker.replication.hosting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LocalReplicaChangesTest {
+  private static final BrokerId SELF = new BrokerId(1);
+  private static final TopicId ID = new TopicId(1, 2);
+  private static final String TIERED = "remote.storage.enable";
+
+  private final List<LogConfig> configs = new ArrayList<>();
+  private final LocalReplicaChanges changes =
+      new LocalReplicaChanges(
+          SELF,
+          Settings::defaults,
+          new LocalReplicaChanges.Listener() {
+            @Override
+            public void changed(
+                TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+              configs.add(config);
+            }
+
+            @Override
+            public void deleted(TopicIdPartition id) {}
+          });
+
+  private static TopicConfigsChanged tiered(boolean tiered) {
+    return new TopicConfigsChanged(ID, Map.of(TIERED, Boolean.toString(tiered)), Set.of());
+  }
+
+  /** The settings are the same as before, but the copies from before are being deleted. */
+  @Test
+  void replicasHearThatTieringWasOffBetweenTwoImages() {
+    PartitionRegistration partition =
+        new PartitionRegistration(List.of(SELF), List.of(SELF), SELF, 0, 0);
+    ClusterImage image =
+        ClusterImage.EMPTY.applyAll(
+            List.of(
+                new TopicCreated(
+                    new TopicImage("t", ID, List.of(partition), Map.of(TIERED, "true")))));
+    changes.follow(image);
+    changes.follow(image.applyAll(List.of(tiered(false), tiered(true))));
+
+    assertThat(configs).extracting(LogConfig::isTiered).containsExactly(true, true);
+    assertThat(configs).extracting(LogConfig::tieredEpoch).containsExactly(0, 1);
+  }
+
+  @Test
+  void aTopicWithoutSettingsKeepsItsTieredEpoch() {
+    PartitionRegistration partition =
+        new PartitionRegistration(List.of(SELF), List.of(SELF), SELF, 0, 0);
+    TopicImage topic = new TopicImage("t", ID, List.of(partition), Map.of(TIERED, "true"));
+    changes.follow(
+        ClusterImage.EMPTY.applyAll(
+            List.of(
+                new TopicCreated(topic), new TopicConfigsChanged(ID, Map.of(), Set.of(TIERED)))));
+
+    assertThat(configs).extracting(LogConfig::tieredEpoch).containsExactly(1);
+  }
+}

@@ -1,0 +1,326 @@
+package dev.ritsem.broker.replication.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeaderEpoch;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.KeyIndex;
+import dev.ritsem.broker.log.KeyedBatches;
+import dev.ritsem.broker.log.KeyedBatches.Numbered;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.role.AppendOutcomes;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.broker.replication.role.LeaderAndIsr;
+import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.Leaders;
+import dev.ritsem.broker.replication.role.RecordingOwner;
+import dev.ritsem.broker.replication.role.RefusedBatches;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.calls.KeyRead;
+import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.RecordIterator;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class KeyedLeaderTest {
+  private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
+  private static final BrokerId SELF = new BrokerId(1);
+  private static final BrokerId OTHER = new BrokerId(2);
+  private static final LeaderEpoch EPOCH = new LeaderEpoch(4);
+  private static final int TIMEOUT_MS = 1_000;
+  private static final int TOPIC_LIMIT =
+      KeySequences.BATCH_RECORDS_MAX + KeyIndexMemory.GUARANTEED_ENTRIES;
+  private static final LogConfig CONFIG = LogConfig.defaults().with(TopicSettings.KEY_INDEX, true);
+  private static final KeyRead READ = new KeyRead("topic", 0, "a".getBytes(UTF_8), 1, 9, 9, false);
+
+  private final ManualClock clock = new ManualClock(1_000);
+  private final AppendOutcomes answers = new AppendOutcomes();
+  private final Queue<Runnable> blockingIo = new ArrayDeque<>();
+  private final Log log =
+      Log.open(new SimulatedDisk(), Path.of("/data/topic-0"), ID, CONFIG, clock, OpenState.UNKNOWN);
+  private final PartitionHandle partition =
+      new PartitionHandle(
+          ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
+  private LeaderReplica leader;
+  private final KeyIndex index = Objects.requireNonNull(log.keyIndex());
+  private KeyIndexMemory memory = new KeyIndexMemory(2L << 30);
+  private KeyIndexTasks tasks;
+  private KeyedLeader keyed;
+
+  @BeforeEach
+  void beginToLead() {
+    List<BrokerId> both = List.of(SELF, OTHER);
+    leader =
+        new LeaderReplica(
+            log,
+            new RefusedBatches(),
+            new LeaderAndIsr(EPOCH, 0, both, both),
+            CONFIG,
+            Leaders.node(SELF, clock),
+            new RecordingOwner());
+    tasks = new KeyIndexTasks(index, memory.forTail(ID.topicId()), blockingIo::add, () -> {});
+    keyed = new KeyedLeader(log, leader, tasks, memory, clock);
+  }
+
+  @Test
+  void aConflictNamesAllRecordsOfItsKeyOnceTheWinnerIsCommitted() {
+    append(new Numbered("a", 1));
+    append(new Numbered("a", 1), new Numbered("b", 1), new Numbered("a", 2));
+    assertThat(answers.isEmpty()).isTrue();
+
+    replicate();
+
+    assertThat(answers.next().isStored()).isTrue();
+    AppendResult conflict = answers.next();
+    assertThat(errorsOf(conflict))
+        .containsExactly(
+            new RecordError(0, KeySequences.conflict(1)),
+            new RecordError(2, KeySequences.conflict(1)));
+    assertThat(conflict.claim()).isEqualTo(new LeaderClaim(ID, EPOCH.value(), List.of(OTHER)));
+    assertThat(log.view().logEndOffset()).isOne();
+  }
+
+  @Test
+  void competingRecordsInOneBatchAreMalformed() {
+    append(
+        new Numbered("a", 1),
+        new Numbered("a", 1),
+        new Numbered("b", 0),
+        new Numbered("c".repeat(KeySequences.KEY_BYTES_MAX + 1), 1));
+
+    assertThat(errorsOf(answers.next()))
+        .allMatch(error -> KeySequences.lastSequenceIn(error.message()).isEmpty())
+        .extracting(RecordError::batchIndex)
+        .containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aRetryOfAnIdempotentProducerIsNoConflict() {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      add(
+          KeyedBatches.of(
+              new BatchBuilder(Compression.NONE).producer(1, (short) 0, 0),
+              0,
+              List.of(new Numbered("a", 1))));
+      settle();
+      replicate();
+      assertThat(answers.next().baseOffset()).isZero();
+    }
+  }
+
+  @Test
+  void aNewLeaderAnswersNothingUntilEarlierRecordsAreCommitted() {
+    append(new Numbered("a", 1));
+    beginToLead();
+
+    append(new Numbered("a", 1));
+    assertThatThrownBy(() -> keyed.find(READ).toCompletableFuture().getNow(null))
+        .hasMessageContaining("new leader");
+    assertThat(answers.isEmpty()).isTrue();
+    replicate();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
+  void keysAreCheckedWhenTheyOverflowTheCache() {
+    append(new Numbered("a", 1));
+    add(manyKeys(KeyedLeader.CACHED_KEYS_MAX + 1));
+    settle();
+    append(new Numbered("a", 2));
+    replicate();
+
+    add(KeyedBatches.of(0, List.of(new Numbered("k0", 2))));
+    assertThat(blockingIo).as("the lookup of an evicted key").hasSize(1);
+    settle();
+
+    assertThat(log.view().logEndOffset()).isEqualTo(KeyedLeader.CACHED_KEYS_MAX + 4);
+  }
+
+  @Test
+  void whatWaitsForASlowDiskIsBounded() {
+    ByteBuffer largest = manyKeys(KeySequences.BATCH_RECORDS_MAX);
+    for (int i = 0; i <= KeyedLeader.PENDING_RECORDS_MAX / KeySequences.BATCH_RECORDS_MAX; i++) {
+      add(largest);
+    }
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(
+            IntStream.range(0, KeyIndexTasks.PENDING_MAX)
+                .filter(i -> keyed.find(READ).toCompletableFuture().isDone())
+                .count())
+        .isOne();
+
+    clock.advanceMs(TIMEOUT_MS);
+    keyed.expire();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(keyed.hasQueuedAppends()).isFalse();
+  }
+
+  @Test
+  void withoutMemoryForCachesConditionsAreCheckedOnDisk() {
+    useSmallestHeap();
+    assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forTail(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    add(manyKeys(1_000));
+    settle();
+    replicate();
+    assertThat(answers.next().isStored()).isTrue();
+
+    add(KeyedBatches.of(0, List.of(new Numbered("k0", 1))));
+    assertThat(blockingIo).as("the lookup of an evicted key").hasSize(1);
+    settle();
+
+    assertThat(errorsOf(answers.next()))
+        .containsExactly(new RecordError(0, KeySequences.conflict(1)));
+    assertThat(index.tailSize()).isZero();
+  }
+
+  @Test
+  void withoutMemoryForAppendsOnlySmallBatchesAreAccepted() {
+    useSmallestHeap();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+
+    add(manyKeys(KeyIndexMemory.GUARANTEED_ENTRIES + 1));
+    add(manyKeys(KeyIndexMemory.GUARANTEED_ENTRIES));
+    settle();
+    replicate();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(memory.forAppends(new TopicId(8, 8)).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forAppends(new TopicId(9, 9)).growTo(1_000)).isFalse();
+  }
+
+  @Test
+  void aBatchBehindARefusedOneIsNoConflict() {
+    useSmallestHeap();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+
+    add(pipelined(0, 500));
+    add(pipelined(500, 501));
+    settle();
+
+    assertThat(List.of(answers.next().error(), answers.next().error()))
+        .containsOnly(ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  @Test
+  void aCommitReturnsTheMemoryOfItsAppends() {
+    useSmallestHeap();
+    add(manyKeys(1_000));
+    settle();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isFalse();
+
+    leader.followerFetched(OTHER, Leaders.BROKER_EPOCH, EPOCH, 1_000);
+    assertThat(keyed.canProceed()).isTrue();
+    keyed.proceed();
+
+    assertThat(keyed.canProceed()).isFalse();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+  }
+
+  @Test
+  void theEndOfALeadershipReturnsAllMemory() {
+    useSmallestHeap();
+    add(manyKeys(1_000));
+    settle();
+    replicate();
+    add(manyKeys(2_000));
+
+    keyed.close(ErrorCode.NOT_LEADER_OR_FOLLOWER, "deposed");
+    tasks.close();
+    while (!blockingIo.isEmpty()) {
+      blockingIo.remove().run();
+    }
+
+    assertThat(index.tailSize()).isZero();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forTail(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+  }
+
+  @Test
+  void aBatchThatCouldNotBeReadBackIsRejected() {
+    add(manyKeys(KeySequences.BATCH_RECORDS_MAX + 1));
+    add(
+        KeyedBatches.of(
+            new BatchBuilder(Compression.GZIP),
+            0,
+            List.of(new Numbered("a", 1, "x".repeat(RecordIterator.BOUNDED_BYTES_MAX)))));
+
+    assertThat(List.of(answers.next().error(), answers.next().error()))
+        .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
+  }
+
+  private void useSmallestHeap() {
+    memory = new KeyIndexMemory(0);
+    beginToLead();
+  }
+
+  private static List<RecordError> errorsOf(AppendResult result) {
+    return Objects.requireNonNull(result.rejection()).recordErrors();
+  }
+
+  private static ByteBuffer pipelined(int from, int to) {
+    return KeyedBatches.of(
+        new BatchBuilder(Compression.NONE).producer(1, (short) 0, from),
+        0,
+        IntStream.range(from, to).mapToObj(i -> new Numbered("a", i + 1L)).toList());
+  }
+
+  private static ByteBuffer manyKeys(int count) {
+    return KeyedBatches.of(
+        0, IntStream.range(0, count).mapToObj(i -> new Numbered("k" + i, 1)).toList());
+  }
+
+  private void append(Numbered... records) {
+    add(KeyedBatches.of(0, List.of(records)));
+    settle();
+  }
+
+  private void add(ByteBuffer batch) {
+    keyed.add(
+        new PartitionCommand.Append(
+            new AppendRequest(KeyedBatches.validated(batch), AppendRequest.ACKS_ALL, TIMEOUT_MS),
+            answers,
+            partition));
+    keyed.proceed();
+  }
+
+  private void replicate() {
+    leader.followerFetched(OTHER, Leaders.BROKER_EPOCH, EPOCH, log.view().logEndOffset());
+    settle();
+  }
+
+  private void settle() {
+    keyed.proceed();
+    while (!blockingIo.isEmpty()) {
+      blockingIo.remove().run();
+      keyed.proceed();
+    }
+  }
+}

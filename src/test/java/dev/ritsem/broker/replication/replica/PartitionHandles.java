@@ -1,0 +1,17 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.broker.log.Log;
+
+/** Stands in for the actor that owns a replica's log. */
+public final class PartitionHandles {
+  private PartitionHandles() {}
+
+  public static void opened(PartitionHandle replica, Log log) {
+    replica.opened(log);
+  }
+
+  /** The comparer of the broker that has a replica. */
+  public static ReplicaComparer comparerOf(PartitionHandle replica) {
+    return replica.comparer();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.compaction.LogCompaction;
+import dev.ritsem.broker.log.repair.LogRepair;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** A home that has one log, opened by the test. */
+public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpoints)
+    implements LogHome {
+  public TestHome(@Nullable CompletionStage<Log> log) {
+    this(log, () -> {});
+  }
+
+  @Override
+  public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
+    if (log == null) {
+      throw new IllegalStateException("nothing is opened in this test");
+    }
+    return log;
+  }
+
+  @Override
+  public CompletionStage<Void> checkpointTruncation(Log truncated) {
+    lowerCheckpoints.run();
+    return CompletableFuture.completedStage(null);
+  }
+
+  @Override
+  public long cleanedUpTo(Log cleaned) {
+    return 0;
+  }
+
+  @Override
+  public void checkpointCleaned(LogCompaction cleaning, long cleanedUpToOffset) {
+    // Nothing is written down in these tests.
+  }
+
+  @Override
+  public Executor reads() {
+    return Runnable::run;
+  }
+
+  @Override
+  public FlushRounds flushes() {
+    return new FlushRounds();
+  }
+
+  @Override
+  public CompletionStage<Void> repair(Log damaged, LogRepair repair) {
+    repair.run(damaged);
+    return CompletableFuture.completedStage(null);
+  }
+
+  @Override
+  public void delete(Log removed) {
+    removed.delete();
+  }
+}

@@ -1,0 +1,290 @@
+package dev.ritsem.broker.server;
+
+import static dev.ritsem.testing.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.server.handler.access.SaslAuthenticateHandler;
+import dev.ritsem.broker.server.handler.access.SaslHandshakeHandler;
+import dev.ritsem.node.NodeSettings;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.transport.EventLoops;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clients that hold memory, before and after they have authenticated, and those beside them. */
+@Timeout(120)
+class UnauthenticatedClientsTest {
+  private static final Duration STOP = Duration.ofSeconds(5);
+
+  /** Connections of unauthenticated clients fill their part of it without a rest. */
+  private static final int MEMORY_BYTES = 8 << 20;
+
+  private static final int UNAUTHENTICATED_BYTES = MEMORY_BYTES / 8;
+
+  private final EventLoops loops = EventLoops.of(2);
+  private final List<RawClient> clients = new ArrayList<>();
+  private @Nullable SocketServer started;
+
+  /** Checks passwords. */
+  private Executor checks = Runnable::run;
+
+  private SocketServer server() {
+    return Objects.requireNonNull(started);
+  }
+
+  private void start(Clock clock) throws IOException {
+    Settings settings =
+        NodeSettings.of(
+            Map.of(
+                "listeners",
+                "SASL_PLAINTEXT://127.0.0.1:0",
+                "sasl.enabled.mechanisms",
+                "PLAIN",
+                "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                    + " user_alice=\"secret\" user_bob=\"secret\";",
+                "connections.max.idle.ms",
+                "-1",
+                "queued.max.request.bytes",
+                String.valueOf(MEMORY_BYTES)));
+    SocketServer server = new SocketServer(SocketServerSettings.of(settings), loops, clock);
+    started = server;
+    server.secure(settings, (user, mechanism) -> null);
+    server.bind();
+    server.serve(
+        new RequestDispatcher(
+            Map.of(
+                ApiKeys.SASL_HANDSHAKE,
+                new SaslHandshakeHandler(),
+                ApiKeys.SASL_AUTHENTICATE,
+                new SaslAuthenticateHandler(new FairExecutor(checks, 1), 0),
+                ApiKeys.METADATA,
+                HeldHandler.<MetadataRequestData>answering(
+                    ApiKeys.METADATA, (request, reply) -> reply.send(new MetadataResponseData())),
+                ApiKeys.LIST_GROUPS,
+                HeldHandler.<ListGroupsRequestData>answering(
+                    ApiKeys.LIST_GROUPS, (request, reply) -> reply.send(manyGroups())),
+                ApiKeys.FETCH,
+                HeldHandler.<FetchRequestData>answering(
+                    ApiKeys.FETCH, (request, reply) -> reply.send(recordsInMemory()))),
+            RequestServices.NONE));
+  }
+
+  /** A response of some 400 KB. */
+  private static ListGroupsResponseData manyGroups() {
+    ListGroupsResponseData.ListedGroup group =
+        new ListGroupsResponseData.ListedGroup().setGroupId("g".repeat(20_000));
+    return new ListGroupsResponseData()
+        .setGroups(Stream.generate(group::duplicate).limit(20).toList());
+  }
+
+  /** A response as large, of a topic whose records expire, or were in the remote storage. */
+  private static FetchResponseData recordsInMemory() {
+    return new FetchResponseData()
+        .setResponses(
+            List.of(
+                new FetchResponseData.FetchableTopicResponse()
+                    .setPartitions(
+                        List.of(
+                            new FetchResponseData.PartitionData()
+                                .setRecords(
+                                    new WireRecords(
+                                        new MemoryRecordsSlice(ByteBuffer.allocate(400_000))))))));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    for (RawClient client : clients) {
+      client.close();
+    }
+    server().stop(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    loops.close(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+  }
+
+  private RawClient connect() throws IOException {
+    RawClient client = new RawClient(server().port("SASL_PLAINTEXT"));
+    clients.add(client);
+    return client;
+  }
+
+  private RawClient login(String user) throws IOException {
+    RawClient client = connect();
+    client.ask(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+    byte[] password = ("\0" + user + "\0secret").getBytes(StandardCharsets.UTF_8);
+    SaslAuthenticateResponseData response =
+        (SaslAuthenticateResponseData)
+            client.ask(
+                ApiKeys.SASL_AUTHENTICATE,
+                1,
+                new SaslAuthenticateRequestData().setAuthBytes(password));
+    assertThat(response.errorCode()).isZero();
+    return client;
+  }
+
+  private static void assertServed(RawClient client) throws IOException {
+    assertThat(client.ask(ApiKeys.METADATA, 12, new MetadataRequestData()))
+        .isInstanceOf(MetadataResponseData.class);
+  }
+
+  private static ByteBuffer part(int frameBytes, int sentBytes) {
+    return ByteBuffer.allocate(sentBytes).putInt(frameBytes).rewind();
+  }
+
+  @Test
+  void halfRequestsBeforeTheLoginLeaveRoomForOthers() throws Exception {
+    start(SystemClock.INSTANCE);
+    RawClient user = login("alice");
+    List<RawClient> unauthenticated = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      RawClient anonymous = connect();
+      unauthenticated.add(anonymous);
+      anonymous.sendBytes(part(500_000, 70_000));
+    }
+
+    unauthenticated.get(0).awaitClose();
+    assertServed(user);
+    assertServed(login("bob"));
+    await("little is left of it", () -> server().requestBytes() <= UNAUTHENTICATED_BYTES);
+  }
+
+  @Test
+  void silentConnectionsBeforeTheLoginAreFew() throws Exception {
+    start(SystemClock.INSTANCE);
+    RawClient user = login("alice");
+    RawClient first = connect();
+    for (int i = 0; i < 100; i++) {
+      connect();
+    }
+
+    first.awaitClose();
+    assertServed(user);
+    assertServed(login("bob"));
+    await("64 unauthenticated clients and two users", () -> server().connectionCount() <= 66);
+  }
+
+  @Test
+  void passwordsOfClientsThatHaveGoneTakeNoMemory() throws Exception {
+    ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    checks = waiting::add;
+    start(SystemClock.INSTANCE);
+    byte[] password = new byte[400_000];
+    for (int i = 0; i < 20; i++) {
+      RawClient anonymous = connect();
+      anonymous.ask(
+          ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+      anonymous.send(
+          ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(password));
+    }
+
+    await("most are closed", () -> server().counters().connectionsClosedFaulty() >= 18);
+    await("their bytes are released", () -> server().requestBytes() <= UNAUTHENTICATED_BYTES);
+    assertThat(waiting).as("one check is due").hasSize(1);
+  }
+
+  @Test
+  void aLoginHasATimeLimit() throws Exception {
+    ManualClock clock = new ManualClock(1_000);
+    start(clock);
+    RawClient user = login("alice");
+    RawClient silent = connect();
+    await("all are connected", () -> server().connectionCount() == 2);
+
+    await(
+        "the silent one is closed",
+        () -> {
+          clock.advanceMs(10_000);
+          return server().counters().connectionsClosedFaulty() == 1;
+        });
+    silent.awaitClose();
+    assertServed(user);
+  }
+
+  @Test
+  void oneUserCannotLeaveResponsesUnreadWithoutEnd() throws Exception {
+    leaveUnread(ApiKeys.LIST_GROUPS, new ListGroupsRequestData());
+  }
+
+  @Test
+  void oneUserCannotLeaveRecordsUnreadThatAreInMemory() throws Exception {
+    leaveUnread(ApiKeys.FETCH, new FetchRequestData());
+  }
+
+  private void leaveUnread(ApiKeys api, ApiMessage request) throws Exception {
+    start(SystemClock.INSTANCE);
+    RawClient other = login("bob");
+    for (int i = 0; i < 12; i++) {
+      RawClient idle = login("alice");
+      for (int sent = 0; sent < 20; sent++) {
+        idle.send(api, 4, request);
+      }
+    }
+
+    await("some are closed", () -> server().counters().connectionsClosedFaulty() > 3);
+    assertServed(other);
+    assertServed(login("alice"));
+  }
+
+  @Test
+  void oneUserCannotKeepConnectionsWithoutEnd() throws Exception {
+    start(SystemClock.INSTANCE);
+    RawClient other = login("bob");
+    RawClient first = login("alice");
+    // Each counts 16 KB of half the memory.
+    for (int i = 0; i < MEMORY_BYTES / 2 / (16 << 10); i++) {
+      login("alice");
+    }
+
+    first.awaitClose();
+    assertServed(other);
+    assertServed(login("bob"));
+  }
+
+  @Test
+  void oneUserCannotTakeTheMemoryOfOthers() throws Exception {
+    start(SystemClock.INSTANCE);
+    RawClient other = login("bob");
+    for (int i = 0; i < 30; i++) {
+      login("alice").sendBytes(part(3_000_000, 70_000));
+    }
+    await("half of the memory is full", () -> server().requestBytes() > 3_500_000);
+
+    assertServed(other);
+    assertThat(server().requestBytes()).isLessThan(MEMORY_BYTES * 3 / 4);
+    other.sendBytes(part(1_000_000, 1_000_004));
+    other.awaitClose();
+    assertThat(server().counters().malformedRequests() + server().counters().unsupportedRequests())
+        .as("the whole frame was read")
+        .isEqualTo(1);
+  }
+}

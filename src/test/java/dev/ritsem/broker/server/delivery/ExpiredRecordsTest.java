@@ -1,0 +1,163 @@
+package dev.ritsem.broker.server.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.ControlRecordType;
+import dev.ritsem.wire.record.LogRecord;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordHeader;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.record.RecordsSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ExpiredRecordsTest {
+  private static final long TTL_MS = 1_000;
+  private static final LogConfig CONFIG =
+      LogConfig.defaults().with(TopicSettings.RECORD_TTL_MS, TTL_MS);
+
+  private final ManualClock clock = new ManualClock(1_800_000_000_000L);
+  private final ExpiredRecords expired = new ExpiredRecords(clock);
+  private final long nowMs = clock.nowMs();
+  private final long oldMs = nowMs - TTL_MS;
+
+  private record Timed(long timestampMs, long expireAtMs) {}
+
+  @ParameterizedTest
+  @EnumSource(Compression.class)
+  void removesSingleRecordsOfABatch(Compression codec) throws IOException {
+    RecordsSlice slice =
+        slice(
+            batch(codec, 10, new Timed(oldMs, 0), new Timed(nowMs, 0), new Timed(nowMs, nowMs)),
+            batch(codec, 13, new Timed(nowMs, nowMs + 1), new Timed(oldMs + 1, 0)));
+
+    List<RecordBatch> remaining = batches(expired.removeFrom(slice, CONFIG));
+
+    assertThat(remaining).hasSize(2).allMatch(RecordBatch::hasValidCrc);
+    assertThat(offsets(remaining)).containsExactly(11L, 13L, 14L);
+    assertThat(remaining.get(0).nextOffset()).isEqualTo(13);
+  }
+
+  /** The event loop of the consumer decompresses the batches. */
+  @Test
+  void aResponseEndsWhereItsBatchesHaveInflatedTooFar() throws IOException {
+    ByteBuffer[] large = new ByteBuffer[4];
+    for (int i = 0; i < large.length; i++) {
+      try (BatchBuilder batch = new BatchBuilder(Compression.ZSTD).baseOffset(i)) {
+        batch.append(nowMs, null, ByteBuffer.allocate(70 << 20), List.of());
+        large[i] = batch.build();
+      }
+    }
+
+    assertThat(offsets(batches(expired.removeFrom(slice(large), CONFIG)))).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aBatchWhoseOffsetIsInDoubtDoesNotBecomeTheFirst() throws IOException {
+    RecordsSlice slice =
+        slice(
+            batch(Compression.NONE, 0, new Timed(oldMs, 0)),
+            batch(Compression.NONE, 65, new Timed(nowMs, 0)),
+            batch(Compression.NONE, 2, new Timed(nowMs, 0)));
+
+    assertThat(batches(expired.removeFrom(slice, CONFIG)))
+        .map(RecordBatch::nextOffset)
+        .containsExactly(1L);
+  }
+
+  @Test
+  void aDamagedBatchGetsNoNewChecksum() throws IOException {
+    ByteBuffer damaged = batch(Compression.NONE, 0, new Timed(oldMs, 0), new Timed(nowMs, 0));
+    damaged.put(damaged.limit() - 10, (byte) 1);
+
+    assertThat(batches(expired.removeFrom(slice(damaged), CONFIG)))
+        .hasSize(1)
+        .noneMatch(RecordBatch::hasValidCrc);
+  }
+
+  @Test
+  void anExpiredEndLeavesItsOffsets() throws IOException {
+    ByteBuffer marker =
+        BatchBuilder.endTransaction(ControlRecordType.ABORT, 0, 7, (short) 0, oldMs);
+    RecordsSlice slice =
+        slice(
+            batch(Compression.NONE, 0, new Timed(oldMs, 0)),
+            at(1, marker),
+            batch(Compression.NONE, 2, new Timed(oldMs, 0)),
+            batch(Compression.NONE, 3, new Timed(oldMs, 0), new Timed(nowMs, 5)));
+
+    List<RecordBatch> remaining = batches(expired.removeFrom(slice, CONFIG));
+
+    assertThat(remaining).extracting(RecordBatch::isControl).containsExactly(true, false);
+    assertThat(remaining.get(1).recordsCount()).isZero();
+    assertThat(remaining.get(1).nextOffset()).isEqualTo(5);
+    assertThat(remaining.get(1).hasValidCrc()).isTrue();
+  }
+
+  @Test
+  void otherRecordsAreSentFromTheFile() {
+    RecordsSlice slice = slice(batch(Compression.NONE, 0, new Timed(nowMs, 0)));
+    assertThat(expired.removeFrom(slice, CONFIG)).isSameAs(slice);
+    RecordsSlice old = slice(batch(Compression.NONE, 0, new Timed(oldMs, 1)));
+    assertThat(expired.removeFrom(old, LogConfig.defaults())).as("without limit").isSameAs(old);
+  }
+
+  private static ByteBuffer batch(Compression codec, long baseOffset, Timed... records) {
+    try (BatchBuilder builder = new BatchBuilder(codec).baseOffset(baseOffset)) {
+      for (Timed record : records) {
+        ByteBuffer expireAt =
+            ByteBuffer.wrap(Long.toString(record.expireAtMs()).getBytes(StandardCharsets.UTF_8));
+        builder.append(
+            record.timestampMs(),
+            null,
+            ByteBuffer.allocate(100),
+            record.expireAtMs() == 0
+                ? List.of()
+                : List.of(new RecordHeader(DeliveryHeaders.EXPIRE_AT, expireAt)));
+      }
+      return builder.build();
+    }
+  }
+
+  private static ByteBuffer at(long baseOffset, ByteBuffer batch) {
+    return batch.putLong(RecordBatch.BASE_OFFSET_AT, baseOffset);
+  }
+
+  private static RecordsSlice slice(ByteBuffer... batches) {
+    ByteBuffer all = ByteBuffer.allocate(10_000);
+    for (ByteBuffer batch : batches) {
+      all.put(batch);
+    }
+    return new MemoryRecordsSlice(all.flip());
+  }
+
+  private static List<RecordBatch> batches(RecordsSlice records) throws IOException {
+    ByteBuffer bytes = records.toByteBuffer();
+    List<RecordBatch> batches = new ArrayList<>();
+    for (int position = 0;
+        RecordBatch.fits(bytes, position);
+        position += RecordBatch.at(bytes, position).sizeInBytes()) {
+      batches.add(RecordBatch.at(bytes, position));
+    }
+    return batches;
+  }
+
+  private static List<Long> offsets(List<RecordBatch> batches) {
+    return batches.stream()
+        .flatMap(batch -> RecordIterator.toList(batch).stream())
+        .map(LogRecord::offset)
+        .toList();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.ritsem.broker.server.forwarding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import java.util.HexFormat;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EnvelopeUserTest {
+  /** Truncated, an unknown version, a null type, and a type that exceeds the buffer. */
+  @ParameterizedTest
+  @ValueSource(strings = {"00", "7fff", "000000", "00007f"})
+  void aMalformedPrincipalIsAnInvalidRequest(String principal) {
+    EnvelopeRequestData request =
+        new EnvelopeRequestData()
+            .setRequestPrincipal(HexFormat.of().parseHex(principal))
+            .setClientHostAddress(new byte[4]);
+    RequestAccess broker = new RequestAccess(new SomeRequest("broker"), null);
+
+    assertThatThrownBy(() -> EnvelopeUser.in(request, broker))
+        .isInstanceOfSatisfying(
+            WireException.class, e -> assertThat(e.error()).isEqualTo(ErrorCode.INVALID_REQUEST));
+  }
+}

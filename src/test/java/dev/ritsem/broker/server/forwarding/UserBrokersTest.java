@@ -1,0 +1,166 @@
+package dev.ritsem.broker.server.forwarding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.security.access.AllowedOperations;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestDispatcher;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.testing.ManualClock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Requests that a broker sends for one of its users, here and at another broker. */
+class UserBrokersTest {
+  private static final BrokerId HERE = new BrokerId(1);
+  private static final BrokerId THERE = new BrokerId(2);
+
+  private static final DeleteGroupsRequestData DELETE_GROUP =
+      new DeleteGroupsRequestData().setGroupsNames(List.of("billing"));
+
+  private static final CreateAclsRequestData CREATE_ACLS =
+      new CreateAclsRequestData().setCreations(List.of());
+
+  private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+  private final List<RequestContext> seen = new ArrayList<>();
+  private final List<BrokerId> asked = new ArrayList<>();
+
+  /** What the broker that sends the request may do, and its user. */
+  private AllowedOperations permissions =
+      new AllowedOperations("CLUSTER_ACTION kafka-cluster", "DELETE billing");
+
+  private final UserBrokers ofAda =
+      new UserBrokers(
+          (broker, api, request, version) -> {
+            asked.add(broker);
+            return CompletableFuture.completedFuture(answer(broker, (EnvelopeRequestData) request));
+          },
+          HERE,
+          new RequestAccess(new SomeRequest("ada"), null),
+          "console");
+
+  @AfterEach
+  void stop() {
+    loop.shutdownNow();
+  }
+
+  private ApiMessage answer(BrokerId broker, EnvelopeRequestData request) {
+    RequestServices services = RequestServices.NONE.with(permissions);
+    Connection sender =
+        broker.equals(HERE)
+            ? new InProcessConnection("PLAINTEXT", loop)
+            : new SomeConnection("PLAINTEXT", null, services);
+    RequestHandler<DeleteGroupsRequestData> groups =
+        (body, context, reply) -> {
+          seen.add(context);
+          context.access().require(AclOperation.DELETE, ResourceType.GROUP, "billing");
+          reply.send(new DeleteGroupsResponseData().setThrottleTimeMs(7));
+        };
+    RequestHandler<CreateAclsRequestData> acls =
+        (body, context, reply) -> reply.send(new CreateAclsResponseData());
+    return HandlerCalls.respond(
+        new EnvelopeHandler(
+            new RequestDispatcher(
+                Map.of(ApiKeys.DELETE_GROUPS, groups, ApiKeys.CREATE_ACLS, acls), services),
+            services,
+            new ManualClock(0)),
+        0,
+        request,
+        sender);
+  }
+
+  private static ApiMessage join(CompletionStage<ApiMessage> response) {
+    try {
+      return response.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw (RuntimeException) CompletionCause.of(e);
+    }
+  }
+
+  @Test
+  void aBrokerAnswersTheUserOfAnother() {
+    DeleteGroupsResponseData response =
+        (DeleteGroupsResponseData) join(ofAda.send(THERE, ApiKeys.DELETE_GROUPS, DELETE_GROUP));
+
+    assertThat(response.throttleTimeMs()).isEqualTo(7);
+    assertThat(asked).containsExactly(THERE);
+    assertThat(seen.get(0).access().client()).isEqualTo("User:ada (console, 127.0.0.1)");
+  }
+
+  @Test
+  void thePermissionsAreThoseOfTheUserAlsoInTheSameProcess() {
+    permissions = new AllowedOperations("CLUSTER_ACTION kafka-cluster");
+
+    for (BrokerId broker : List.of(HERE, THERE)) {
+      DeleteGroupsResponseData response =
+          (DeleteGroupsResponseData) join(ofAda.send(broker, ApiKeys.DELETE_GROUPS, DELETE_GROUP));
+      assertThat(response.results().find("billing").errorCode())
+          .isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code());
+    }
+  }
+
+  @Test
+  void onlyBrokersMaySendRequestsForOthers() {
+    permissions = new AllowedOperations("DELETE billing");
+
+    assertThatThrownBy(() -> join(ofAda.send(THERE, ApiKeys.DELETE_GROUPS, DELETE_GROUP)))
+        .isInstanceOf(ClusterAuthorizationException.class);
+    assertThat(seen).isEmpty();
+  }
+
+  @Test
+  void whatEveryBrokerAnswersIsNotPassedOn() {
+    assertThat(join(ofAda.send(THERE, ApiKeys.CREATE_ACLS, CREATE_ACLS)))
+        .isInstanceOf(CreateAclsResponseData.class);
+    assertThat(asked).containsExactly(HERE);
+
+    UserBrokers ofEve = new UserBrokers(ofAda.brokers(), THERE, ofAda.user(), "console");
+    assertThatThrownBy(() -> join(ofEve.send(THERE, ApiKeys.CREATE_ACLS, CREATE_ACLS)))
+        .as("another broker cannot ask for it")
+        .isInstanceOf(InvalidRequestException.class);
+  }
+
+  @Test
+  void anEnvelopeWithoutAUserIsRefused() {
+    EnvelopeResponseData response =
+        (EnvelopeResponseData)
+            answer(
+                HERE,
+                new EnvelopeRequestData()
+                    .setRequestData(ByteBuffer.allocate(8))
+                    .setClientHostAddress(new byte[0]));
+    assertThat(response.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+  }
+}

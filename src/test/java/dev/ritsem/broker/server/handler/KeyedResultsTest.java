@@ -1,0 +1,180 @@
+package dev.ritsem.broker.server.handler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.security.access.AllowedOperations;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.broker.server.handler.group.OffsetDeleteHandler;
+import dev.ritsem.broker.server.handler.topic.DeleteTopicsHandler;
+import dev.ritsem.broker.server.handler.topic.DescribeTopicPartitionsHandler;
+import dev.ritsem.broker.server.handler.topic.MetadataHandler;
+import dev.ritsem.broker.server.handler.transaction.AddPartitionsToTxnHandler;
+import dev.ritsem.node.NodeSettings;
+import dev.ritsem.wire.protocol.MalformedRequestException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.Cursor;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Results with equal keys do not block the event loop. If a collection grew with them, each of
+ * these tests would take some minutes.
+ */
+@Timeout(60)
+class KeyedResultsTest {
+  private static final int RESULTS = 8_000;
+
+  private final CoreController controller = CoreController.ofBrokers(1);
+
+  @Test
+  void describesManyUnknownTopicIds() {
+    MetadataHandler handler =
+        new MetadataHandler(
+            controller.publisher(), id -> false, controller, NodeSettings.of(Map.of()));
+    MetadataRequestData request =
+        new MetadataRequestData()
+            .setTopics(
+                ids().stream()
+                    .map(id -> new MetadataRequestTopic().setName(null).setTopicId(id))
+                    .toList());
+
+    for (int version : List.of(11, 12)) {
+      assertThat(((MetadataResponseData) respond(handler, version, request)).topics())
+          .hasSize(RESULTS);
+    }
+  }
+
+  @Test
+  void deletesManyUnknownTopicIds() {
+    DeleteTopicsRequestData request =
+        new DeleteTopicsRequestData()
+            .setTopics(
+                ids().stream()
+                    .map(id -> new DeleteTopicState().setName(null).setTopicId(id))
+                    .toList());
+
+    ApiMessage response =
+        respond(new DeleteTopicsHandler(controller, controller.publisher()), 6, request);
+
+    assertThat(((DeleteTopicsResponseData) response).responses()).hasSize(RESULTS);
+  }
+
+  @Test
+  void deletesOffsetsOfAPartitionThatIsNamedOften() {
+    OffsetDeleteRequestTopicCollection topics = new OffsetDeleteRequestTopicCollection();
+    List<OffsetDeleteRequestPartition> partitions = new ArrayList<>();
+    IntStream.range(0, RESULTS)
+        .forEach(i -> partitions.add(new OffsetDeleteRequestPartition().setPartitionIndex(7)));
+    topics.add(new OffsetDeleteRequestTopic().setName("t").setPartitions(partitions));
+    RecordedGroups groups = new RecordedGroups();
+    groups.on(DeleteOffsets.class, asked -> asked.reply().send(List.of()));
+
+    ApiMessage response =
+        respond(
+            new OffsetDeleteHandler(groups.coordinator(), controller.publisher()),
+            0,
+            new OffsetDeleteRequestData().setGroupId("g").setTopics(topics));
+
+    assertThat(((OffsetDeleteResponseData) response).topics().find("t").partitions())
+        .hasSize(RESULTS);
+  }
+
+  @Test
+  void refusesAnInvalidCursorForATopicThatIsNamedOften() {
+    DescribeTopicPartitionsRequestData request =
+        new DescribeTopicPartitionsRequestData()
+            .setCursor(new Cursor().setTopicName("a").setPartitionIndex(-1))
+            .setTopics(Collections.nCopies(RESULTS, new TopicRequest().setName("a")));
+
+    ApiMessage response =
+        respond(new DescribeTopicPartitionsHandler(controller.publisher()), 0, request);
+
+    assertThat(((DescribeTopicPartitionsResponseData) response).topics()).hasSize(RESULTS);
+  }
+
+  @Test
+  void veryManyResultsAreRefusedOnlyWithEqualKeys() {
+    assertThat(keyed(i -> "topic-" + i)).hasSize(300_000);
+    assertThatThrownBy(() -> keyed(i -> "topic")).isInstanceOf(MalformedRequestException.class);
+  }
+
+  @Test
+  void refusesAnUnauthorizedPartitionThatIsNamedOften() {
+    AddPartitionsToTxnRequestData request =
+        new AddPartitionsToTxnRequestData().setV3AndBelowTransactionalId("t");
+    request
+        .v3AndBelowTopics()
+        .add(
+            new AddPartitionsToTxnTopic()
+                .setName("a")
+                .setPartitions(Collections.nCopies(RESULTS, 0)));
+    @SuppressWarnings("NullAway") // it is not reached
+    RequestHandler<?> handler = new AddPartitionsToTxnHandler(null, controller.publisher());
+
+    ApiMessage response =
+        HandlerCalls.respond(
+            handler,
+            3,
+            request,
+            new SomeConnection(
+                "PLAINTEXT", null, RequestServices.NONE.with(new AllowedOperations())));
+
+    assertThat(
+            ((AddPartitionsToTxnResponseData) response)
+                .resultsByTopicV3AndBelow()
+                .find("a")
+                .resultsByPartition())
+        .hasSize(RESULTS)
+        .allMatch(
+            one ->
+                one.partitionErrorCode() == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+  }
+
+  private static MetadataResponseTopicCollection keyed(IntFunction<String> names) {
+    return KeyedResults.of(
+        IntStream.range(0, 300_000)
+            .mapToObj(i -> new MetadataResponseTopic().setName(names.apply(i)))
+            .toList(),
+        MetadataResponseTopicCollection::new);
+  }
+
+  private static List<Uuid> ids() {
+    return IntStream.range(0, RESULTS).mapToObj(i -> new Uuid(1, i)).toList();
+  }
+
+  private static ApiMessage respond(RequestHandler<?> handler, int version, ApiMessage request) {
+    return HandlerCalls.respond(handler, version, request, new SomeConnection("PLAINTEXT", null));
+  }
+}

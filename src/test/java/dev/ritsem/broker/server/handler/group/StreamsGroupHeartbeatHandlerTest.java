@@ -1,0 +1,138 @@
+package dev.ritsem.broker.server.handler.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
+import dev.ritsem.broker.coordinator.group.record.TaskId;
+import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeat;
+import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult;
+import dev.ritsem.broker.coordinator.group.streams.StreamsStatus;
+import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.server.handler.ClosableConnection;
+import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.RecordedGroups;
+import dev.ritsem.broker.server.handler.topic.InternalTopicCreation;
+import dev.ritsem.testing.ManualClock;
+import java.util.List;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Status;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StreamsGroupHeartbeatHandlerTest {
+  private final RecordedGroups groups = new RecordedGroups();
+  private final StreamsGroupHeartbeatHandler handler =
+      new StreamsGroupHeartbeatHandler(
+          groups.coordinator(),
+          new MemberConnections(groups.coordinator()),
+          new InternalTopicCreation(CoreController.ofBrokers(1), new ManualClock(0)),
+          () -> true);
+
+  @Test
+  void offsetsOfNegativePartitionsAreIgnored() {
+    answer(null);
+    TaskOffset offset = new TaskOffset().setSubtopologyId("0").setPartition(-1);
+    assertThat(errorOf(beat().setInstanceId("static").setTaskOffsets(List.of(offset))))
+        .isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void tasksOfNegativePartitionsAreRefused() {
+    TaskIds task = new TaskIds().setSubtopologyId("0").setPartitions(List.of(0, -1));
+    assertThat(errorOf(beat().setActiveTasks(List.of(task)))).isEqualTo(ErrorCode.INVALID_REQUEST);
+  }
+
+  /** The Java client keeps the statuses that it knows if it receives null. */
+  @Test
+  void aResponseWithoutStatusesHasAnEmptyList() {
+    answer(null);
+    assertThat(respond(0).status()).isEmpty();
+
+    groups.refuseAll(ErrorCode.FENCED_MEMBER_EPOCH, "fenced");
+    assertThat(respond(0).status()).isEmpty();
+  }
+
+  /** The Java client fails if it receives only some of the three lists. */
+  @Test
+  void aResponseHasAllListsOfTasksOrNone() {
+    answer(AssignedTasks.of(List.of(new TaskId("0", 1)), List.of(), List.of()));
+    StreamsGroupHeartbeatResponseData assigned = respond(0);
+    assertThat(assigned.activeTasks())
+        .containsExactly(
+            new StreamsGroupHeartbeatResponseData.TaskIds()
+                .setSubtopologyId("0")
+                .setPartitions(List.of(1)));
+    assertThat(assigned.standbyTasks()).isEmpty();
+    assertThat(assigned.warmupTasks()).isEmpty();
+
+    answer(null);
+    StreamsGroupHeartbeatResponseData unchanged = respond(0);
+    assertThat(unchanged.activeTasks()).isNull();
+    assertThat(unchanged.standbyTasks()).isNull();
+    assertThat(unchanged.warmupTasks()).isNull();
+  }
+
+  @Test
+  void clientsOfTheFirstVersionDoNotReceiveLaterStatuses() {
+    answer(
+        null,
+        new StreamsStatus(Code.ASSIGNMENT_DELAYED, "later"),
+        new StreamsStatus(Code.MISSING_CLIENT_TAGS, "zone"));
+
+    assertThat(respond(0).status()).extracting(Status::statusCode).containsExactly((byte) 5);
+    assertThat(respond(1).status())
+        .extracting(Status::statusCode)
+        .containsExactly((byte) 5, (byte) 6);
+    assertThat(respond(1).topologyDescriptionRequired()).isFalse();
+  }
+
+  private void answer(@Nullable AssignedTasks tasks, StreamsStatus... status) {
+    groups.on(
+        StreamsHeartbeat.class,
+        heartbeat ->
+            heartbeat
+                .reply()
+                .send(
+                    new StreamsHeartbeatResult(
+                        heartbeat.memberId(),
+                        heartbeat.memberEpoch(),
+                        5_000,
+                        List.of(status),
+                        tasks,
+                        60_000,
+                        10_000,
+                        0,
+                        null,
+                        List.of())));
+  }
+
+  private StreamsGroupHeartbeatResponseData respond(int version) {
+    return HandlerCalls.call(
+        handler,
+        version,
+        beat(),
+        StreamsGroupHeartbeatResponseData.class,
+        new ClosableConnection());
+  }
+
+  private static StreamsGroupHeartbeatRequestData beat() {
+    return new StreamsGroupHeartbeatRequestData()
+        .setGroupId("g")
+        .setMemberId("m")
+        .setMemberEpoch(1)
+        .setActiveTasks(List.of())
+        .setStandbyTasks(List.of())
+        .setWarmupTasks(List.of());
+  }
+
+  private ErrorCode errorOf(StreamsGroupHeartbeatRequestData request) {
+    return ErrorCode.of(
+        HandlerCalls.call(handler, 0, request, StreamsGroupHeartbeatResponseData.class)
+            .errorCode());
+  }
+}

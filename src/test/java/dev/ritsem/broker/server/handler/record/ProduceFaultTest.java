@@ -1,0 +1,95 @@
+package dev.ritsem.broker.server.handler.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.AskedVerifier;
+import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.broker.server.handler.LedPartition;
+import dev.ritsem.broker.server.handler.LedPartitions;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.junit.jupiter.api.Test;
+
+class ProduceFaultTest {
+  /** A reply at once would release the records that other partitions are still appending. */
+  @Test
+  void aFaultOfOnePartitionIsItsOwnResult() {
+    LedPartitions partitions = new LedPartitions();
+    LedPartition good = partitions.add(new TopicId(1, 1), "good", 0);
+    ProduceHandler handler =
+        new ProduceHandler(
+            new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+            (broker, api, sent, highest) -> new CompletableFuture<>(),
+            new AskedVerifier(),
+            NoSchemas.INSTANCE,
+            Settings::defaults,
+            SystemClock.INSTANCE);
+
+    ProduceResponseData response =
+        HandlerCalls.call(
+            handler,
+            9,
+            new ProduceRequestData()
+                .setAcks((short) 1)
+                .setTopicData(
+                    new TopicProduceDataCollection(
+                        Stream.of("good", "bad").map(ProduceFaultTest::batch).iterator())),
+            ProduceResponseData.class,
+            new SomeConnection("PLAINTEXT", null, RequestServices.NONE.with(failingFor("bad"))));
+
+    List<ErrorCode> errors = new ArrayList<>();
+    response
+        .responses()
+        .forEach(topic -> errors.add(ErrorCode.of(topic.partitionResponses().get(0).errorCode())));
+    assertThat(errors).containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_SERVER_ERROR);
+    assertThat(good.log().view().logEndOffset()).isEqualTo(1);
+  }
+
+  private static TopicProduceData batch(String topic) {
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      batch.append(-1, null, null, List.of());
+      return new TopicProduceData()
+          .setName(topic)
+          .setPartitionData(
+              List.of(
+                  new PartitionProduceData()
+                      .setRecords(MemoryRecords.readableRecords(batch.build()))));
+    }
+  }
+
+  private static Authorizer failingFor(String topic) {
+    return (Authorizer)
+        Proxy.newProxyInstance(
+            Authorizer.class.getClassLoader(),
+            new Class<?>[] {Authorizer.class},
+            (proxy, method, arguments) -> {
+              Action action = (Action) ((List<?>) arguments[1]).get(0);
+              if (action.resourcePattern().name().equals(topic)) {
+                throw new IllegalStateException("the plugin failed");
+              }
+              return List.of(AuthorizationResult.ALLOWED);
+            });
+  }
+}

@@ -1,0 +1,274 @@
+package dev.ritsem.broker.server.handler.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.handler.AskedVerifier;
+import dev.ritsem.broker.server.handler.ClosableConnection;
+import dev.ritsem.broker.server.handler.LedPartition;
+import dev.ritsem.broker.server.handler.LedPartitions;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.wire.record.NamedSchema;
+import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Produce requests for a topic that demands schemas. Schema 1 is known here from the start. */
+class ProduceSchemasTest {
+  private static final long PRODUCER = 7;
+
+  private final LedPartitions partitions = new LedPartitions();
+  private final LedPartition partition = partitions.add(new TopicId(1, 1), "t", 0);
+  private final Registry registry = new Registry();
+  private final AskedVerifier verifier = new AskedVerifier();
+  private final Connection connection = new ClosableConnection();
+  private final ProduceHandler handler =
+      new ProduceHandler(
+          new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+          (broker, api, sent, highest) -> new CompletableFuture<>(),
+          verifier,
+          registry,
+          Settings::defaults,
+          SystemClock.INSTANCE);
+
+  ProduceSchemasTest() {
+    demand("id");
+  }
+
+  private void demand(String level) {
+    partition.configure(LogConfig.defaults().with(TopicSettings.VALUE_SCHEMA_VALIDATION, level));
+  }
+
+  @Test
+  void laterRequestsOfTheConnectionWaitForTheSameLookUp() {
+    Sent unknown = send(connection, records(5));
+    Sent known = send(connection, records(1));
+    Sent again = send(connection, records(5));
+    assertThat(registry.questions).hasSize(1);
+    assertThat(unknown.isAnswered() || known.isAnswered()).isFalse();
+    assertThat(send(new ClosableConnection(), records(1)).only().baseOffset())
+        .as("another connection does not wait")
+        .isZero();
+
+    registry.answer(Map.of(5, ""));
+
+    assertThat(unknown.only().baseOffset()).isEqualTo(1);
+    assertThat(known.only().baseOffset()).isEqualTo(2);
+    // Only the batch knows the answer: this registry remembers nothing.
+    assertThat(again.isAnswered()).isFalse();
+    registry.answer(Map.of(5, ""));
+    assertThat(again.only().baseOffset()).isEqualTo(3);
+    assertThat(send(connection, records(1)).only().baseOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void aBatchWithAnotherSchemaIsRefusedWithItsRecords() {
+    Sent sent = send(connection, records(1, 5, 1));
+    registry.answer(Map.of(5, "not registered"));
+
+    PartitionProduceResponse refused = sent.only();
+    assertThat(ErrorCode.of(refused.errorCode())).isEqualTo(ErrorCode.INVALID_RECORD);
+    assertThat(refused.errorMessage()).contains("not registered");
+    assertThat(refused.recordErrors())
+        .containsExactly(
+            new BatchIndexAndErrorMessage()
+                .setBatchIndex(1)
+                .setBatchIndexErrorMessage("not registered"));
+    assertThat(partition.log().view().logEndOffset()).isZero();
+  }
+
+  @Test
+  void withoutTheRegistryTheProducerTriesAgainInItsOrder() {
+    Sent first = send(connection, idempotent(0, 5));
+    Sent second = send(connection, idempotent(1, 1));
+    Objects.requireNonNull(registry.questions.poll())
+        .completeExceptionally(new IllegalStateException("no leader"));
+
+    assertThat(first.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(first.only().errorMessage()).contains("schema registry", "no leader");
+    assertThat(second.error())
+        .as("it must not overtake the first one")
+        .isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+    Sent repeated = send(connection, idempotent(0, 5));
+    Sent behind = send(connection, idempotent(1, 1));
+    registry.answer(Map.of(5, ""));
+    assertThat(repeated.only().baseOffset()).isZero();
+    assertThat(behind.only().baseOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void theDataIsReadIfTheTopicDemandsIt() {
+    demand("full");
+    Sent wrong = send(connection, records(1));
+    Sent right = send(connection, records(1));
+    assertThat(wrong.isAnswered()).isFalse();
+
+    registry.read(List.of(new RecordError(0, "it ends too early")));
+    assertThat(wrong.error()).isEqualTo(ErrorCode.INVALID_RECORD);
+    registry.read(List.of());
+    assertThat(right.only().baseOffset()).isZero();
+  }
+
+  @Test
+  void aTransactionIsVerifiedWhenTheSchemasAreKnown() {
+    ByteBuffer batch =
+        MemoryRecords.withTransactionalRecords(Compression.NONE, PRODUCER, (short) 0, 0, record(5))
+            .buffer();
+    Sent sent = send(connection, batch);
+    assertThat(verifier.questions()).isEmpty();
+
+    registry.answer(Map.of(5, ""));
+    assertThat(sent.isAnswered()).isFalse();
+    verifier.last().answer(ErrorCode.NONE);
+    assertThat(sent.only().baseOffset()).isZero();
+  }
+
+  private static SimpleRecord record(int schema) {
+    return new SimpleRecord(ByteBuffer.allocate(6).put((byte) 0).putInt(schema).array());
+  }
+
+  private static ByteBuffer records(int... schemas) {
+    SimpleRecord[] records = new SimpleRecord[schemas.length];
+    for (int i = 0; i < schemas.length; i++) {
+      records[i] = record(schemas[i]);
+    }
+    return MemoryRecords.withRecords(Compression.NONE, records).buffer();
+  }
+
+  private static ByteBuffer idempotent(int sequence, int schema) {
+    return MemoryRecords.withIdempotentRecords(
+            Compression.NONE, PRODUCER, (short) 0, sequence, record(schema))
+        .buffer();
+  }
+
+  private Sent send(Connection from, ByteBuffer batch) {
+    ProduceRequestData request =
+        new ProduceRequestData()
+            .setTransactionalId("id")
+            .setAcks((short) -1)
+            .setTimeoutMs(10_000)
+            .setTopicData(
+                new TopicProduceDataCollection(
+                    List.of(
+                            new TopicProduceData()
+                                .setName("t")
+                                .setPartitionData(
+                                    List.of(
+                                        new PartitionProduceData()
+                                            .setRecords(MemoryRecords.readableRecords(batch)))))
+                        .iterator()));
+    Sent sent = new Sent(new CompletableFuture<>());
+    handler.handle(
+        request, new RequestContext(from, ApiKeys.PRODUCE, (short) 11, 0, "client", false), sent);
+    return sent;
+  }
+
+  private record Sent(CompletableFuture<ProduceResponseData> answer) implements Reply {
+    boolean isAnswered() {
+      return answer.isDone();
+    }
+
+    PartitionProduceResponse only() {
+      assertThat(answer).as("an answer").isDone();
+      return answer.join().responses().iterator().next().partitionResponses().get(0);
+    }
+
+    ErrorCode error() {
+      return ErrorCode.of(only().errorCode());
+    }
+
+    @Override
+    public void send(ApiMessage response) {
+      assertThat(answer.complete((ProduceResponseData) response)).as("one answer").isTrue();
+    }
+
+    @Override
+    public void sendNothing() {
+      throw new AssertionError("no answer");
+    }
+
+    @Override
+    public void closeConnection(String reason) {
+      throw new AssertionError("closed: " + reason);
+    }
+  }
+
+  /** Answers when the test says so. */
+  private static final class Registry implements TopicSchemas {
+    private final ArrayDeque<CompletableFuture<Map<NamedSchema, String>>> questions =
+        new ArrayDeque<>();
+    private final ArrayDeque<CompletableFuture<List<RecordError>>> readings = new ArrayDeque<>();
+    private final List<Set<NamedSchema>> asked = new ArrayList<>();
+
+    void answer(Map<Integer, String> problems) {
+      Map<NamedSchema, String> answer = new java.util.HashMap<>();
+      problems.forEach((id, problem) -> answer.put(new NamedSchema(id, null), problem));
+      assertThat(asked.remove(0)).isEqualTo(answer.keySet());
+      Objects.requireNonNull(questions.poll()).complete(answer);
+    }
+
+    void read(List<RecordError> errors) {
+      Objects.requireNonNull(readings.poll()).complete(errors);
+    }
+
+    @Override
+    public @Nullable String problem(Payloads payloads, NamedSchema schema, RequestAccess client) {
+      assertThat(payloads.topic()).isEqualTo("t");
+      assertThat(payloads.areKeys()).isFalse();
+      return schema.id() == 1 ? "" : null;
+    }
+
+    @Override
+    public CompletionStage<Map<NamedSchema, String>> find(
+        Payloads payloads, Set<NamedSchema> schemas, RequestAccess client) {
+      questions.add(new CompletableFuture<>());
+      asked.add(schemas);
+      return questions.getLast();
+    }
+
+    @Override
+    public CompletionStage<List<RecordError>> read(
+        ValidatedBatches batches,
+        @Nullable Set<NamedSchema> keys,
+        @Nullable Set<NamedSchema> values,
+        RequestAccess client) {
+      assertThat(keys).isNull();
+      assertThat(values).containsExactly(new NamedSchema(1, null));
+      readings.add(new CompletableFuture<>());
+      return readings.getLast();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.ritsem.broker.server.handler.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.broker.server.handler.ScriptedAuthorizer;
+import dev.ritsem.testing.ManualClock;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The topics that brokers create for Kafka Streams applications. */
+class InternalTopicCreationTest {
+  private final CoreController controller = CoreController.ofBrokers(1);
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final InternalTopicCreation creation = new InternalTopicCreation(controller, clock);
+  private final RequestContext context = context(new SomeConnection("PLAINTEXT", null));
+
+  private static RequestContext context(Connection connection) {
+    return new RequestContext(
+        connection, ApiKeys.STREAMS_GROUP_HEARTBEAT, (short) 1, 0, "client", false);
+  }
+
+  private static List<InternalTopic> topic(int replicas) {
+    return List.of(new InternalTopic("app-changelog", 2, (short) replicas, new TreeMap<>()));
+  }
+
+  @Test
+  void aFailureIsRememberedForSomeTimeAndThenTriedAgain() {
+    assertThat(creation.create(topic(3), context)).as("the creation begins").isNull();
+    assertThat(creation.create(topic(1), context))
+        .as("the next heartbeat has the reason")
+        .contains("app-changelog")
+        .contains("INVALID_REPLICATION_FACTOR");
+    assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNull();
+
+    clock.advanceMs(10_001);
+    assertThat(creation.create(topic(1), context)).isNull();
+    assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
+  }
+
+  @Test
+  void aMemberWithoutThePermissionLearnsWhyTopicsAreMissing() {
+    ScriptedAuthorizer.allow(permission -> permission.operation() != AclOperation.CREATE);
+    RequestContext limited =
+        context(
+            new SomeConnection(
+                "PLAINTEXT", null, RequestServices.NONE.with(new ScriptedAuthorizer())));
+
+    assertThat(creation.create(topic(1), limited))
+        .isEqualTo("Unauthorized to CREATE on topics app-changelog.");
+    assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNull();
+    assertThat(creation.create(topic(1), context)).as("another member has the permission").isNull();
+    assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
+  }
+
+  @Test
+  void delayedDeliveryNeedsItsAclsHereToo() {
+    ScriptedAuthorizer.allow(permission -> permission.operation() == AclOperation.CREATE);
+    RequestContext limited =
+        context(
+            new SomeConnection(
+                "PLAINTEXT", null, RequestServices.NONE.with(new ScriptedAuthorizer())));
+    InternalTopic target =
+        new InternalTopic(
+            "pay", 1, (short) 1, new TreeMap<>(Map.of("ritsem.delayed.delivery.enable", "true")));
+
+    assertThat(creation.create(List.of(target), limited))
+        .contains("Read and Delete on pay.delayed");
+    assertThat(TopicsImage.of(controller.image()).find("pay")).isNull();
+  }
+
+  @AfterEach
+  void allowEverything() {
+    ScriptedAuthorizer.allow(permission -> true);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.ritsem.broker.server.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.IntactBatches;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Batches with one record each, which may have changed since the log has verified them. */
+class ReadBatchesTest {
+  private static final int VALUE_BYTES = 3_000;
+
+  @ParameterizedTest
+  @CsvSource({
+    "4 5 6, 4 5 6",
+    "4 9 10, 4 9 10",
+    "4 9 12, 4 9",
+    "4 69 6, 4",
+    "4 5 70, 4 5",
+    "4 4 6, 4",
+  })
+  void theBatchesEndBeforeAnOffsetThatIsInDoubt(String stored, String expected) {
+    ByteBuffer bytes = batchesAt(offsets(stored));
+
+    assertThat(read(bytes)).map(LogBatch::firstOffset).isEqualTo(offsets(expected));
+    assertThat(IntactBatches.in(bytes)).map(RecordBatch::baseOffset).isEqualTo(offsets(expected));
+  }
+
+  @Test
+  void aBatchIsNotGivenUpForADamagedFlag() {
+    ByteBuffer bytes = batchesAt(List.of(4L, 5L));
+    bytes.put(bytes.limit() / 2 + RecordBatch.ATTRIBUTES_AT + 1, (byte) 0x20);
+
+    assertThat(read(bytes)).map(LogBatch::firstOffset).containsExactly(4L);
+    assertThat(IntactBatches.in(bytes)).hasSize(1);
+  }
+
+  /** A consumer would reject it, and its group would never get the repaired records. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aCorruptBatchIsNotDelivered(int corrupt) {
+    ByteBuffer bytes = batchesAt(List.of(4L, 5L, 6L));
+    bytes.put(bytes.limit() / 3 * (corrupt + 1) - 2, (byte) 1);
+
+    assertThat(read(bytes)).hasSize(corrupt);
+  }
+
+  @Test
+  void theKeysOfACorruptBatchAreNotRead() {
+    ByteBuffer bytes = batchesAt(List.of(4L));
+    ReadBatches batches = read(bytes);
+    LogBatch batch = batches.iterator().next();
+    bytes.put(bytes.limit() - 2, (byte) 1);
+
+    assertThat(batches.keys(batch, 4, 5)).isNull();
+  }
+
+  private static ReadBatches read(ByteBuffer batches) {
+    return new ReadBatches(new MemoryRecordsSlice(batches), List.of());
+  }
+
+  private static List<Long> offsets(String text) {
+    return Stream.of(text.split(" ")).map(Long::valueOf).toList();
+  }
+
+  private static ByteBuffer batchesAt(List<Long> offsets) {
+    ByteBuffer all = ByteBuffer.allocate(2 * VALUE_BYTES * offsets.size());
+    for (long offset : offsets) {
+      try (BatchBuilder batch = new BatchBuilder(Compression.NONE).baseOffset(offset)) {
+        batch.append(0, null, ByteBuffer.allocate(VALUE_BYTES), List.of());
+        all.put(batch.build());
+      }
+    }
+    return all.flip();
+  }
+}

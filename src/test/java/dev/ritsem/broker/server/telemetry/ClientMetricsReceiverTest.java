@@ -1,0 +1,135 @@
+package dev.ritsem.broker.server.telemetry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.metrics.PrometheusText;
+import dev.ritsem.testing.ManualClock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
+import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Gauge;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
+import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
+import org.junit.jupiter.api.Test;
+
+class ClientMetricsReceiverTest {
+  private static final TelemetryClient CLIENT = new TelemetryClient(Map.of());
+
+  private final ClientMetricsReceiver receiver = receiver(1_000, 1_000_000);
+
+  private static ClientMetricsReceiver receiver(int bytesMax, long memoryBytes) {
+    return new ClientMetricsReceiver(new ManualClock(0), bytesMax, memoryBytes, Runnable::run);
+  }
+
+  private static ErrorCode push(
+      ClientMetricsReceiver receiver, String owner, CompressionType type, byte[] bytes) {
+    return receiver
+        .receive(
+            new ClientMetricsReceiver.Request(
+                Uuid.randomUuid(), owner, CLIENT, type.id, ByteBuffer.wrap(bytes), 1_000))
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void metricsOfEveryCompressionTypeAreRead() throws IOException {
+    for (CompressionType type : CompressionType.values()) {
+      ByteBuffer compressed = ClientTelemetryUtils.compress(gauge("of." + type.name), type);
+      byte[] bytes = new byte[compressed.remaining()];
+      compressed.get(bytes);
+      assertThat(push(receiver, "alice", type, bytes)).isEqualTo(ErrorCode.NONE);
+      assertThat(receiver.text(PrometheusText.EVERYTHING).toString())
+          .contains("of_" + type.name + " 5");
+    }
+  }
+
+  @Test
+  void aHostileLengthIsRefusedWithoutAllocatingIt() {
+    for (int length : new int[] {-1, 1 << 29, Integer.MAX_VALUE}) {
+      byte[] bytes =
+          ByteBuffer.allocate(60)
+              .put((byte) 0x82)
+              .put("SNAPPY\0".getBytes(StandardCharsets.US_ASCII))
+              .putInt(1)
+              .putInt(1)
+              .putInt(length)
+              .array();
+      assertThat(push(receiver, "alice", CompressionType.SNAPPY, bytes))
+          .isEqualTo(ErrorCode.INVALID_RECORD);
+    }
+  }
+
+  /** Each of 2,000 series would have its own copy of the labels. */
+  @Test
+  void aSeriesHasFewLabels() {
+    Resource.Builder resource = Resource.newBuilder();
+    for (int i = 0; i < 10 * ClientMetricsReceiver.LABELS_MAX; i++) {
+      resource.addAttributes(KeyValue.newBuilder().setKey("l" + i));
+    }
+    MetricsData.Builder metrics = gauge("some").toBuilder();
+    metrics.getResourceMetricsBuilder(0).setResource(resource);
+    ClientMetricsReceiver large = receiver(100_000, 1_000_000);
+
+    push(large, "alice", CompressionType.NONE, metrics.build().toByteArray());
+
+    assertThat(large.text(PrometheusText.EVERYTHING).toString())
+        .contains("some{")
+        .containsPattern("=\"\"");
+    assertThat(large.text(PrometheusText.EVERYTHING).toString().split("=\""))
+        .hasSize(ClientMetricsReceiver.LABELS_MAX + 1);
+  }
+
+  @Test
+  void oneUserCannotPushOutTheMetricsOfOthers() {
+    ClientMetricsReceiver small = receiver(100_000, 20_000);
+    push(small, "modest", CompressionType.NONE, gauge("modest").toByteArray());
+    Gauge.Builder series = Gauge.newBuilder();
+    for (int i = 0; i < 30; i++) {
+      series.addDataPoints(
+          NumberDataPoint.newBuilder()
+              .addAttributes(KeyValue.newBuilder().setKey("l" + i))
+              .setAsInt(i));
+    }
+    MetricsData.Builder greedy = gauge("greedy").toBuilder();
+    greedy
+        .getResourceMetricsBuilder(0)
+        .getScopeMetricsBuilder(0)
+        .getMetricsBuilder(0)
+        .setGauge(series);
+    for (int i = 0; i < 10; i++) {
+      assertThat(push(small, "greedy", CompressionType.NONE, greedy.build().toByteArray()))
+          .isEqualTo(ErrorCode.NONE);
+    }
+
+    assertThat(small.text(PrometheusText.EVERYTHING).toString()).contains("modest 5");
+    assertThat(
+            small
+                .text(PrometheusText.EVERYTHING)
+                .toString()
+                .lines()
+                .filter(line -> line.startsWith("greedy{")))
+        .as("one push of 11 KB fits")
+        .hasSize(30);
+  }
+
+  private static MetricsData gauge(String name) {
+    Gauge five = Gauge.newBuilder().addDataPoints(NumberDataPoint.newBuilder().setAsInt(5)).build();
+    return MetricsData.newBuilder()
+        .addResourceMetrics(
+            ResourceMetrics.newBuilder()
+                .addScopeMetrics(
+                    ScopeMetrics.newBuilder()
+                        .addMetrics(Metric.newBuilder().setName(name).setGauge(five))))
+        .build();
+  }
+}

@@ -1,0 +1,81 @@
+package dev.ritsem.broker.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.wire.record.RecordsSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+class RemoteBatchCacheTest {
+  private static final Uuid SEGMENT = new Uuid(1, 2);
+  private static final int PARTS = 8;
+
+  private final RemoteBatchCache cache =
+      new RemoteBatchCache((long) PARTS * RemoteBatchCache.PART_BYTES);
+
+  private void download(long offset) throws IOException {
+    ByteBuffer memory = Objects.requireNonNull(cache.allocate(1, null), "no memory for a download");
+    memory.put(
+        MemoryRecords.withRecords(
+                offset, Compression.NONE, new SimpleRecord(1L, null, new byte[] {(byte) offset}))
+            .buffer());
+    cache.add(SEGMENT, RemoteBatches.of(memory.flip(), (int) offset));
+  }
+
+  private RecordsSlice read(long offset) {
+    LogRead read = cache.read(SEGMENT, offset, 1, /* atLeastOneBatch= */ true, Long.MAX_VALUE);
+    return Objects.requireNonNull(read, "not in memory").records();
+  }
+
+  @Test
+  void responsesThatNoClientReadsStopNoDownload() throws IOException {
+    List<RecordsSlice> unread = new ArrayList<>();
+    List<ByteBuffer> before = new ArrayList<>();
+    for (int offset = 0; offset < 3 * PARTS; offset++) {
+      download(offset);
+      RecordsSlice records = read(offset);
+      unread.add(records);
+      before.add(records.toByteBuffer());
+    }
+
+    for (int i = 0; i < unread.size(); i++) {
+      assertThat(unread.get(i).isInMemory()).isTrue();
+      assertThat(unread.get(i).toByteBuffer()).isEqualTo(before.get(i));
+      unread.get(i).release();
+    }
+    assertThat(before).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aBatchThatNeverFitsRemovesNoOther() throws IOException {
+    download(0);
+
+    assertThatThrownBy(() -> cache.allocate((PARTS + 1) * RemoteBatchCache.PART_BYTES, null))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("heap");
+    assertThat(cache.find(SEGMENT, 0)).isNotNull();
+  }
+
+  @Test
+  void whatConsumersHaveReadToTheEndMakesRoomForWhatTheyNeedNext() throws IOException {
+    for (int offset = 0; offset < PARTS; offset++) {
+      download(offset);
+    }
+    read(PARTS - 1).release();
+    download(PARTS);
+
+    assertThat(cache.find(SEGMENT, PARTS - 1)).isNull();
+    assertThat(cache.find(SEGMENT, 0)).isNotNull();
+    assertThat(cache.find(SEGMENT, PARTS)).isNotNull();
+  }
+}

@@ -1,0 +1,57 @@
+package dev.ritsem.broker.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.broker.log.manifest.OpenState;
+import java.nio.file.Path;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RemoteTimeSearchesTest extends TieredPartitionInMemory {
+  private static final int SEGMENTS = 3;
+
+  /** A new leader may not have read the metadata of its predecessor's last uploads. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, SEGMENTS - 1})
+  void aSearchDoesNotPassASegmentThatIsNotKnown(int unknown, @TempDir Path directory)
+      throws Exception {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    long startMs = clock.nowMs();
+    for (int i = 0; i < SEGMENTS; i++) {
+      append(log, 1, 0);
+      log.roll();
+      clock.advanceMs(1);
+    }
+    append(log, 1, 0);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(SEGMENTS);
+    assertThat(offsetFor(log, startMs + SEGMENTS)).isEqualTo(SEGMENTS);
+    RemoteLogSegmentMetadata hidden = remote.segments().get(unknown);
+    remote.hide(hidden::equals);
+    assertThat(lead(log, 2).refresh()).isTrue();
+
+    assertThat(offsetFor(log, startMs + unknown - 1)).isEqualTo(unknown - 1);
+    assertThatThrownBy(() -> offsetFor(log, startMs + unknown))
+        .cause()
+        .isInstanceOfSatisfying(
+            WireException.class,
+            refused -> assertThat(refused.error()).isEqualTo(ErrorCode.REPLICA_NOT_AVAILABLE));
+    log.abandon();
+  }
+
+  private static long offsetFor(Log log, long timestampMs) {
+    return log.view()
+        .offsetForTimestamp(timestampMs, 60_000, Runnable::run)
+        .toCompletableFuture()
+        .join()
+        .orElseThrow()
+        .offset();
+  }
+}

@@ -1,0 +1,112 @@
+package dev.ritsem.service.rest.produce;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import dev.ritsem.service.rest.format.RecordToWrite;
+import dev.ritsem.service.rest.format.TypedRecord;
+import dev.ritsem.wire.registryclient.RegistryReply;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.schema.SchemaType;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SchemaEncoderTest {
+  /** Each look at it takes a second, so each record has a turn of its own. */
+  private static final class SlowClock implements Clock {
+    private final AtomicLong seconds = new AtomicLong();
+
+    @Override
+    public long nowMs() {
+      return 0;
+    }
+
+    @Override
+    public long nanoTime() {
+      return TimeUnit.SECONDS.toNanos(seconds.incrementAndGet());
+    }
+  }
+
+  private final SchemaEncoder encoder =
+      new SchemaEncoder(
+          user ->
+              new RemoteRegistry(
+                  (broker, api, request, version) ->
+                      CompletableFuture.completedFuture(
+                          RegistryReply.text(
+                                  "{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}")
+                              .toEnvelope()),
+                  new BrokerId(1)),
+          new SlowClock());
+
+  @Test
+  void recordsKeepTheirOrderOverSeveralTurns() throws Exception {
+    assertThat(encode(3))
+        .extracting(one -> one.record().value())
+        .containsExactly(avro(0), avro(1), avro(2));
+  }
+
+  @Test
+  void aRequestThatTakesTooLongIsRefused() {
+    assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer records per request");
+  }
+
+  /** Each holds its parsed schemas, which can be a million times as large as the request. */
+  @Test
+  void onlyTwoRequestsOfAUserAreEncodedAtATime() throws Exception {
+    AtomicInteger lookups = new AtomicInteger();
+    CompletableFuture<RegistryReply> reply = new CompletableFuture<>();
+    SchemaEncoder waiting =
+        new SchemaEncoder(
+            user ->
+                new RemoteRegistry(
+                    (broker, api, request, version) -> {
+                      lookups.incrementAndGet();
+                      return reply.thenApply(RegistryReply::toEnvelope);
+                    },
+                    new BrokerId(1)),
+            SystemClock.INSTANCE);
+
+    var requests = IntStream.range(0, 5).mapToObj(i -> start(waiting, 1)).toList();
+
+    assertThat(lookups).hasValue(2);
+    reply.complete(RegistryReply.text("{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}"));
+    for (var request : requests) {
+      assertThat(request.get(60, TimeUnit.SECONDS).get(0).record().value()).isEqualTo(avro(0));
+    }
+  }
+
+  /** Encodes the numbers from 0 on. */
+  private List<EncodedRecord> encode(int count) throws Exception {
+    return start(encoder, count).get(60, TimeUnit.SECONDS);
+  }
+
+  private static CompletableFuture<List<EncodedRecord>> start(SchemaEncoder encoder, int count) {
+    SchemaFields schemas =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.AVRO);
+    List<TypedRecord> records =
+        IntStream.range(0, count)
+            .mapToObj(i -> new RecordToWrite(0, null, UTF_8.encode("" + i), List.of(), null))
+            .map(schemas::typed)
+            .toList();
+    return encoder
+        .encode(new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", records)
+        .toCompletableFuture();
+  }
+
+  private static ByteBuffer avro(int number) {
+    return ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 7, (byte) (2 * number)});
+  }
+}

@@ -1,5 +1,0 @@
-/** Tests of the storage backends; {@code StorageContract} has what all of them must do. */
-@NullMarked
-package dev.ritsem.tier.storage;
-
-import org.jspecify.annotations.NullMarked;

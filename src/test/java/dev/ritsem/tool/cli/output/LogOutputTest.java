@@ -1,0 +1,53 @@
+package dev.ritsem.tool.cli.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+class LogOutputTest {
+  private final LoggerContext context = new LoggerContext();
+
+  private String write(LogOutput.Format format) {
+    ILoggingEvent event =
+        new LoggingEvent(
+            "",
+            context.getLogger("dev.ritsem.Example"),
+            Level.WARN,
+            "Broker {} said \"{}\"",
+            new IOException("Broken\npipe"),
+            new Object[] {3, "no\nmore"});
+    return new String(LogOutput.encoder(context, format).encode(event), StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void jsonIsOneObjectOnOneLine() throws IOException {
+    String line = write(LogOutput.Format.JSON);
+
+    assertThat(line.lines()).hasSize(1);
+    JsonNode event = new ObjectMapper().readTree(line);
+    assertThat(event.path("timestamp").isNumber()).isTrue();
+    assertThat(event.path("level").asText()).isEqualTo("WARN");
+    assertThat(event.path("loggerName").asText()).isEqualTo("dev.ritsem.Example");
+    assertThat(event.path("formattedMessage").asText()).isEqualTo("Broker 3 said \"no\nmore\"");
+    assertThat(event.path("throwable").path("message").asText()).isEqualTo("Broken\npipe");
+  }
+
+  @Test
+  void textHasTheShortNameOfTheLogger() {
+    assertThat(write(LogOutput.Format.TEXT)).contains(" WARN  Example: Broker 3 said");
+  }
+
+  @Test
+  void aMessageIsOneLineOfText() {
+    assertThat(write(LogOutput.Format.TEXT).lines().findFirst().orElseThrow())
+        .endsWith("Example: Broker 3 said \"no?more\"");
+  }
+}

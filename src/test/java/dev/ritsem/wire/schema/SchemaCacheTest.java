@@ -1,0 +1,93 @@
+package dev.ritsem.wire.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SchemaCacheTest {
+  private final SchemaCache<Integer, String> cache = new SchemaCache<>(1_000_000);
+  private final long third = cache.charactersMax() / 3;
+
+  @Test
+  void aSchemaWeighsWhatItWasMeasuredToTake() {
+    long bytesPerCharacter = 1_000_000 / cache.charactersMax();
+
+    assertThat(
+            SchemaType.PROTOBUF.weight("map<int32,M> f1000=1000;", List.of())
+                - SchemaType.PROTOBUF.weight("", List.of()))
+        .isGreaterThan(1_520 / bytesPerCharacter);
+    assertThat(SchemaType.PROTOBUF.weight("", List.of())).isGreaterThan(23_000 / bytesPerCharacter);
+    assertThat(SchemaType.JSON.weight("[]", List.of())).isGreaterThan(104 / bytesPerCharacter);
+  }
+
+  /** The numbers are heap measurements. */
+  @Test
+  void whatParsingExpandsIsWeighed() throws Exception {
+    String prefix = "p".repeat(490);
+    assertThat(
+            bytes(
+                SchemaType.PROTOBUF,
+                "syntax='proto3';package %s;message M{%s}"
+                    .formatted(prefix, repeated(10_000, "M x%1$d=%1$d;", ""))))
+        .isGreaterThan(16_000_000);
+    assertThat(
+            bytes(
+                SchemaType.AVRO,
+                "{'type':'fixed','size':1,'name':'%s.F','aliases':[%s]}"
+                    .formatted(prefix, repeated(12_000, "'x%d'", ","))))
+        .isGreaterThan(8_000_000);
+    assertThat(
+            bytes(
+                SchemaType.JSON,
+                "{'$schema':'2020-12','$defs':{'a':{'properties':{%s}}},'anyOf':[%s]}"
+                    .formatted(
+                        repeated(3_000, "'x%d':true", ","),
+                        repeated(30, "{'$ref':'#/$defs/a','unevaluatedProperties':false}", ","))))
+        .isGreaterThan(4_500_000);
+  }
+
+  private static long bytes(SchemaType type, String singleQuoted) throws InvalidSchemaException {
+    String text = singleQuoted.replace('\'', '"');
+    return SchemaCache.BYTES_PER_CHARACTER
+        * type.weight(type.parse(text, List.of()), text, List.of());
+  }
+
+  private static String repeated(int count, String format, String separator) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(format::formatted)
+        .collect(Collectors.joining(separator));
+  }
+
+  @Test
+  void theLeastRecentlyUsedMakesRoom() {
+    cache.add(1, "first", third);
+    cache.add(2, "second", third);
+    assertThat(cache.find(1)).isEqualTo("first");
+
+    cache.add(3, "third", third);
+
+    assertThat(cache.find(2)).isNull();
+    assertThat(cache.find(1)).isEqualTo("first");
+  }
+
+  @Test
+  void aReplacedSchemaCountsOnce() {
+    cache.add(1, "first", third);
+    cache.add(2, "second", third);
+    cache.add(2, "again", third);
+
+    assertThat(cache.find(1)).isEqualTo("first");
+  }
+
+  @Test
+  void oneThatIsTooLargeStaysAlone() {
+    cache.add(1, "small", 1);
+    cache.add(2, "large", 4 * third);
+
+    assertThat(cache.find(1)).isNull();
+    assertThat(cache.find(2)).isEqualTo("large");
+  }
+}

@@ -1,0 +1,54 @@
+package dev.ritsem.wire.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class EventLoopsTest {
+  /** Otherwise the port of a node that was killed stays open as long as the process. */
+  @Test
+  void socketsAreClosedAlthoughTheLoopIsBusyWhenItHasToEnd() throws Exception {
+    EventLoops loops = EventLoops.of(1);
+    Channel socket =
+        new ServerBootstrap()
+            .group(loops.group())
+            .channel(NioServerSocketChannel.class)
+            .childHandler(new ChannelInboundHandlerAdapter())
+            .bind(InetAddress.getLoopbackAddress(), 0)
+            .sync()
+            .channel();
+    CountDownLatch busy = new CountDownLatch(1);
+    CountDownLatch ending = new CountDownLatch(1);
+    loops
+        .executors()
+        .get(0)
+        .execute(
+            () -> {
+              busy.countDown();
+              try {
+                ending.await();
+              } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+              }
+            });
+    busy.await();
+
+    CompletionStage<Void> closed = loops.close(Duration.ofSeconds(5));
+    ending.countDown();
+    closed.toCompletableFuture().get(20, TimeUnit.SECONDS);
+
+    assertThat(socket.isOpen()).isFalse();
+    assertThat(socket.isRegistered()).as("the tasks that follow a close were rejected").isFalse();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.ritsem.wire.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.testing.ManualClock;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class FrameConnectionTest {
+  private static final long STALL_MS = 30_000;
+
+  /** Whether the receiver takes frames; that of a throttled client does not for a while. */
+  private boolean reading = true;
+
+  @Test
+  void aFrameDoesNotStallWhileTheSocketIsNotRead() {
+    ManualClock clock = new ManualClock(1_000);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    FrameConnection connection =
+        new FrameConnection(channel.eventLoop(), clock, 1_000, new PausingReceiver());
+    connection.attach(channel, null);
+    channel.writeInbound(Unpooled.buffer().writeInt(100).writeByte(1));
+
+    reading = false;
+    connection.resumeReading();
+    clock.advanceMs(600_000);
+    reading = true;
+    connection.resumeReading();
+
+    assertThat(isStalled(connection, clock)).isFalse();
+    clock.advanceMs(STALL_MS + 1);
+    assertThat(isStalled(connection, clock)).isTrue();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aFrameThatArrivesByteByByteStallsInTheEnd() {
+    ManualClock clock = new ManualClock(1_000);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    FrameConnection connection =
+        new FrameConnection(channel.eventLoop(), clock, 1_000, new PausingReceiver());
+    connection.attach(channel, null);
+    channel.writeInbound(Unpooled.buffer().writeInt(100).writeByte(1));
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(isStalled(connection, clock)).isFalse();
+      clock.advanceMs(STALL_MS / 2);
+      channel.writeInbound(Unpooled.buffer().writeByte(1));
+    }
+    clock.advanceMs(STALL_MS / 2);
+
+    assertThat(isStalled(connection, clock)).isTrue();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aFailureOfTheReceiverClosesTheConnectionAlsoAfterAPause() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    FrameConnection connection =
+        new FrameConnection(
+            channel.eventLoop(), new ManualClock(1_000), 1_000, new FailingReceiver());
+    connection.attach(channel, null);
+    reading = false;
+    channel.writeInbound(Unpooled.buffer().writeInt(1).writeByte(1));
+
+    reading = true;
+    connection.resumeReading();
+
+    assertThat(channel.isOpen()).isFalse();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aDroppedConnectionDoesNotWaitForItsEncryption() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    FrameConnection connection =
+        new FrameConnection(
+            channel.eventLoop(), new ManualClock(1_000), 1_000, new PausingReceiver());
+    // TLS keeps a connection open for a while whose client does not read.
+    connection.attach(
+        channel,
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void close(ChannelHandlerContext context, ChannelPromise promise) {}
+        });
+    connection.close();
+    assertThat(channel.isOpen()).isTrue();
+
+    connection.drop("it needs too much memory");
+
+    assertThat(channel.isOpen()).isFalse();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aReceiverIsNotCalledInTheMiddleOfItsOwnFrame() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    RespondingReceiver receiver = new RespondingReceiver(channel);
+    receiver.connection.attach(channel, null);
+
+    channel.writeInbound(Unpooled.buffer().writeInt(1).writeByte(1));
+
+    assertThat(receiver.events).containsExactly("response begun", "response ended", "writable");
+    channel.finishAndReleaseAll();
+  }
+
+  private static boolean isStalled(FrameConnection connection, ManualClock clock) {
+    return connection.isStalled(TimeUnit.MILLISECONDS.toNanos(clock.nowMs()), STALL_MS);
+  }
+
+  /** Responds in two parts, of which the first is so large that it is flushed at once. */
+  private static final class RespondingReceiver implements FrameConnection.Receiver {
+    private static final int LARGE_BYTES = 300_000;
+
+    private final List<String> events = new ArrayList<>();
+    private final FrameConnection connection;
+
+    RespondingReceiver(EmbeddedChannel channel) {
+      connection = new FrameConnection(channel.eventLoop(), new ManualClock(1_000), 1_000, this);
+    }
+
+    @Override
+    public void onFrame(ByteBuf holder, int start, int length) {
+      events.add("response begun");
+      connection.sender().write(LARGE_BYTES, part -> part.put(new byte[LARGE_BYTES]));
+      connection.sender().write(Integer.BYTES, part -> part.putInt(0));
+      events.add("response ended");
+    }
+
+    @Override
+    public void onWritable() {
+      events.add("writable");
+    }
+
+    @Override
+    public void onClosed(String reason) {
+      // The test ends the connection.
+    }
+  }
+
+  private final class FailingReceiver implements FrameConnection.Receiver {
+    @Override
+    public boolean wantsFrames() {
+      return reading;
+    }
+
+    @Override
+    public void onFrame(ByteBuf holder, int start, int length) {
+      throw new IllegalStateException("broken on purpose");
+    }
+
+    @Override
+    public void onClosed(String reason) {
+      // The test looks at the channel.
+    }
+  }
+
+  private final class PausingReceiver implements FrameConnection.Receiver {
+    @Override
+    public boolean wantsFrames() {
+      return reading;
+    }
+
+    @Override
+    public void onFrame(ByteBuf holder, int start, int length) {
+      throw new AssertionError("no frame is complete");
+    }
+
+    @Override
+    public void onClosed(String reason) {
+      // The test ends the connection.
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package dev.ritsem.wire.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.wire.transport.RequestMemory.Paused;
+import dev.ritsem.wire.transport.RequestMemory.Share;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RequestMemoryTest {
+  private final RequestMemory memory = new RequestMemory(100);
+  private final List<String> resumed = new ArrayList<>();
+
+  private Paused connection(String name) {
+    return () -> resumed.add(name);
+  }
+
+  private static void beginFrame(Share share, long bytes) {
+    share.countIncomplete(bytes);
+    share.reserve(bytes);
+  }
+
+  @Test
+  void anOwnerMayHaveAsMuchAsIsFree() {
+    Share greedy = memory.join("greedy");
+    Share modest = memory.join("modest");
+    Paused first = connection("first");
+    greedy.reserve(49);
+    assertThat(greedy.mayRead(first, false)).isTrue();
+    greedy.reserve(1);
+    assertThat(greedy.mayRead(first, false)).as("half is used").isFalse();
+    assertThat(modest.mayRead(connection("other"), false)).isTrue();
+
+    greedy.release(10);
+    assertThat(resumed).containsExactly("first");
+  }
+
+  @Test
+  void whatOthersReleaseCountsForAllThatWait() {
+    Share greedy = memory.join("greedy");
+    Share modest = memory.join("modest");
+    modest.reserve(40);
+    greedy.reserve(30);
+    assertThat(greedy.mayRead(connection("first"), false)).isFalse();
+
+    modest.release(40);
+    assertThat(resumed).containsExactly("first");
+  }
+
+  @Test
+  void oneFrameOfEachOwnerMayBeFinished() {
+    Share greedy = memory.join("greedy");
+    Paused first = connection("first");
+    beginFrame(greedy, 60);
+    assertThat(greedy.mayRead(first, true)).isTrue();
+    assertThat(greedy.mayRead(connection("second"), true)).isFalse();
+    Share other = memory.join("other");
+    beginFrame(other, 30);
+    assertThat(other.mayRead(connection("third"), true)).isTrue();
+
+    greedy.frameEnded(first);
+    assertThat(resumed).containsExactly("second");
+  }
+
+  @Test
+  void ifAllIsUsedOneFrameOfTheNodeMayBeFinished() {
+    Share greedy = memory.join("greedy");
+    Share other = memory.join("other");
+    beginFrame(greedy, 100);
+    Paused first = connection("first");
+    assertThat(greedy.mayRead(first, true)).isTrue();
+    assertThat(other.mayRead(connection("second"), true)).isFalse();
+
+    greedy.frameEnded(first);
+    assertThat(resumed).containsExactly("second");
+  }
+
+  @Test
+  void theFavouredConnectionsOfANodeAndOfAShareDoNotWaitForEachOther() {
+    Share share = memory.join("greedy");
+    Paused ofShare = connection("of the share");
+    Paused ofNode = connection("of the node");
+    beginFrame(share, 60);
+    assertThat(share.mayRead(ofShare, true)).isTrue();
+    share.reserve(50);
+    assertThat(share.mayRead(ofNode, true)).isTrue();
+    assertThat(share.mayRead(ofShare, true)).isFalse();
+
+    share.release(20);
+
+    assertThat(resumed).containsExactly("of the share");
+    assertThat(share.mayRead(ofNode, true)).isTrue();
+    assertThat(share.mayRead(ofShare, true)).isTrue();
+  }
+
+  @Test
+  void noFurtherFrameIsFinishedWhileCompleteRequestsFillTheMemory() {
+    Share share = memory.join("greedy");
+    Paused second = connection("second");
+    beginFrame(share, 110);
+    share.reserve(100);
+    assertThat(share.mayRead(second, true)).isFalse();
+
+    share.release(100);
+
+    assertThat(resumed).containsExactly("second");
+    assertThat(share.mayRead(second, true)).isTrue();
+  }
+
+  @Test
+  void anOwnerThatComesAgainStillHoldsItsPendingRequests() {
+    Share before = memory.join("greedy");
+    before.reserve(60);
+    before.leave();
+
+    Share again = memory.join("greedy");
+    assertThat(again.mayRead(connection("first"), false)).isFalse();
+    again.leave();
+    before.release(60);
+    assertThat(memory.join("greedy")).as("nothing was left of it").isNotSameAs(before);
+  }
+}

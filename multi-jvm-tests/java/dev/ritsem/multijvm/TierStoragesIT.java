@@ -1,7 +1,7 @@
 package dev.ritsem.multijvm;
 
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.tier.storage.StorageContract;
 import dev.ritsem.broker.tier.storage.TierStorages;
@@ -34,7 +34,7 @@ class TierStoragesIT {
         TierStorages.open(
             NodeSettings.of(settings),
             new BrokerId(1),
-            Sources.of(SystemClock.INSTANCE, new Random())));
+            ClockAndRandomness.of(SystemClock.INSTANCE, new Random())));
   }
 
   /** The storage for S3, with a server that Adobe wrote. */

@@ -40,7 +40,7 @@ class ActorProtocolRules {
   static void the_rule_sees_the_actors(JavaClasses all) {
     List<String> actors =
         all.stream().filter(ActorProtocolRules::isActor).map(JavaClass::getSimpleName).toList();
-    assertThat(actors).contains("PartitionActor", "PartitionReplica", "ReplicaSupervisor");
+    assertThat(actors).contains("LogOwner", "ReplicaEntity", "ReplicaSupervisor");
   }
 
   private static boolean behaves(JavaClass type) {

@@ -23,7 +23,7 @@ class FailureRules {
           "HeapExhaustion.report",
           "ErrorContainment.failure",
           "HttpConnection.exceptionCaught",
-          "PartitionActor.fail",
+          "LogOwner.fail",
           "RequestTask.failed");
 
   @ArchTest
@@ -52,7 +52,7 @@ class FailureRules {
     assertThat(
             classesWith(
                 all, unit -> accesses(unit, call -> nameOf(call).equals("ActorContext.spawn"))))
-        .containsOnly("Supervised", "PartitionReplica");
+        .containsOnly("Supervised", "ReplicaEntity");
   }
 
   /** An exception would end the repetition without a word. */

@@ -15,7 +15,7 @@ import dev.ritsem.client.internal.admin.OffsetResets;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.ClusterVerification;
-import dev.ritsem.client.internal.diagnostics.Departure;
+import dev.ritsem.client.internal.diagnostics.Decommission;
 import dev.ritsem.client.internal.diagnostics.Health;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.NodeDrain;
@@ -653,10 +653,10 @@ public final class Admin implements AutoCloseable {
   }
 
   /**
-   * Prepares to decommission a node, as {@code ritsem leave} does. Call {@link Departure#next} and
-   * {@link Departure#begin} until the node is gone. The steps are not retried.
+   * Prepares to decommission a node, as {@code ritsem leave} does. Call {@link Decommission#next}
+   * and {@link Decommission#begin} until the node is gone. The steps are not retried.
    */
-  public Departure prepareDeparture(int node) {
+  public Decommission prepareDeparture(int node) {
     return replicas().departure(node);
   }
 

@@ -6,7 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
@@ -117,7 +117,7 @@ public interface ServiceContext {
    * @param prefix such as {@code /health}; empty for the requests that no other service gets
    * @param paths called for the first request, so that an unused service is never loaded
    */
-  void serve(String prefix, Supplier<List<HttpPath>> paths);
+  void serve(String prefix, Supplier<List<HttpRoute>> paths);
 
   /**
    * Serves paths below a prefix, and without it at a port of their own.
@@ -127,7 +127,7 @@ public interface ServiceContext {
    * @param paths creates the paths with a prefix, for the first request at each port
    */
   void serve(
-      String name, Setting<Integer> port, String prefix, Function<String, List<HttpPath>> paths);
+      String name, Setting<Integer> port, String prefix, Function<String, List<HttpRoute>> paths);
 
   /** Runs a task again and again while the node serves clients. */
   void every(Duration interval, Runnable task);

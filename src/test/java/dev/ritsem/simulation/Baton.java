@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.broker.tier.Waits;
+import dev.ritsem.broker.tier.BlockingWaits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,8 +47,8 @@ final class Baton implements AutoCloseable {
    * A task continues when a simulated pool runs it again, which never happens if its process has
    * ended.
    */
-  Waits waits(Machine machine, Executor simulated) {
-    return new Waits() {
+  BlockingWaits waits(Machine machine, Executor simulated) {
+    return new BlockingWaits() {
       @Override
       public <T> T get(CompletableFuture<T> future, Duration limit)
           throws ExecutionException, TimeoutException, InterruptedException {

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metrics.MetricTable;
 import dev.ritsem.broker.metrics.MetricsSource;
 import dev.ritsem.broker.tier.TieredStorage;
@@ -48,7 +48,7 @@ final class BrokerTier {
                 cluster.tier().mount(machine, cluster.ids()),
                 metadata,
                 cluster.scenario()::settings,
-                Sources.of(machine.clock(), cluster.random())),
+                ClockAndRandomness.of(machine.clock(), cluster.random())),
             parts.threads().timer(),
             cluster.baton().pool(machine, blocking),
             cluster.baton().waits(machine, blocking));

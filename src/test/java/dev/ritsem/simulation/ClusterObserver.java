@@ -13,7 +13,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaStatus;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.CommittedLog;
@@ -57,7 +57,7 @@ final class ClusterObserver {
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
 
   /** The logs of the replicas that were leaders after their last action. */
-  private final IdentityHashMap<PartitionHandle, Log> leading = new IdentityHashMap<>();
+  private final IdentityHashMap<ReplicaHandle, Log> leading = new IdentityHashMap<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
   private final List<ClusterImage> images = new ArrayList<>();
@@ -178,7 +178,7 @@ final class ClusterObserver {
   // Replicas.
 
   /** After each action of a broker's process. */
-  void look(BrokerId broker, PartitionHandle replica) {
+  void look(BrokerId broker, ReplicaHandle replica) {
     ObservedPartition partition = partitions.get(replica.id());
     if (partition == null) {
       return;

@@ -5,7 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.SettingsCatalogue;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.broker.metadata.config.EffectiveSettings;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -115,7 +115,7 @@ final class FrontEnd {
         new NodeContext.Machine(
             SimulatedThreads.EVENT_LOOPS,
             machine.disk(),
-            Sources.of(machine.clock(), cluster.random())),
+            ClockAndRandomness.of(machine.clock(), cluster.random())),
         parts.system(),
         cluster.mutation().seenByFrontEnd(parts.replicas()),
         List::of,

@@ -211,7 +211,7 @@ enum OldBug {
               && has(scenario, Fault.NETWORK_CUT),
       "DeletedRecordsStayDeleted",
       new SourceEdit(
-          "broker.replication.role.LeaderReplica",
+          "broker.replication.role.LeaderRole",
           "core.deletedEverywhereBefore()",
           "Long.MAX_VALUE")),
 
@@ -334,7 +334,7 @@ enum OldBug {
       scenario -> scenario.operations().contains(Operator.Operation.DELETE_AFTER_FAILOVER),
       "NoFalseAlarms.*lacks the committed",
       new SourceEdit(
-          "broker.replication.role.FollowerReplica",
+          "broker.replication.role.FollowerRole",
           "&& reportedHighWatermark < log.view().highWatermark()",
           "&& false"),
       new SourceEdit(
@@ -404,7 +404,7 @@ enum OldBug {
   private static final class Edits {
     static final SourceEdit FOLLOWERS_TRUNCATE =
         new SourceEdit(
-            "broker.replication.role.FollowerReplica",
+            "broker.replication.role.FollowerRole",
             "if (mayLose(committed, before)) {",
             "if (true) {");
     static final SourceEdit DELETED_WITHOUT_VERIFIED_COPY =
@@ -415,7 +415,7 @@ enum OldBug {
             "Math.min(deletedUpTo, segments.gaps().get(0).to())",
             "segments.gaps().get(0).to()");
     static final SourceEdit FOLLOWER_REPORTS_IGNORED =
-        new SourceEdit("broker.replication.role.FollowerReplica", "refetches = true;", "");
+        new SourceEdit("broker.replication.role.FollowerRole", "refetches = true;", "");
 
     static final SourceEdit DIGESTS_REPORT_NO_DAMAGE =
         new SourceEdit("broker.log.DigestReading", "segment.health().suspect();", "");

@@ -3,7 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.replication.Partition;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -81,6 +81,6 @@ final class PageCache {
             .process(broker)
             .replicas()
             .find(partition.id().topicId(), partition.id().partition());
-    return replica instanceof PartitionHandle handle ? handle.log() : null;
+    return replica instanceof ReplicaHandle handle ? handle.log() : null;
   }
 }

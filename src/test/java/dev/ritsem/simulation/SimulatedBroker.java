@@ -15,7 +15,7 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.hosting.LocalReplicas;
 import dev.ritsem.broker.replication.hosting.ReplicaHost;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +40,7 @@ final class SimulatedBroker {
   private final RegisterBroker registration;
 
   /** A leader that a reassignment has removed may still commit records before it stops. */
-  private final Set<PartitionHandle> watched = new LinkedHashSet<>();
+  private final Set<ReplicaHandle> watched = new LinkedHashSet<>();
 
   SimulatedBroker(BrokerProcess process) {
 
@@ -126,7 +126,7 @@ final class SimulatedBroker {
   }
 
   void afterAction() {
-    replicas.all().forEach(replica -> watched.add((PartitionHandle) replica));
+    replicas.all().forEach(replica -> watched.add((ReplicaHandle) replica));
     watched.forEach(replica -> cluster.observer().look(machine.id(), replica));
     watched.removeIf(replica -> replica.status().role() != Role.LEADER);
   }

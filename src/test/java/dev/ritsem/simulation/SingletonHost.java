@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.liveness.ControllerSingleton;
 import dev.ritsem.broker.liveness.HeartbeatReceiver;
 import dev.ritsem.broker.liveness.VoterPolicy;
@@ -121,7 +121,7 @@ final class SingletonHost {
                 ClusterFixture.configRules(new LogConfigRules(Settings::defaults, any -> true)),
                 liveness,
                 new MutationQuotas(settings, machine.clock()),
-                Sources.of(machine.clock(), cluster.random())),
+                ClockAndRandomness.of(machine.clock(), cluster.random())),
         ClusterScenario.TIMINGS,
         VoterPolicy.MANUAL,
         cluster.membership().seenBy(machine),

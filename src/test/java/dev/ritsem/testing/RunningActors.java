@@ -14,7 +14,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /** Finds the actors of a system and makes them fail, through Akka's private API. */
 public final class RunningActors {
   private static final Pattern PERSISTENT =
-      Pattern.compile("controller|.*/controller/core|(replicas|sharding/PartitionReplica/N)/\\*");
+      Pattern.compile("controller|.*/controller/core|(replicas|sharding/ReplicaEntity/N)/\\*");
 
   private RunningActors() {}
 

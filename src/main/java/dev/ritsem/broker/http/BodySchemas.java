@@ -28,12 +28,12 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  */
 public record BodySchemas(Class<?> owner, String prefix) {
   /** Returns the routes with these schemas attached. The file must list exactly these routes. */
-  public List<HttpPath> describe(List<HttpPath> routes) {
+  public List<HttpRoute> describe(List<HttpRoute> routes) {
     return routes.stream().map(route -> route.with(this)).toList();
   }
 
   /** The route's key in {@code operations}. */
-  String key(HttpPath route) {
+  String key(HttpRoute route) {
     return route.method() + " " + route.template().text().substring(prefix.length());
   }
 

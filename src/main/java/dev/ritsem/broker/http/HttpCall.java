@@ -24,7 +24,7 @@ public final class HttpCall {
   private final BooleanSupplier isConnected;
 
   /**
-   * @param values of the variables in the {@link HttpPath}
+   * @param values of the variables in the {@link HttpRoute}
    * @param session whether the user has logged in at the console, and so can log out
    */
   HttpCall(
@@ -63,12 +63,12 @@ public final class HttpCall {
     return new HttpCall(values, parameters, headers, access, session, body, connection);
   }
 
-  /** Whether the client has closed the connection. Known only for {@link HttpPath#unsafeGet}. */
+  /** Whether the client has closed the connection. Known only for {@link HttpRoute#unsafeGet}. */
   public boolean isAbandoned() {
     return !isConnected.getAsBoolean();
   }
 
-  /** What stands in the path for a variable of the {@link HttpPath}. */
+  /** What stands in the path for a variable of the {@link HttpRoute}. */
   public String part(String variable) {
     String value = values.get(variable);
     if (value == null) {

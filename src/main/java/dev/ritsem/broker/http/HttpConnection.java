@@ -63,7 +63,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
    * @param bodies the bytes of all bodies, by user
    */
   record Parts(
-      HttpPaths paths,
+      HttpRoutes paths,
       HttpUsers users,
       SiteCheck sites,
       OpenConnections connections,
@@ -71,7 +71,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       SharedBudget<String> bodies,
       @Nullable Authorizer authorizer) {
     /** The same with other paths. */
-    Parts with(HttpPaths others) {
+    Parts with(HttpRoutes others) {
       return new Parts(others, users, sites, connections, workers, bodies, authorizer);
     }
   }
@@ -91,7 +91,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable HttpBody body;
 
   /** Takes the parts of the body instead, while the response goes on; null if there is none. */
-  private @Nullable HttpDialogue dialogue;
+  private @Nullable StreamedExchange dialogue;
 
   /** The memory of a response until the client has received it; null if there is none. */
   private SharedBudget<String>.@Nullable Claim response;
@@ -206,7 +206,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       // The page must not use a session of the console.
       request.headers().remove(HttpHeaderNames.COOKIE);
     }
-    HttpVisitor visitor = HttpVisitor.of(context.channel(), request);
+    HttpCredentials visitor = HttpCredentials.of(context.channel(), request);
     owner = visitor.address().getHostAddress();
     try {
       check(request);
@@ -248,7 +248,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private void checkRead(HttpRequest request, HttpPath path) {
+  private void checkRead(HttpRequest request, HttpRoute path) {
     HttpHeaders headers = request.headers();
     boolean probes = request.uri().startsWith(PROBES) && !path.login();
     if (!probes) {
@@ -270,7 +270,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             Map.of("Location", place)));
   }
 
-  private FairExecutor.@Nullable Place placeFor(HttpVisitor visitor) {
+  private FairExecutor.@Nullable Place placeFor(HttpCredentials visitor) {
     FairExecutor.Place place = parts.users().placeFor(visitor);
     if (place != null) {
       check = place;
@@ -279,10 +279,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private CompletionStage<? extends HttpReply> answer(
-      ChannelHandlerContext context, HttpRequest request, HttpVisitor visitor) {
+      ChannelHandlerContext context, HttpRequest request, HttpCredentials visitor) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-    HttpPaths.Found found = parts.paths().find(request.method().name(), uri.rawPath());
-    HttpPath path = found.path();
+    HttpRoutes.Found found = parts.paths().find(request.method().name(), uri.rawPath());
+    HttpRoute path = found.path();
     checkRead(request, path);
     Map<String, List<String>> parameters = parameters(uri);
     if (!path.login()) {
@@ -337,7 +337,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private CompletionStage<HttpCall> beforeAnswer(
       ChannelHandlerContext context,
       HttpRequest request,
-      HttpPath path,
+      HttpRoute path,
       CompletionStage<HttpCall> call) {
     if (path.body().inParts()) {
       return call.thenApplyAsync(
@@ -358,12 +358,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         : call;
   }
 
-  private RequestAccess access(HttpVisitor visitor, KafkaPrincipal user) {
+  private RequestAccess access(HttpCredentials visitor, KafkaPrincipal user) {
     return new RequestAccess(
         new HttpClient(user, visitor.address(), visitor.tls() != null), parts.authorizer());
   }
 
-  private static RequestAccess permitted(HttpPath path, RequestAccess access) {
+  private static RequestAccess permitted(HttpRoute path, RequestAccess access) {
     AclOperation permission = path.permission();
     if (permission != null && !access.allowsOnCluster(permission)) {
       throw HttpException.missingPermission(
@@ -377,7 +377,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Only now the client may send its body. */
   private CompletionStage<HttpCall> withBody(
-      ChannelHandlerContext context, HttpRequest request, HttpPath path, HttpCall call) {
+      ChannelHandlerContext context, HttpRequest request, HttpRoute path, HttpCall call) {
     long announced = HttpUtil.getContentLength(request, 0L);
     if (announced > path.body().bytesMax()) {
       throw HttpException.tooLong(path.body().bytesMax());
@@ -409,7 +409,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       HttpResponder responder,
       @Nullable HttpReply reply,
       @Nullable Throwable failure,
-      HttpVisitor visitor) {
+      HttpCredentials visitor) {
     if (reply instanceof Document document) {
       response = parts.bodies().claim(owner, document.body().remaining(), () -> close(context));
       responder.send(document);
@@ -417,7 +417,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
       dialogue =
-          new HttpDialogue(
+          new StreamedExchange(
               context,
               responder,
               parted,
@@ -451,7 +451,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       ChannelHandlerContext context,
       HttpResponder responder,
       HttpReply.Events events,
-      HttpVisitor visitor) {
+      HttpCredentials visitor) {
     endLimit();
     responder.beginEvents();
     // Reading shows when the client leaves.

@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@link HttpPath}s. Its connections have a separate event loop, so HTTP and records do not
+ * Serves {@link HttpRoute}s. Its connections have a separate event loop, so HTTP and records do not
  * wait for each other.
  */
 public final class HttpServer {
@@ -91,7 +91,7 @@ public final class HttpServer {
    */
   public HttpServer(
       HttpAddress address,
-      List<HttpPath> served,
+      List<HttpRoute> served,
       HttpLogin login,
       HttpSites sites,
       int failureDelayMs,
@@ -109,7 +109,7 @@ public final class HttpServer {
     known.add(address.host().toLowerCase(Locale.ROOT));
     this.parts =
         new HttpConnection.Parts(
-            new HttpPaths(served),
+            new HttpRoutes(served),
             new HttpUsers(
                 login,
                 new HttpSessions(random, clock),
@@ -127,7 +127,7 @@ public final class HttpServer {
    * Adds paths that are created by the first request below their prefix. Call it before {@link
    * #start}.
    */
-  public void mount(String prefix, Supplier<List<HttpPath>> paths) {
+  public void mount(String prefix, Supplier<List<HttpRoute>> paths) {
     parts.paths().mount(prefix, paths);
   }
 
@@ -176,9 +176,9 @@ public final class HttpServer {
    * @return the URL
    * @throws BindException if the port cannot be used; says why
    */
-  public String serveAt(int port, Supplier<List<HttpPath>> others) throws BindException {
+  public String serveAt(int port, Supplier<List<HttpRoute>> others) throws BindException {
     ChannelFuture bound =
-        bind(bootstrap(parts.with(new HttpPaths(List.of()).mount("", others))), port);
+        bind(bootstrap(parts.with(new HttpRoutes(List.of()).mount("", others))), port);
     if (!bound.isSuccess()) {
       throw new BindException(BindFaults.explain(address.host(), port, bound.cause()));
     }

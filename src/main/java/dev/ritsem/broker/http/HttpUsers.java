@@ -42,7 +42,7 @@ record HttpUsers(
    *
    * @return null if the client needs no such place
    */
-  FairExecutor.@Nullable Place placeFor(HttpVisitor visitor) {
+  FairExecutor.@Nullable Place placeFor(HttpCredentials visitor) {
     String header = authorization(visitor);
     return header == null || login.remembers(header, visitor.tls(), visitor.address())
         ? null
@@ -54,7 +54,8 @@ record HttpUsers(
    *
    * @param place as {@link #placeFor} has returned it
    */
-  CompletionStage<KafkaPrincipal> user(HttpVisitor visitor, FairExecutor.@Nullable Place place) {
+  CompletionStage<KafkaPrincipal> user(
+      HttpCredentials visitor, FairExecutor.@Nullable Place place) {
     checkEncryption(visitor);
     return CompletableFuture.completedFuture(visitor)
         .thenApplyAsync(
@@ -69,7 +70,7 @@ record HttpUsers(
             place != null ? place : login.needsPassword() ? workers : Runnable::run);
   }
 
-  private void checkEncryption(HttpVisitor visitor) {
+  private void checkEncryption(HttpCredentials visitor) {
     if (login.needsPassword() && !login.encrypts() && !visitor.address().isLoopbackAddress()) {
       throw new HttpException(
           HttpException.FORBIDDEN,
@@ -79,22 +80,22 @@ record HttpUsers(
   }
 
   /** Whether the client is still who it was. May block, as the check of a password does. */
-  boolean mayStay(HttpVisitor visitor) {
+  boolean mayStay(HttpCredentials visitor) {
     return visitor.isAnonymous() || principal(visitor).isPresent();
   }
 
-  private Optional<KafkaPrincipal> principal(HttpVisitor visitor) {
+  private Optional<KafkaPrincipal> principal(HttpCredentials visitor) {
     return login.principal(authorization(visitor), visitor.tls(), visitor.address());
   }
 
-  private @Nullable String authorization(HttpVisitor visitor) {
+  private @Nullable String authorization(HttpCredentials visitor) {
     return visitor.authorization() == null && visitor.cookie() != null
         ? sessions.authorization(visitor.cookie()).orElse(null)
         : visitor.authorization();
   }
 
   /** Whether the user has logged in at the console, and so can log out. */
-  boolean hasSession(HttpVisitor visitor) {
+  boolean hasSession(HttpCredentials visitor) {
     return visitor.authorization() == null && authorization(visitor) != null;
   }
 
@@ -106,7 +107,7 @@ record HttpUsers(
 
   /** Begins a session with the header Authorization, or ends one. */
   CompletionStage<Document> changeSession(
-      HttpRequest request, HttpVisitor visitor, FairExecutor.@Nullable Place place) {
+      HttpRequest request, HttpCredentials visitor, FairExecutor.@Nullable Place place) {
     boolean encrypted = visitor.tls() != null;
     if (visitor.cookie() != null) {
       sessions.end(visitor.cookie());
@@ -131,12 +132,12 @@ record HttpUsers(
   }
 
   /** The response to a client that has to log in. */
-  Document question(HttpException fault, HttpVisitor visitor) {
+  Document question(HttpException fault, HttpCredentials visitor) {
     return fault.document().with(Map.of("WWW-Authenticate", visitor.page() ? PAGE : BASIC));
   }
 
   /** Only the response to a wrong password is delayed, which makes guessing slow. */
-  int delayMs(HttpVisitor visitor) {
+  int delayMs(HttpCredentials visitor) {
     return visitor.authorization() == null ? 0 : failureDelayMs;
   }
 }

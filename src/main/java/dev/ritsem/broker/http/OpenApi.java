@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
 final class OpenApi {
   private OpenApi() {}
 
-  static Map<String, Object> of(List<HttpPath> paths) {
+  static Map<String, Object> of(List<HttpRoute> paths) {
     Map<String, Map<String, Object>> described = new LinkedHashMap<>();
     Map<BodySchemas, JsonNode> files = readSchemas(paths);
-    for (HttpPath path : paths) {
+    for (HttpRoute path : paths) {
       described
           .computeIfAbsent(path.template().text().replace("*}", "}"), text -> new LinkedHashMap<>())
           .put(path.method().name().toLowerCase(Locale.ROOT), operation(path, files));
@@ -50,10 +50,10 @@ final class OpenApi {
             Map.of("user", Map.of("type", "http", "scheme", "basic"))));
   }
 
-  private static Map<BodySchemas, JsonNode> readSchemas(List<HttpPath> paths) {
+  private static Map<BodySchemas, JsonNode> readSchemas(List<HttpRoute> paths) {
     Map<BodySchemas, Set<String>> routes = new LinkedHashMap<>();
     routes.put(new BodySchemas(OpenApi.class, ""), Set.of());
-    for (HttpPath path : paths) {
+    for (HttpRoute path : paths) {
       BodySchemas schemas = path.schemas();
       if (schemas != null) {
         routes.computeIfAbsent(schemas, first -> new TreeSet<>()).add(schemas.key(path));
@@ -82,7 +82,7 @@ final class OpenApi {
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
-  private static Map<String, Object> operation(HttpPath path, Map<BodySchemas, JsonNode> files) {
+  private static Map<String, Object> operation(HttpRoute path, Map<BodySchemas, JsonNode> files) {
     BodySchemas schemas = path.schemas();
     JsonNode file = files.getOrDefault(schemas, MissingNode.getInstance());
     JsonNode bodies = schemas == null ? file : file.path("operations").path(schemas.key(path));

@@ -1,6 +1,6 @@
 package dev.ritsem.broker.metadata;
 
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metadata.access.AclControl;
 import dev.ritsem.broker.metadata.access.AclRequest;
 import dev.ritsem.broker.metadata.access.AclsImage;
@@ -100,7 +100,7 @@ public final class MetadataSubjects {
       ConfigRules configs,
       BrokerLiveness liveness,
       MutationQuotas mutations,
-      Sources sources) {
+      ClockAndRandomness sources) {
     TopicControl topics =
         new TopicControl(settings, configs.topics(), sources.ids(), sources.random(), mutations);
     return new ControllerCore(

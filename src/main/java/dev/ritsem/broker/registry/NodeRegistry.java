@@ -273,7 +273,7 @@ public final class NodeRegistry {
 
   private CompletionStage<RegistryReply> answerHere(
       RegistryCall call, RegistryOperation operation, RequestAccess user) {
-    return answerOnWorker(decide(Decision::of, true), call, operation, user);
+    return answerOnWorker(decide(RegistryDecision::of, true), call, operation, user);
   }
 
   private CompletionStage<RegistryReply> answerOnWorker(
@@ -294,7 +294,8 @@ public final class NodeRegistry {
         state,
         new RegistryWriter() {
           @Override
-          public <R> CompletionStage<R> decide(Function<RegistryState, Decision<R>> decide) {
+          public <R> CompletionStage<R> decide(
+              Function<RegistryState, RegistryDecision<R>> decide) {
             return NodeRegistry.this.decide(decide, operation.isRepeatable());
           }
         },
@@ -320,7 +321,7 @@ public final class NodeRegistry {
    * @param repeatable whether the call may begin again with the next leader
    */
   private <R> CompletionStage<R> decide(
-      Function<RegistryState, Decision<R>> decide, boolean repeatable) {
+      Function<RegistryState, RegistryDecision<R>> decide, boolean repeatable) {
     CompletableFuture<CompletionStage<R>> answer = new CompletableFuture<>();
     parts
         .states()

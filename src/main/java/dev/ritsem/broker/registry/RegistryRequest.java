@@ -13,7 +13,7 @@ import java.util.function.Function;
  * @param reply gets a stage that is complete, or has failed with that fault
  */
 public record RegistryRequest<R>(
-    Function<RegistryState, Decision<R>> decide, ResponseCallback<CompletionStage<R>> reply)
+    Function<RegistryState, RegistryDecision<R>> decide, ResponseCallback<CompletionStage<R>> reply)
     implements CoordinatorRequest {
   @Override
   public String entityId() {

@@ -24,7 +24,7 @@ record RegistrySession(
   /** The same with the state of now. */
   CompletionStage<RegistrySession> again() {
     return writer
-        .decide(Decision::of)
+        .decide(RegistryDecision::of)
         .thenApplyAsync(
             now -> new RegistrySession(call, permissions, now, writer, workers, sizeMax, deadline),
             workers);
@@ -32,7 +32,7 @@ record RegistrySession(
 
   /** Changes the state, and makes the response on a worker. */
   <R> CompletionStage<RegistryReply> change(
-      Function<RegistryState, Decision<R>> decide, Function<R, Object> response) {
+      Function<RegistryState, RegistryDecision<R>> decide, Function<R, Object> response) {
     return writer
         .decide(decide)
         .thenApplyAsync(result -> RegistryReply.json(response.apply(result)), workers);

@@ -72,7 +72,7 @@ public record RegistryState(
   }
 
   /** The versions that use one of these, without themselves. */
-  Stream<SchemaVersion> usersOf(Set<Place> used) {
+  Stream<SchemaVersion> usersOf(Set<SubjectAndVersion> used) {
     return subjects.values().stream()
         .flatMap(subject -> subject.versions().values().stream())
         .filter(one -> one.usesOneOf(used) && !used.contains(one.place()));

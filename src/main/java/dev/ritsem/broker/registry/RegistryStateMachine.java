@@ -34,7 +34,7 @@ public final class RegistryStateMachine
   }
 
   private <R> void decide(RegistryRequest<R> request, StateMachineOutput<RegistryEvent> output) {
-    Decision<R> decision;
+    RegistryDecision<R> decision;
     try {
       decision = request.decide().apply(state);
     } catch (RegistryException fault) {

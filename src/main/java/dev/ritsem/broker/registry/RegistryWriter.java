@@ -13,5 +13,5 @@ interface RegistryWriter {
    * @return completes when all changes up to this one are stored at the in-sync replicas. Fails
    *     with a {@link RegistryException}
    */
-  <R> CompletionStage<R> decide(Function<RegistryState, Decision<R>> decide);
+  <R> CompletionStage<R> decide(Function<RegistryState, RegistryDecision<R>> decide);
 }

@@ -30,7 +30,7 @@ final class SchemaControl {
    * @return the version; empty if it has to be compared with other versions first
    * @throws RegistryException if the registry cannot take it
    */
-  static Decision<Optional<SchemaVersion>> register(
+  static RegistryDecision<Optional<SchemaVersion>> register(
       RegistryState state, Registration added, long sizeMax) {
     SubjectRules rules = new SubjectRules(state, added.subject());
     rules.requireChanges();
@@ -49,15 +49,15 @@ final class SchemaControl {
             .filter(one -> !imports || one.id() == added.id())
             .reduce((before, after) -> after);
     if (live.isPresent()) {
-      return Decision.of(live);
+      return RegistryDecision.of(live);
     }
     if (!imports
         && !(rules.comparison(added.content().metadata()).equals(added.compatible())
             && DataContract.latest(state, added.subject()).equals(added.inherited()))) {
-      return Decision.of(Optional.empty());
+      return RegistryDecision.of(Optional.empty());
     }
     checkReferences(state, added, imports);
-    new RegistryRoom(state, sizeMax)
+    new RegistryMemoryLimit(state, sizeMax)
         .require(
             added.subject(),
             RegistryState.entrySize(added.subject()) + added.content().sizeInBytes());
@@ -77,7 +77,7 @@ final class SchemaControl {
         .filter(one -> state.usersOf(Set.of(one.place())).findAny().isEmpty())
         .forEach(one -> events.add(new SchemaRemoved(one.subject(), one.version())));
     events.add(new SchemaStored(version));
-    return new Decision<>(events, Optional.of(version));
+    return new RegistryDecision<>(events, Optional.of(version));
   }
 
   /** The versions of a subject with this content, in order. */
@@ -92,7 +92,7 @@ final class SchemaControl {
       RegistryState state, Registration added, boolean withDeleted) {
     String context = SubjectName.of(added.subject()).context();
     for (SchemaReference reference : added.content().references()) {
-      Place place = reference.place(context);
+      SubjectAndVersion place = reference.place(context);
       SchemaVersion used = state.version(place.subject(), place.version());
       if (used == null || (used.deleted() && !withDeleted)) {
         throw RegistryException.badSchema(
@@ -156,7 +156,7 @@ final class SchemaControl {
    * @param permanent removes one that was deleted before
    * @return its number
    */
-  static Decision<Integer> deleteVersion(
+  static RegistryDecision<Integer> deleteVersion(
       RegistryState state, String name, int number, boolean permanent) {
     new SubjectRules(state, name).requireChanges();
     Subject subject = present(state, name);
@@ -173,7 +173,7 @@ final class SchemaControl {
           : RegistryException.versionDeleted(version.subject(), version.version());
     }
     checkUnused(state, List.of(version), permanent);
-    return new Decision<>(
+    return new RegistryDecision<>(
         permanent
             ? removal(state, subject, List.of(version))
             : List.of(new SchemaStored(version.asDeleted())),
@@ -186,7 +186,7 @@ final class SchemaControl {
    * @param permanent removes one that was deleted before
    * @return the numbers of the versions
    */
-  static Decision<List<Integer>> deleteSubject(
+  static RegistryDecision<List<Integer>> deleteSubject(
       RegistryState state, String name, boolean permanent) {
     new SubjectRules(state, name).requireChanges();
     Subject subject = present(state, name);
@@ -197,7 +197,7 @@ final class SchemaControl {
     }
     List<SchemaVersion> versions = permanent ? subject.all() : subject.live();
     checkUnused(state, versions, permanent);
-    return new Decision<>(
+    return new RegistryDecision<>(
         permanent
             ? removal(state, subject, versions)
             : List.of(new SubjectDeleted(name, subject.highest())),
@@ -220,7 +220,8 @@ final class SchemaControl {
   /** Records of deleted schemas are still read, so these count until they are gone for good. */
   private static void checkUnused(
       RegistryState state, List<SchemaVersion> removed, boolean permanent) {
-    Set<Place> places = removed.stream().map(SchemaVersion::place).collect(Collectors.toSet());
+    Set<SubjectAndVersion> places =
+        removed.stream().map(SchemaVersion::place).collect(Collectors.toSet());
     state
         .usersOf(places)
         .filter(user -> permanent || !user.deleted())

@@ -35,7 +35,11 @@ record SchemaIds(
    *
    * @param places at least one
    */
-  record Registered(int id, UUID guid, SchemaContent content, PersistentMap<Place, Place> places) {}
+  record Registered(
+      int id,
+      UUID guid,
+      SchemaContent content,
+      PersistentMap<SubjectAndVersion, SubjectAndVersion> places) {}
 
   static SchemaIds of(String context) {
     return new SchemaIds(context, 0, PersistentMap.empty(), PersistentMap.empty());
@@ -62,14 +66,14 @@ record SchemaIds(
   /** Adds a version. If its id has another content already, that one stays. */
   SchemaIds add(SchemaVersion version) {
     Registered known = byId.get(version.id());
-    Place place = version.place();
+    SubjectAndVersion place = version.place();
     Registered now =
         known == null
             ? new Registered(
                 version.id(),
                 version.guid(),
                 version.content(),
-                PersistentMap.<Place, Place>empty().put(place, place))
+                PersistentMap.<SubjectAndVersion, SubjectAndVersion>empty().put(place, place))
             : new Registered(
                 known.id(), known.guid(), known.content(), known.places().put(place, place));
     return new SchemaIds(
@@ -85,7 +89,8 @@ record SchemaIds(
     if (known == null) {
       return this;
     }
-    PersistentMap<Place, Place> left = known.places().remove(version.place());
+    PersistentMap<SubjectAndVersion, SubjectAndVersion> left =
+        known.places().remove(version.place());
     return left.size() == 0
         ? new SchemaIds(
             context,

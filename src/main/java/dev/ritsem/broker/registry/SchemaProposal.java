@@ -67,7 +67,7 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
         throw RegistryException.badSchema("each reference needs a name, a subject and a version");
       }
       SchemaReference reference = new SchemaReference(name, used, one.path("version").asInt(-1));
-      Place place = reference.place(context);
+      SubjectAndVersion place = reference.place(context);
       session.permissions().requireRead(place.subject());
       references.add(
           reference.version() == SchemaControl.LATEST

@@ -66,7 +66,7 @@ record SchemaReader(RegistryState state) {
         if (!begun.add(reference.name())) {
           continue;
         }
-        Place place = reference.place(context);
+        SubjectAndVersion place = reference.place(context);
         SchemaVersion used = state.version(place.subject(), place.version());
         if (used == null) {
           throw RegistryException.badSchema(

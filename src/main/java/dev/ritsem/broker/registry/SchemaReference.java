@@ -13,9 +13,10 @@ public record SchemaReference(String name, String subject, int version) {
    *
    * @param context of the schema that has the reference; holds for subjects without their own
    */
-  Place place(String context) {
+  SubjectAndVersion place(String context) {
     SubjectName named = SubjectName.of(subject);
     boolean hasContext = !named.subject().equals(subject);
-    return new Place(hasContext ? named.text() : new SubjectName(context, subject).text(), version);
+    return new SubjectAndVersion(
+        hasContext ? named.text() : new SubjectName(context, subject).text(), version);
   }
 }

@@ -37,12 +37,12 @@ public record SchemaVersion(
     return new SchemaVersion(subject, version, id, guid, same, deleted, more);
   }
 
-  Place place() {
-    return new Place(subject, version);
+  SubjectAndVersion place() {
+    return new SubjectAndVersion(subject, version);
   }
 
   /** Whether this refers to one of the versions. */
-  boolean usesOneOf(Set<Place> others) {
+  boolean usesOneOf(Set<SubjectAndVersion> others) {
     if (content.references().isEmpty()) {
       return false;
     }

@@ -25,7 +25,7 @@ final class SettingControl {
    * @param fields null removes one
    * @param sizeMax of the whole registry, in bytes
    */
-  static Decision<Map<String, JsonNode>> setConfig(
+  static RegistryDecision<Map<String, JsonNode>> setConfig(
       RegistryState state, String subject, Map<String, JsonNode> fields, long sizeMax) {
     new SubjectRules(state, subject).requireChanges();
     Setting before = state.configs().get(subject);
@@ -52,7 +52,8 @@ final class SettingControl {
           "A config must not exceed %,d characters.".formatted(JsonFragment.LENGTH_MAX));
     }
     requireRoom(state, before, new Setting(subject, merged), sizeMax);
-    return new Decision<>(List.of(new SettingStored(SettingKind.CONFIG, subject, merged)), fields);
+    return new RegistryDecision<>(
+        List.of(new SettingStored(SettingKind.CONFIG, subject, merged)), fields);
   }
 
   /** What holds for all subjects can always be changed, also in a full registry. */
@@ -60,7 +61,7 @@ final class SettingControl {
       RegistryState state, @Nullable Setting before, Setting after, long sizeMax) {
     long more = after.sizeInBytes() - (before == null ? 0 : before.sizeInBytes());
     if (more > 0 && !after.subject().isEmpty()) {
-      new RegistryRoom(state, sizeMax).require(after.subject(), more);
+      new RegistryMemoryLimit(state, sizeMax).require(after.subject(), more);
     }
   }
 
@@ -70,7 +71,7 @@ final class SettingControl {
    * @param force also if there are schemas, whose ids could collide with imported ones
    * @param sizeMax of the whole registry, in bytes
    */
-  static Decision<RegistryMode> setMode(
+  static RegistryDecision<RegistryMode> setMode(
       RegistryState state, String subject, RegistryMode mode, boolean force, long sizeMax) {
     boolean hasSchemas =
         state.subjects().values().stream()
@@ -83,7 +84,8 @@ final class SettingControl {
     }
     Map<String, JsonFragment> fields = Map.of(SubjectRules.MODE, JsonFragment.ofText(mode.name()));
     requireRoom(state, state.modes().get(subject), new Setting(subject, fields), sizeMax);
-    return new Decision<>(List.of(new SettingStored(SettingKind.MODE, subject, fields)), mode);
+    return new RegistryDecision<>(
+        List.of(new SettingStored(SettingKind.MODE, subject, fields)), mode);
   }
 
   /** Whether a setting with the first name holds for the second. */
@@ -99,18 +101,18 @@ final class SettingControl {
    * @return its fields
    * @throws RegistryException if the subject has none; all subjects have the default then
    */
-  static Decision<Map<String, JsonFragment>> remove(
+  static RegistryDecision<Map<String, JsonFragment>> remove(
       RegistryState state, SettingKind kind, String subject) {
     Setting before = state.settings(kind).get(subject);
     if (before == null) {
       if (subject.isEmpty()) {
-        return Decision.of(Map.of());
+        return RegistryDecision.of(Map.of());
       }
       throw kind == SettingKind.CONFIG
           ? RegistryException.noConfig(subject)
           : RegistryException.noMode(subject);
     }
-    return new Decision<>(List.of(new SettingRemoved(kind, subject)), before.fields());
+    return new RegistryDecision<>(List.of(new SettingRemoved(kind, subject)), before.fields());
   }
 
   /**
@@ -118,13 +120,13 @@ final class SettingControl {
    *
    * @throws RegistryException if it has subjects
    */
-  static Decision<Boolean> removeContext(RegistryState state, String context) {
+  static RegistryDecision<Boolean> removeContext(RegistryState state, String context) {
     String name = new SubjectName(context, "").text();
     if (name.isEmpty() || state.ids(context).byId().size() > 0) {
       throw RegistryException.notPermitted(
           "Context '%s' still has subjects: permanently delete them first.".formatted(context));
     }
-    return new Decision<>(
+    return new RegistryDecision<>(
         Stream.of(SettingKind.values())
             .filter(kind -> state.settings(kind).get(name) != null)
             .<RegistryEvent>map(kind -> new SettingRemoved(kind, name))

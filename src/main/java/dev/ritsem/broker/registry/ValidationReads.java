@@ -75,7 +75,7 @@ final class ValidationReads {
     boolean fits =
         found.places().values().stream()
             .filter(place -> isLive(session.state(), place))
-            .map(Place::subject)
+            .map(SubjectAndVersion::subject)
             .anyMatch(
                 subject ->
                     switch (subjects) {
@@ -111,7 +111,7 @@ final class ValidationReads {
     return names.stream().min(Comparator.naturalOrder()).orElse("<record name>");
   }
 
-  private static boolean isLive(RegistryState state, Place place) {
+  private static boolean isLive(RegistryState state, SubjectAndVersion place) {
     SchemaVersion version = state.version(place.subject(), place.version());
     return version != null && !version.deleted();
   }

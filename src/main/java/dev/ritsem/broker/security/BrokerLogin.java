@@ -45,7 +45,10 @@ public record BrokerLogin(String mechanism, JaasContext context, Map<String, Obj
       throw new SettingsException(
           "Brokers cannot authenticate to each other on listener %s with %s (%s): %s"
               .formatted(
-                  listener, mechanism, SaslSettings.INTER_BROKER_MECHANISM, Causes.explain(e)),
+                  listener,
+                  mechanism,
+                  SaslSettings.INTER_BROKER_MECHANISM,
+                  FailureMessages.explain(e)),
           e);
     }
   }

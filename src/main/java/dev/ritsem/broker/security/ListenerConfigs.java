@@ -106,7 +106,7 @@ final class ListenerConfigs {
           .valuesWithPrefixOverride(prefix);
     } catch (KafkaException e) {
       throw new SettingsException(
-          "Listener %s: %s".formatted(listener.value(), Causes.explain(e)), e);
+          "Listener %s: %s".formatted(listener.value(), FailureMessages.explain(e)), e);
     }
   }
 

@@ -79,7 +79,7 @@ final class SaslMechanism implements AutoCloseable {
     } catch (KafkaException | IllegalArgumentException e) {
       throw new SettingsException(
           "Listener %s cannot use SASL mechanism %s: %s"
-              .formatted(listener, name, Causes.explain(e)),
+              .formatted(listener, name, FailureMessages.explain(e)),
           e);
     }
   }

@@ -53,8 +53,8 @@ public record StoredScramCredentials(
   }
 
   /** Every user can find out the id of the cluster, so it is only for nodes without a secret. */
-  private MadeUpCredentials madeUp() {
-    return new MadeUpCredentials(
+  private DecoyCredentials madeUp() {
+    return new DecoyCredentials(
         passwords == null
             ? images.current().clusterId()
             : HexFormat.of().formatHex(passwords.of(NO_TOKEN)));

@@ -98,7 +98,7 @@ public final class TlsKeys implements AutoCloseable {
     } catch (KafkaException e) {
       throw new SettingsException(
           "Listener %s cannot use its TLS keys: %s%s"
-              .formatted(listener, Causes.explain(e), hint()),
+              .formatted(listener, FailureMessages.explain(e), hint()),
           e);
     }
   }
@@ -240,7 +240,7 @@ public final class TlsKeys implements AutoCloseable {
       failure = "";
       warned = false;
     } catch (RuntimeException e) {
-      String reason = Causes.explain(e);
+      String reason = FailureMessages.explain(e);
       if (!reason.equals(failure)) {
         failure = reason;
         warned = false;

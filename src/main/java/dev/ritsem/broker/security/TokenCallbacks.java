@@ -62,7 +62,7 @@ final class TokenCallbacks implements AuthenticateCallbackHandler {
     try {
       presented.token(validator.validate(token));
     } catch (JwtValidatorException e) {
-      log.debug("Token rejected: {}", Causes.explain(e).replace(token, "(hidden)"));
+      log.debug("Token rejected: {}", FailureMessages.explain(e).replace(token, "(hidden)"));
       presented.error("invalid_token", null, null);
     }
   }

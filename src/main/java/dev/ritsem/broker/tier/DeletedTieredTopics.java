@@ -50,7 +50,7 @@ final class DeletedTieredTopics {
   private final Executor threads;
   private final Clock clock;
   private final LongSupplier waitMs;
-  private final Waits waits;
+  private final BlockingWaits waits;
   private final Map<TopicIdPartition, Search> searches = new HashMap<>();
   private TopicsImage seen = TopicsImage.EMPTY;
 
@@ -77,7 +77,7 @@ final class DeletedTieredTopics {
       Executor threads,
       Clock clock,
       LongSupplier waitMs,
-      Waits waits) {
+      BlockingWaits waits) {
     this.images = images;
     this.controller = controller;
     this.transfer = transfer;

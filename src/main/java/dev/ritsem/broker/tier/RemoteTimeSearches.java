@@ -34,7 +34,7 @@ final class RemoteTimeSearches {
   private final FairExecutor queue;
   private final ScheduledExecutorService timer;
   private final LongSupplier limitMs;
-  private final Waits waits;
+  private final BlockingWaits waits;
 
   /**
    * @param threads refuses a search if too many wait
@@ -46,7 +46,7 @@ final class RemoteTimeSearches {
       Executor threads,
       ScheduledExecutorService timer,
       LongSupplier limitMs,
-      Waits waits) {
+      BlockingWaits waits) {
     this.reader = reader;
     this.indexes = indexes;
     this.queue = FairExecutor.inOrder(threads);

@@ -4,7 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.ClosedSegment;
 import dev.ritsem.broker.log.IndexCrcs;
 import dev.ritsem.broker.tier.TierMetrics.Event;
@@ -52,10 +52,10 @@ final class SegmentTransfer {
   private final ObjectScans scans;
   private final RemoteLogMetadataManager metadata;
   private final BrokerId self;
-  private final Sources sources;
+  private final ClockAndRandomness sources;
   private final int customMetadataBytesMax;
   private final TierMetrics metrics;
-  private final Waits waits;
+  private final BlockingWaits waits;
 
   SegmentTransfer(
       RemoteStorageManager storage,
@@ -63,10 +63,10 @@ final class SegmentTransfer {
       ObjectScans scans,
       RemoteLogMetadataManager metadata,
       BrokerId self,
-      Sources sources,
+      ClockAndRandomness sources,
       int customMetadataBytesMax,
       TierMetrics metrics,
-      Waits waits) {
+      BlockingWaits waits) {
     this.storage = storage;
     this.calls = calls;
     this.scans = scans;

@@ -26,7 +26,7 @@ final class TierMetricTables implements MetricsSource {
   private static final long AGE_MS_MAX = 1_000;
   private static final String REMOTE_LOG = "kafka.log.remote";
 
-  private final Supplier<Collection<PartitionWork>> work;
+  private final Supplier<Collection<UploadScheduler>> work;
   private final TierMetrics metrics;
   private final Downloads downloads;
   private final TransferLimit copies;
@@ -44,7 +44,7 @@ final class TierMetricTables implements MetricsSource {
    * @param work for the replicas of tiered topics
    */
   TierMetricTables(
-      Supplier<Collection<PartitionWork>> work,
+      Supplier<Collection<UploadScheduler>> work,
       TierMetrics metrics,
       TierThreads threads,
       Downloads downloads,
@@ -94,7 +94,7 @@ final class TierMetricTables implements MetricsSource {
     }
     Map<String, RemoteLogState> states = new HashMap<>();
     RemoteLogState sum = RemoteLogState.NONE;
-    for (PartitionWork one : work.get()) {
+    for (UploadScheduler one : work.get()) {
       RemoteLogState state = one.state();
       states.merge(one.name().topic(), state, RemoteLogState::plus);
       sum = sum.plus(state);
@@ -162,8 +162,8 @@ final class TierMetricTables implements MetricsSource {
             now -> limit.waits().recent().quantile(1));
   }
 
-  private MetricTable<PartitionWork> ofPartitions() {
-    MetricTable<PartitionWork> table =
+  private MetricTable<UploadScheduler> ofPartitions() {
+    MetricTable<UploadScheduler> table =
         new MetricTable<>(
             List.of("partition", "topic"),
             MetricTable.Rows.searching(
@@ -178,13 +178,13 @@ final class TierMetricTables implements MetricsSource {
   }
 
   /** How much of retention.bytes the log has, in percent; 0 without that limit. */
-  private static double usedRetention(PartitionWork one) {
+  private static double usedRetention(UploadScheduler one) {
     RemoteLogState state = one.state();
     return percent(
         state.bytes() + state.toCopy().bytes(), one.partition().view().config().retentionBytes());
   }
 
-  private static double usedLocalRetention(PartitionWork one) {
+  private static double usedLocalRetention(UploadScheduler one) {
     PartitionView view = one.partition().view();
     LogView log = view.log();
     return log == null ? 0 : percent(log.sizeInBytes(), view.config().localRetentionBytes());

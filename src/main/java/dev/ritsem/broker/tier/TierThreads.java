@@ -24,7 +24,7 @@ final class TierThreads {
   private final ScheduledExecutorService timer;
   private final UnaryOperator<Executor> executorOf;
   private final StorageCalls calls;
-  private final Waits waits;
+  private final BlockingWaits waits;
   private final Pool copiers;
   private final Pool expirations;
   private final Pool followers;
@@ -36,7 +36,7 @@ final class TierThreads {
   private final Supplier<Settings> settings;
 
   TierThreads(Supplier<Settings> settings) {
-    this(settings, newTimer(), pool -> pool, Waits.BLOCKING);
+    this(settings, newTimer(), pool -> pool, BlockingWaits.BLOCKING);
   }
 
   /**
@@ -48,7 +48,7 @@ final class TierThreads {
       Supplier<Settings> settings,
       ScheduledExecutorService timer,
       UnaryOperator<Executor> executorOf,
-      Waits waits) {
+      BlockingWaits waits) {
     this.waits = waits;
     this.settings = settings;
     this.timer = timer;
@@ -169,7 +169,7 @@ final class TierThreads {
     all.forEach(Pool::adapt);
   }
 
-  Waits waits() {
+  BlockingWaits waits() {
     return waits;
   }
 

@@ -47,7 +47,7 @@ final class TieredPartition {
   private final TieredLog log;
   private final RemoteLogMetadataManager metadata;
   private final SegmentTransfer transfer;
-  private final Waits waits;
+  private final BlockingWaits waits;
 
   /** What the metadata knew last. */
   private volatile RemoteLogState inStorage = RemoteLogState.NONE;
@@ -67,7 +67,7 @@ final class TieredPartition {
       TieredLog log,
       RemoteLogMetadataManager metadata,
       SegmentTransfer transfer,
-      Waits waits) {
+      BlockingWaits waits) {
     this.partition = partition;
     this.log = log;
     this.metadata = metadata;
@@ -215,7 +215,7 @@ final class TieredPartition {
           ? replacement(tiering, now)
           : Optional.empty();
     }
-    return CopyChoice.next(
+    return NextUpload.next(
         tiering.closedSegments(firstNotCopied(now)), tiering.activeBytes(), view.config(), nowMs);
   }
 

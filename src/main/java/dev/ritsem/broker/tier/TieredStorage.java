@@ -6,7 +6,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -71,7 +71,7 @@ public final class TieredStorage {
   private final MetricsSource metrics;
 
   /** Changed by the timer's thread. */
-  private final Map<TopicIdPartition, PartitionWork> work = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, UploadScheduler> work = new ConcurrentHashMap<>();
 
   /**
    * What tiered storage is built with.
@@ -86,7 +86,7 @@ public final class TieredStorage {
       RemoteStorageManager storage,
       RemoteLogMetadataManager metadata,
       Supplier<Settings> settings,
-      Sources sources) {}
+      ClockAndRandomness sources) {}
 
   public TieredStorage(Parts parts) {
     this(parts, new TierThreads(parts.settings()), Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
@@ -240,7 +240,7 @@ public final class TieredStorage {
       PartitionView view = partition.view();
       if (view.config().isTiered() && isCopied(partition.id().topic())) {
         present.add(partition.id());
-        PartitionWork found = work.get(partition.id());
+        UploadScheduler found = work.get(partition.id());
         int epoch = view.config().tieredEpoch();
         boolean isPast = found != null && !found.isOfEpoch(epoch);
         if (found != null && isPast && found.isBusy()) {
@@ -260,7 +260,7 @@ public final class TieredStorage {
     }
     endWithout(present);
     deletedTopics.check(parts.replicas().all());
-    work.values().forEach(PartitionWork::runDue);
+    work.values().forEach(UploadScheduler::runDue);
     List<TieredLog> active =
         work.values().stream().flatMap(one -> one.activeLog().stream()).toList();
     active.forEach(log -> log.deletionCheck().resume());
@@ -272,7 +272,7 @@ public final class TieredStorage {
     return !SystemTopics.isInternal(topic) && !topic.equals(SystemTopics.REMOTE_LOG_METADATA);
   }
 
-  private PartitionWork begin(Partition partition, int tieredEpoch) {
+  private UploadScheduler begin(Partition partition, int tieredEpoch) {
     TieredLog log =
         new TieredLog(
             partition,
@@ -282,8 +282,8 @@ public final class TieredStorage {
             scrubber,
             () -> parts.settings().get().get(TierSettings.FETCH_MAX_WAIT_MS),
             tieredEpoch);
-    PartitionWork begun =
-        new PartitionWork(
+    UploadScheduler begun =
+        new UploadScheduler(
             new TieredPartition(partition, log, parts.metadata(), transfer, threads.waits()),
             threads,
             copyLimit,
@@ -296,9 +296,9 @@ public final class TieredStorage {
 
   /** Ends the work for replicas that are gone, or whose topic is not tiered any more. */
   private void endWithout(Set<TopicIdPartition> present) {
-    Iterator<PartitionWork> all = work.values().iterator();
+    Iterator<UploadScheduler> all = work.values().iterator();
     while (all.hasNext()) {
-      PartitionWork one = all.next();
+      UploadScheduler one = all.next();
       if (present.contains(one.partition().id())) {
         continue;
       }
@@ -319,7 +319,7 @@ public final class TieredStorage {
     }
   }
 
-  private void forget(PartitionWork ended) {
+  private void forget(UploadScheduler ended) {
     parts.metadata().onStopPartitions(Set.of(ended.name()));
     scans.retain(ended.name(), List.of());
   }

@@ -17,6 +17,6 @@ public final class ConnectService implements Service {
 
   @Override
   public void start(ServiceContext node) {
-    node.serve(PREFIX, () -> ConnectPaths.of(new ConnectWorkers(node::settings), PREFIX));
+    node.serve(PREFIX, () -> ConnectRoutes.of(new ConnectWorkers(node::settings), PREFIX));
   }
 }

@@ -9,8 +9,8 @@ import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
-import dev.ritsem.client.internal.diagnostics.Hit;
 import dev.ritsem.client.internal.diagnostics.PartitionReport;
+import dev.ritsem.client.internal.diagnostics.SearchResult;
 import dev.ritsem.service.console.OtherConsoles.Console;
 import java.util.Comparator;
 import java.util.List;
@@ -188,12 +188,12 @@ final class ClusterViews {
   }
 
   /** Topics, groups and nodes whose name contains the text. */
-  CompletionStage<List<Hit>> find(HttpCall call) {
+  CompletionStage<List<SearchResult>> find(HttpCall call) {
     return readings
         .visibleState(call)
         .thenApply(
             known ->
-                Hit.find(
+                SearchResult.find(
                         known,
                         VisibleParts.of(call, readings.groups.latest().orElse(GroupLags.NONE))
                             .groups()

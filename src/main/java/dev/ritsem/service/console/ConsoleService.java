@@ -2,7 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
@@ -47,10 +47,10 @@ public final class ConsoleService implements Service {
     node.serve("", () -> paths(node, threads));
   }
 
-  private static List<HttpPath> paths(ServiceContext node, Executor threads) {
-    List<HttpPath> paths =
+  private static List<HttpRoute> paths(ServiceContext node, Executor threads) {
+    List<HttpRoute> paths =
         new ArrayList<>(
-            ConsolePaths.of(
+            ConsoleRoutes.of(
                 node.nodeId(),
                 node::clusterId,
                 node.newMonitor(threads),

@@ -7,8 +7,8 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.EventStream;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
-import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.PageQuery;
 import dev.ritsem.client.internal.browse.RecordBrowser;
@@ -75,7 +75,7 @@ final class RecordStream {
   }
 
   /** The options of a search. */
-  static HttpPath.Plan describe(HttpPath.Plan plan) {
+  static HttpRoute.Plan describe(HttpRoute.Plan plan) {
     return plan.option("partition", "Only this partition.")
         .option("backward", "If set, reads from newer to older records.")
         .option(

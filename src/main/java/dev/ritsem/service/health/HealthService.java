@@ -2,8 +2,8 @@ package dev.ritsem.service.health;
 
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.broker.http.BodySchemas;
-import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.service.NodeProbes;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
@@ -30,16 +30,16 @@ public final class HealthService implements Service {
         "/health", () -> new BodySchemas(HealthService.class, "").describe(paths(node.probes())));
   }
 
-  private static List<HttpPath> paths(NodeProbes probes) {
+  private static List<HttpRoute> paths(NodeProbes probes) {
     return List.of(
-        HttpPath.get("/health/live", "Checks liveness. Returns 503 if the node needs a restart.")
+        HttpRoute.get("/health/live", "Checks liveness. Returns 503 if the node needs a restart.")
             .forEveryone()
             .answerLater(
                 call ->
                     probes
                         .livenessFailures()
                         .thenApply(reasons -> reply("live", "restart it", reasons))),
-        HttpPath.get(
+        HttpRoute.get(
                 "/health/ready", "Checks readiness. Returns 503 if clients should avoid the node.")
             .forEveryone()
             .answer(call -> reply("ready", "not ready", probes.readinessFailures())));

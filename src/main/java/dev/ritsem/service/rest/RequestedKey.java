@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.routing.KeyPartitioner;
 import dev.ritsem.wire.routing.TopicLeaders;
@@ -17,7 +17,7 @@ record RequestedKey(String topic, int partition, byte[] bytes) {
   private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
   /** Declares the query parameters that {@link #of} reads. */
-  static HttpPath.Plan withOptions(HttpPath.Plan path) {
+  static HttpRoute.Plan withOptions(HttpRoute.Plan path) {
     return path.option("key_format", "text (the default), or binary for a key in URL-safe Base64.")
         .option(
             "partition", "The key's partition. Defaults to that of Kafka's default partitioner.");

@@ -40,7 +40,7 @@ public final class RestService implements Service {
   @Override
   public void start(ServiceContext node) {
     Executor threads = IdleThreads.of("ritsem-rest", THREADS);
-    Lazy<RestPaths> paths = new Lazy<>(() -> new RestPaths(node, threads));
+    Lazy<RestRoutes> paths = new Lazy<>(() -> new RestRoutes(node, threads));
     node.serve("records over HTTP", PORT, PREFIX, prefix -> paths.get().below(prefix));
     // A forwarded call can be the first use, and arrives on an event loop of the broker.
     node.answer(
@@ -53,7 +53,7 @@ public final class RestService implements Service {
         () ->
             paths
                 .ifCreated()
-                .map(RestPaths::close)
+                .map(RestRoutes::close)
                 .orElse(CompletableFuture.completedStage(Done.getInstance())));
   }
 }

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpReply.BodyPart;
 import dev.ritsem.broker.http.HttpReply.PartReply;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.service.rest.format.ObjectStream;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.TypedBody;
@@ -26,14 +26,14 @@ import java.util.concurrent.CompletionStage;
  * The path of REST Proxy v3 that writes records while the request arrives: the client sends one
  * object after the other, and gets the result of each while the connection stays open.
  */
-record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
+record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
   /** Of the largest record as JSON, for the description of the path. */
   private static final int RECORD_BYTES_MAX = 4_000_000;
 
-  HttpPath path(String prefix) {
-    return HttpPath.change(
+  HttpRoute path(String prefix) {
+    return HttpRoute.change(
             HttpMethod.POST,
-            prefix + ClusterPaths.TOPIC + "/records",
+            prefix + ClusterRoutes.TOPIC + "/records",
             "Produces a stream of records, and returns their results while the request is open.",
             RECORD_BYTES_MAX)
         .receivedInParts()

@@ -5,7 +5,7 @@
  * <p>Users have the permissions and quotas that they have at the node's listeners. The node then
  * writes and reads for them, so it needs the permissions in front of each request to a broker.
  *
- * <p>Start reading at {@link dev.ritsem.service.rest.RestPaths}. The pure core {@code ProduceBody}
+ * <p>Start reading at {@link dev.ritsem.service.rest.RestRoutes}. The pure core {@code ProduceBody}
  * reads the bodies of requests.
  */
 @NullMarked

@@ -52,7 +52,7 @@ final class Authentication implements FrameConnection.Receiver, ConnectionSecuri
       if (cause instanceof AuthenticationException rejection) {
         owner.onRejected(rejection);
       }
-      connection.close(Dialler.reason(failure));
+      connection.close(BrokerConnector.reason(failure));
     } else if (!connection.isClosed()) {
       connection.handTo(owner);
       owner.onOpened();
@@ -73,7 +73,7 @@ final class Authentication implements FrameConnection.Receiver, ConnectionSecuri
   }
 
   private CompletableFuture<ApiMessage> send(ApiKeys api, ApiMessage request, short version) {
-    Call call = new Call(api, request, version, Long.MAX_VALUE);
+    PendingCall call = new PendingCall(api, request, version, Long.MAX_VALUE);
     connection.execute(() -> calls.send(call, version, connection));
     return call.answer;
   }

@@ -122,13 +122,13 @@ public final class BlockingBrokerConnection {
   }
 
   private ApiMessage roundTrip(ApiKeys api, short version, ApiMessage request) throws IOException {
-    long waitMs = (long) limits.requestTimeoutMs() + Call.waitMs(request);
+    long waitMs = (long) limits.requestTimeoutMs() + PendingCall.waitMs(request);
     long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
     int correlationId = nextCorrelationId++;
     ByteBuffer frame =
         RequestEncoder.encode(api, version, correlationId, limits.clientId(), request);
     Channels.newChannel(socket.getOutputStream()).write(frame);
-    if (!Call.expectsAnswer(request)) {
+    if (!PendingCall.expectsAnswer(request)) {
       return new ProduceResponseData();
     }
     int size = read(Integer.BYTES, deadline).getInt();

@@ -50,7 +50,7 @@ public final class BrokerConnection {
   }
 
   private final BrokerAddress address;
-  private final Dialler dialler;
+  private final BrokerConnector dialler;
   private final TransportOptions options;
   private final EventLoop loop;
   private final Consumer<ConnectionEvent> events;
@@ -71,7 +71,7 @@ public final class BrokerConnection {
 
   public BrokerConnection(
       BrokerAddress address,
-      Dialler dialler,
+      BrokerConnector dialler,
       TransportOptions options,
       Consumer<ConnectionEvent> events) {
     this.address = address;
@@ -91,7 +91,8 @@ public final class BrokerConnection {
 
   /** Sends a request, or fails it; from any thread. */
   public CompletableFuture<ApiMessage> send(ApiKeys api, ApiMessage request, short highestVersion) {
-    Call call = new Call(api, request, highestVersion, options.deadlineNanos(request));
+    PendingCall call =
+        new PendingCall(api, request, highestVersion, options.deadlineNanos(request));
     try {
       loop.execute(() -> start(call));
     } catch (RejectedExecutionException e) {
@@ -125,7 +126,7 @@ public final class BrokerConnection {
     }
   }
 
-  private void start(Call call) {
+  private void start(PendingCall call) {
     if (calls.isFull()) {
       call.answer.completeExceptionally(
           new NetworkException("too many requests to " + address + " are waiting"));
@@ -223,14 +224,15 @@ public final class BrokerConnection {
         new ApiVersionsRequestData()
             .setClientSoftwareName(ClientSoftware.NAME)
             .setClientSoftwareVersion(ClientSoftware.VERSION);
-    Call call = new Call(ApiKeys.API_VERSIONS, request, version, options.deadlineNanos(request));
+    PendingCall call =
+        new PendingCall(ApiKeys.API_VERSIONS, request, version, options.deadlineNanos(request));
     calls.send(call, version, opened.frames);
     watch();
     var unused =
         call.answer.whenComplete(
             (answer, failure) -> {
               if (failure != null) {
-                connectFailed("API version negotiation failed: " + Dialler.reason(failure));
+                connectFailed("API version negotiation failed: " + BrokerConnector.reason(failure));
               } else {
                 onVersions(opened, version, (ApiVersionsResponseData) answer);
               }
@@ -252,14 +254,14 @@ public final class BrokerConnection {
 
   private void ready() {
     state = State.READY;
-    Call call = calls.takeWaiting();
+    PendingCall call = calls.takeWaiting();
     while (call != null) {
       write(call);
       call = calls.takeWaiting();
     }
   }
 
-  private void write(Call call) {
+  private void write(PendingCall call) {
     Socket open = socket;
     AgreedVersions agreed = versions;
     if (open == null || agreed == null) {
@@ -320,7 +322,7 @@ public final class BrokerConnection {
 
   /** Sets the one timer that looks after deadlines, if something is out. */
   private void watch() {
-    Call first = calls.first();
+    PendingCall first = calls.first();
     if (timerSet || first == null) {
       return;
     }

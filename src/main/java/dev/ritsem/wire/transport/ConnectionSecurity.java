@@ -48,12 +48,12 @@ public interface ConnectionSecurity {
    *     ssl.client.auth}), the client's own certificate
    */
   static ConnectionSecurity ssl(SSLContext context) {
-    return Ssl.of(context);
+    return ClientTls.of(context);
   }
 
   /** TLS with engines that decide themselves whom to trust. */
   static ConnectionSecurity ssl(Engines engines) {
-    return new Ssl(engines);
+    return new ClientTls(engines);
   }
 
   /**

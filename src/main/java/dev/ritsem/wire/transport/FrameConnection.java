@@ -124,7 +124,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     this.readingSinceNanos = lastReadNanos;
   }
 
-  /** A connection that is going to be {@link Dialler#dial dialled}. */
+  /** A connection that is going to be {@link BrokerConnector#dial dialled}. */
   public FrameConnection(EventLoop loop, Clock clock, int frameBytesMax, Receiver receiver) {
     this(loop, clock, frameBytesMax, ConnectionMemory.unlimited(), receiver, reason -> {});
   }
@@ -300,8 +300,9 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (Ssl.isRejection(cause.getCause())) {
-      receiver.onRejected(new SslAuthenticationException(Dialler.reason(cause), cause.getCause()));
+    if (ClientTls.isRejection(cause.getCause())) {
+      receiver.onRejected(
+          new SslAuthenticationException(BrokerConnector.reason(cause), cause.getCause()));
     }
     if (cause instanceof IOException) {
       // The peer has closed the connection, or a file was shorter than expected: no response is

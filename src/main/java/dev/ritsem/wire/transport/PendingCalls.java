@@ -23,10 +23,10 @@ final class PendingCalls {
   private static final int CALLS_MAX = 1_000;
 
   private final String clientId;
-  private final Deque<Call> waiting = new ArrayDeque<>();
+  private final Deque<PendingCall> waiting = new ArrayDeque<>();
 
   /** In the order in which they were sent, which is that of the responses. */
-  private final Deque<Call> sent = new ArrayDeque<>();
+  private final Deque<PendingCall> sent = new ArrayDeque<>();
 
   private int nextCorrelationId;
 
@@ -38,17 +38,17 @@ final class PendingCalls {
     return waiting.size() + sent.size() >= CALLS_MAX;
   }
 
-  void waitForConnection(Call call) {
+  void waitForConnection(PendingCall call) {
     waiting.add(call);
   }
 
   /** The next call that waits; null if none does. */
-  @Nullable Call takeWaiting() {
+  @Nullable PendingCall takeWaiting() {
     return waiting.poll();
   }
 
   /** Sends a request, or fails it if this version cannot encode it. */
-  void send(Call call, short version, FrameConnection connection) {
+  void send(PendingCall call, short version, FrameConnection connection) {
     call.version = version;
     call.correlationId = nextCorrelationId++;
     ByteBuffer frame;
@@ -60,7 +60,7 @@ final class PendingCalls {
     }
     FrameSender sender = connection.sender();
     sender.write(frame.remaining(), to -> to.put(frame));
-    if (Call.expectsAnswer(call.request)) {
+    if (PendingCall.expectsAnswer(call.request)) {
       sent.add(call);
       return;
     }
@@ -86,7 +86,7 @@ final class PendingCalls {
     ByteBuffer frame = ByteBuffer.allocate(length);
     holder.getBytes(start, frame);
     frame.flip();
-    Call call = sent.peek();
+    PendingCall call = sent.peek();
     if (call == null || call.correlationId != ResponseDecoder.correlationId(frame)) {
       throw new IllegalStateException("the broker sent a response without a matching request");
     }
@@ -96,7 +96,7 @@ final class PendingCalls {
   }
 
   /** The call whose deadline is looked after; null if there is none. */
-  @Nullable Call first() {
+  @Nullable PendingCall first() {
     return sent.isEmpty() ? waiting.peek() : sent.peek();
   }
 
@@ -111,7 +111,7 @@ final class PendingCalls {
   }
 
   void failAll(KafkaException failure) {
-    List<Call> failed = new ArrayList<>(sent);
+    List<PendingCall> failed = new ArrayList<>(sent);
     failed.addAll(waiting);
     sent.clear();
     waiting.clear();

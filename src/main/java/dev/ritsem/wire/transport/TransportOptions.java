@@ -34,8 +34,8 @@ public record TransportOptions(
     Clock clock,
     RandomGenerator random) {
   /** Makes connections with these socket options. */
-  public Dialler dialler(ConnectionSecurity security) {
-    return new Dialler(
+  public BrokerConnector dialler(ConnectionSecurity security) {
+    return new BrokerConnector(
         security,
         new CompletableFuture<>().defaultExecutor(),
         eventLoops.allocator(),
@@ -46,6 +46,6 @@ public record TransportOptions(
   /** The deadline of the response to a request that is sent now, on the clock's scale. */
   public long deadlineNanos(ApiMessage request) {
     return clock.nanoTime()
-        + TimeUnit.MILLISECONDS.toNanos((long) requestTimeoutMs + Call.waitMs(request));
+        + TimeUnit.MILLISECONDS.toNanos((long) requestTimeoutMs + PendingCall.waitMs(request));
   }
 }

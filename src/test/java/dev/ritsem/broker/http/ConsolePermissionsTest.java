@@ -12,8 +12,8 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
-import dev.ritsem.node.internal.metrics.MetricsPaths;
-import dev.ritsem.service.console.ConsolePaths;
+import dev.ritsem.node.internal.metrics.MetricsRoutes;
+import dev.ritsem.service.console.ConsoleRoutes;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.calls.RecordedChange;
 import dev.ritsem.wire.calls.RitsemCall;
@@ -79,9 +79,9 @@ class ConsolePermissionsTest {
   private final BrokerClient brokers = (broker, api, request, version) -> respond(api, request);
   private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
 
-  private final List<HttpPath> paths =
+  private final List<HttpRoute> paths =
       Stream.concat(
-              ConsolePaths.of(
+              ConsoleRoutes.of(
                   new BrokerId(1),
                   () -> "c",
                   new ClusterMonitor(reader, new ManualClock(0)),
@@ -91,7 +91,7 @@ class ConsolePermissionsTest {
                   new ManualClock(0),
                   Runnable::run)
                   .stream(),
-              MetricsPaths.of(metrics(), reader, new ManualClock(0)).stream())
+              MetricsRoutes.of(metrics(), reader, new ManualClock(0)).stream())
           .toList();
 
   private static List<RecordedChange> changes() {
@@ -215,7 +215,7 @@ class ConsolePermissionsTest {
       if (!seesCluster) {
         allowed.remove(Resource.CLUSTER_NAME);
       }
-      for (HttpPath path : paths) {
+      for (HttpRoute path : paths) {
         if (path.permission() != null && !seesCluster) {
           // The server refuses the request.
           continue;
@@ -235,7 +235,7 @@ class ConsolePermissionsTest {
     }
   }
 
-  private static String uri(HttpPath path, String name) {
+  private static String uri(HttpRoute path, String name) {
     return path.template().text().replaceAll("\\{.*}", name);
   }
 
@@ -327,7 +327,7 @@ class ConsolePermissionsTest {
   }
 
   private HttpReply answer(String uri, boolean events) {
-    HttpPaths.Found found = new HttpPaths(paths).find("GET", uri);
+    HttpRoutes.Found found = new HttpRoutes(paths).find("GET", uri);
     RequestAccess access =
         new RequestAccess(
             new HttpClient(KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), false),

@@ -92,11 +92,11 @@ class HttpLoginTest {
         new HttpServer(
             new HttpAddress("localhost", 0),
             List.of(
-                HttpPath.get("/who", "The user.")
+                HttpRoute.get("/who", "The user.")
                     .answer(call -> HttpReply.json(call.access().request().principal().toString())),
-                HttpPath.change(HttpMethod.POST, "/who", "The user.", 1_000)
+                HttpRoute.change(HttpMethod.POST, "/who", "The user.", 1_000)
                     .answer(call -> HttpReply.json(call.json())),
-                HttpPath.get("/open", "").forEveryone().answer(call -> HttpReply.json("open"))),
+                HttpRoute.get("/open", "").forEveryone().answer(call -> HttpReply.json("open"))),
             HttpLogin.of(
                 settings,
                 (user, mechanism) -> {

@@ -55,49 +55,49 @@ class HttpServerTest {
     port =
         start(
             new HttpAddress("localhost", 0),
-            HttpPath.get("/{rest*}", "All else.")
+            HttpRoute.get("/{rest*}", "All else.")
                 .forEveryone()
                 .answer(call -> HttpReply.text("text/plain", "all " + call.part("rest"))),
-            HttpPath.get("/api/number", "A number.")
+            HttpRoute.get("/api/number", "A number.")
                 .option("n", "The number.")
                 .answer(call -> HttpReply.json(Map.of("number", call.number("n", 7, 10)))),
-            HttpPath.get("/api/topics/{topic}", "A topic.")
+            HttpRoute.get("/api/topics/{topic}", "A topic.")
                 .answer(call -> HttpReply.json(Map.of("topic", call.part("topic")))),
-            HttpPath.change(HttpMethod.PUT, "/api/topics/{topic}", "Sets it.", BODY_BYTES_MAX)
+            HttpRoute.change(HttpMethod.PUT, "/api/topics/{topic}", "Sets it.", BODY_BYTES_MAX)
                 .needs(AclOperation.ALTER)
                 .answer(
                     call ->
                         HttpReply.json(
                             Map.of(call.part("topic"), call.json().path("size").asInt()))),
-            HttpPath.change(HttpMethod.DELETE, "/api/topics/{topic}", "Removes it.", 0)
+            HttpRoute.change(HttpMethod.DELETE, "/api/topics/{topic}", "Removes it.", 0)
                 .answer(call -> HttpReply.json(call.part("topic"))),
-            HttpPath.get("/page", "A page.").forEveryone().answer(call -> HttpReply.json("page")),
-            HttpPath.unsafeGet("/api/next", "Moves on.").answer(call -> HttpReply.json("moved")),
-            HttpPath.get("/long", "A long text.")
+            HttpRoute.get("/page", "A page.").forEveryone().answer(call -> HttpReply.json("page")),
+            HttpRoute.unsafeGet("/api/next", "Moves on.").answer(call -> HttpReply.json("moved")),
+            HttpRoute.get("/long", "A long text.")
                 .answer(
                     call ->
                         new HttpReply.LongText(
                             "text/plain",
                             IntStream.range(0, 3).mapToObj(HttpServerTest::part).iterator())),
-            HttpPath.get("/api/unknown", "Nothing.")
+            HttpRoute.get("/api/unknown", "Nothing.")
                 .answer(
                     call -> {
                       throw new WireException(
                           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no such topic");
                     }),
-            HttpPath.get("/api/state", "A state.")
+            HttpRoute.get("/api/state", "A state.")
                 .live(call -> CompletableFuture.completedFuture(Map.of("state", state.get()))));
   }
 
-  private int start(HttpAddress address, HttpPath... paths) {
+  private int start(HttpAddress address, HttpRoute... paths) {
     return start(NodeSettings.of(Map.of("listeners", "PLAINTEXT://localhost:0")), address, paths);
   }
 
-  private int start(Settings settings, HttpAddress address, HttpPath... paths) {
+  private int start(Settings settings, HttpAddress address, HttpRoute... paths) {
     return URI.create(create(settings, address, paths).start().orElseThrow()).getPort();
   }
 
-  private HttpServer create(Settings settings, HttpAddress address, HttpPath... paths) {
+  private HttpServer create(Settings settings, HttpAddress address, HttpRoute... paths) {
     HttpServer server =
         new HttpServer(
             address,
@@ -130,7 +130,7 @@ class HttpServerTest {
           if (attempts.incrementAndGet() == 1) {
             throw new IllegalStateException("cannot load");
           }
-          return List.of(HttpPath.get("/late", "A text.").answer(call -> OK));
+          return List.of(HttpRoute.get("/late", "A text.").answer(call -> OK));
         });
     int own = URI.create(server.start().orElseThrow()).getPort();
     String request = "GET /late HTTP/1.1\r\nHost: localhost\r\n";
@@ -418,7 +418,7 @@ class HttpServerTest {
 
   @Test
   void aClientThatKeepsAllConnectionsDoesNotLockOutOthers() throws Exception {
-    int own = start(new HttpAddress("localhost", 0), HttpPath.get("/", "").answer(call -> OK));
+    int own = start(new HttpAddress("localhost", 0), HttpRoute.get("/", "").answer(call -> OK));
     List<Socket> open = new ArrayList<>();
     try {
       for (int i = 0; i < 300; i++) {
@@ -450,8 +450,8 @@ class HttpServerTest {
                     "security.inter.broker.protocol", "SASL_PLAINTEXT",
                     "sasl.enabled.mechanisms", "SCRAM-SHA-256")),
             new HttpAddress("", 0),
-            HttpPath.get("/health", "").forEveryone().answer(call -> OK),
-            HttpPath.get("/users", "").needs(AclOperation.DESCRIBE).answer(call -> OK));
+            HttpRoute.get("/health", "").forEveryone().answer(call -> OK),
+            HttpRoute.get("/users", "").needs(AclOperation.DESCRIBE).answer(call -> OK));
 
     try (Socket probe = new Socket(outside.orElseThrow(), own);
         Socket user = new Socket(outside.orElseThrow(), own)) {
@@ -472,8 +472,8 @@ class HttpServerTest {
     int own =
         start(
             new HttpAddress("localhost", 0),
-            HttpPath.get("/health", "").forEveryone().answer(call -> OK),
-            HttpPath.get("/slow", "")
+            HttpRoute.get("/health", "").forEveryone().answer(call -> OK),
+            HttpRoute.get("/slow", "")
                 .answer(
                     call -> {
                       await(end);

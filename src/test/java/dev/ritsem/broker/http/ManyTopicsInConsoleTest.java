@@ -9,7 +9,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
-import dev.ritsem.service.console.ConsolePaths;
+import dev.ritsem.service.console.ConsoleRoutes;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.BrokerClient;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
@@ -41,8 +41,8 @@ class ManyTopicsInConsoleTest {
   private static final int TOPICS = 10_000;
 
   private final BrokerClient brokers = (broker, api, request, version) -> respond(api);
-  private final List<HttpPath> paths =
-      ConsolePaths.of(
+  private final List<HttpRoute> paths =
+      ConsoleRoutes.of(
           new BrokerId(1),
           () -> "shop",
           new ClusterMonitor(
@@ -129,7 +129,7 @@ class ManyTopicsInConsoleTest {
 
   private JsonNode page(String uri) throws IOException {
     QueryStringDecoder query = new QueryStringDecoder(uri);
-    HttpPaths.Found found = new HttpPaths(paths).find("GET", query.rawPath());
+    HttpRoutes.Found found = new HttpRoutes(paths).find("GET", query.rawPath());
     RequestAccess access =
         new RequestAccess(
             new HttpClient(KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), false),

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class MountedPathsTest {
   private final List<String> created = new ArrayList<>();
-  private final HttpPaths paths =
-      new HttpPaths(List.of(path("/metrics")))
+  private final HttpRoutes paths =
+      new HttpRoutes(List.of(path("/metrics")))
           .mount("", () -> create("/{file*}"))
           .mount("/kafka", () -> create("/kafka/topics"));
 
@@ -39,12 +39,12 @@ class MountedPathsTest {
     return paths.find("GET", request).path().template().text();
   }
 
-  private List<HttpPath> create(String template) {
+  private List<HttpRoute> create(String template) {
     created.add(template);
     return List.of(path(template));
   }
 
-  private static HttpPath path(String template) {
-    return HttpPath.get(template, "A test.").answer(call -> HttpReply.json(template));
+  private static HttpRoute path(String template) {
+    return HttpRoute.get(template, "A test.").answer(call -> HttpReply.json(template));
   }
 }

@@ -54,9 +54,9 @@ class SlowHttpClientTest {
             new HttpServerCodec(),
             new HttpConnection(
                 new HttpConnection.Parts(
-                    new HttpPaths(
+                    new HttpRoutes(
                         List.of(
-                            HttpPath.get("/text", "A text.")
+                            HttpRoute.get("/text", "A text.")
                                 .forEveryone()
                                 .answer(
                                     call ->

@@ -23,7 +23,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.liveness.ClusterTimings.Profile;
 import dev.ritsem.broker.log.SimulatedDisk;
@@ -187,7 +187,7 @@ final class SessionNode {
                         ClusterFixture.configRules(new LogConfigRules(Settings::defaults)),
                         liveness,
                         new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-                        new Sources(SystemClock.INSTANCE, ids, random)),
+                        new ClockAndRandomness(SystemClock.INSTANCE, ids, random)),
                 TIMINGS,
                 VoterPolicy.MANUAL,
                 members,

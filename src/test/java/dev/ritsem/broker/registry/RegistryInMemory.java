@@ -73,12 +73,12 @@ final class RegistryInMemory implements RegistryWriter {
   }
 
   @Override
-  public <R> CompletionStage<R> decide(Function<RegistryState, Decision<R>> decide) {
+  public <R> CompletionStage<R> decide(Function<RegistryState, RegistryDecision<R>> decide) {
     Runnable action = beforeDecision;
     beforeDecision = () -> {};
     action.run();
     try {
-      Decision<R> decision = decide.apply(state);
+      RegistryDecision<R> decision = decide.apply(state);
       for (RegistryEvent event : decision.events()) {
         state = state.with(event);
         byte[] value = format.value(event);
@@ -128,7 +128,7 @@ final class RegistryInMemory implements RegistryWriter {
         !events.isEmpty();
         events = KeySpelling.correct(state)) {
       List<RegistryEvent> next = events;
-      decide(now -> new Decision<>(next, true)).toCompletableFuture().join();
+      decide(now -> new RegistryDecision<>(next, true)).toCompletableFuture().join();
     }
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
@@ -58,14 +58,14 @@ class DeletedTieredTopicsTest {
                   clock),
               remote.metadata,
               new BrokerId(1),
-              Sources.of(clock, Seeds.random(1)),
+              ClockAndRandomness.of(clock, Seeds.random(1)),
               128,
               new TierMetrics(),
-              Waits.BLOCKING),
+              BlockingWaits.BLOCKING),
           Runnable::run,
           clock,
           () -> WAIT_MS,
-          Waits.BLOCKING);
+          BlockingWaits.BLOCKING);
 
   @AfterEach
   void stop() {

@@ -133,7 +133,7 @@ class IncompleteMetadataTest extends TieredPartitionInMemory {
     deposed.refuseDeletions();
     TieredPartition leader =
         new TieredPartition(
-            deposed, lead(log, 2).log(), remote.metadata, transfer(3), Waits.BLOCKING);
+            deposed, lead(log, 2).log(), remote.metadata, transfer(3), BlockingWaits.BLOCKING);
     assertThat(leader.refresh()).isTrue();
 
     assertThatThrownBy(() -> leader.expire(clock.nowMs()))

@@ -137,7 +137,7 @@ class InterruptedTieringTest extends TieredPartitionInMemory {
             Runnable::run,
             clock,
             () -> Duration.ofHours(1).toMillis(),
-            Waits.BLOCKING);
+            BlockingWaits.BLOCKING);
     for (int hour = 0; hour < 30; hour++) {
       Log metadata =
           MetadataLog.with(directory.resolve("metadata-" + hour), clock, remote.records());

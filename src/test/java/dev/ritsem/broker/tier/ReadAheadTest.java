@@ -129,7 +129,8 @@ class ReadAheadTest extends TieredPartitionInMemory {
     assertThat(segments.all()).isNotEmpty();
     List<Runnable> waiting = new ArrayList<>();
     RemoteTimeSearches searches =
-        new RemoteTimeSearches(reader, indexes, waiting::add, timer, () -> 1, Waits.BLOCKING);
+        new RemoteTimeSearches(
+            reader, indexes, waiting::add, timer, () -> 1, BlockingWaits.BLOCKING);
 
     assertThat(searches.firstAtOrAfter(segments, 1, 0, 1).toCompletableFuture())
         .failsWithin(Duration.ofSeconds(30));

@@ -156,7 +156,7 @@ class TierLimitsTest {
     RemoteReader reader = reader(remote, indexes);
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            reader, indexes, neverRun -> {}, timer, () -> 60_000, Waits.BLOCKING);
+            reader, indexes, neverRun -> {}, timer, () -> 60_000, BlockingWaits.BLOCKING);
     CompletableFuture<Optional<TimestampAndOffset>> search =
         searches.firstAtOrAfter(RemoteSegments.NONE, 1, 0, 10).toCompletableFuture();
 

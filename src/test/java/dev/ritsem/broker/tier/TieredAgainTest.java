@@ -55,7 +55,7 @@ class TieredAgainTest extends TieredPartitionInMemory {
             Runnable::run,
             clock,
             () -> WAIT_MS,
-            Waits.BLOCKING);
+            BlockingWaits.BLOCKING);
     Log metadata = MetadataLog.with(directory.resolve("metadata"), clock, remote.records());
     topics.check(List.of(new LeaderOfLog(metadata)));
     clock.advanceMs(WAIT_MS);

@@ -6,7 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.ClosedSegment;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -120,10 +120,10 @@ abstract class TieredPartitionInMemory {
         scans,
         remote.metadata,
         new BrokerId(1),
-        Sources.of(clock, Seeds.random(seed)),
+        ClockAndRandomness.of(clock, Seeds.random(seed)),
         128,
         new TierMetrics(),
-        Waits.BLOCKING);
+        BlockingWaits.BLOCKING);
   }
 
   TieredPartition lead(Log log, int seed) {
@@ -145,7 +145,7 @@ abstract class TieredPartitionInMemory {
             replica,
             reader,
             new RemoteTimeSearches(
-                reader, indexes, Runnable::run, timer, () -> 1_000, Waits.BLOCKING),
+                reader, indexes, Runnable::run, timer, () -> 1_000, BlockingWaits.BLOCKING),
             new DeletionCheck.Services(
                 scans,
                 Runnable::run,
@@ -156,7 +156,8 @@ abstract class TieredPartitionInMemory {
             () -> 1_000,
             log.config().tieredEpoch());
     log.serveRemote(tiered);
-    return new TieredPartition(replica, tiered, remote.metadata, transfer(seed), Waits.BLOCKING);
+    return new TieredPartition(
+        replica, tiered, remote.metadata, transfer(seed), BlockingWaits.BLOCKING);
   }
 
   void work(TieredPartition partition)

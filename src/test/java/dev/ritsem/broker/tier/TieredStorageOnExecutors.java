@@ -9,7 +9,10 @@ public final class TieredStorageOnExecutors {
 
   /** So little memory that downloads replace each other. */
   public static TieredStorage of(
-      TieredStorage.Parts parts, ScheduledExecutorService timer, Executor pools, Waits waits) {
+      TieredStorage.Parts parts,
+      ScheduledExecutorService timer,
+      Executor pools,
+      BlockingWaits waits) {
     return new TieredStorage(
         parts,
         new TierThreads(parts.settings(), timer, pool -> pools, waits),

@@ -7,8 +7,8 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.http.HttpAddress;
 import dev.ritsem.broker.http.HttpLogin;
-import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.HttpServer;
 import dev.ritsem.broker.http.HttpSites;
 import dev.ritsem.client.internal.browse.RecordBrowser;
@@ -166,9 +166,9 @@ class ConsoleFailuresTest {
 
   /** Serves the console of a node, and returns its URL. */
   private String serve(int node, FaultyCluster cluster, @Nullable Authorizer authorizer) {
-    List<HttpPath> paths =
+    List<HttpRoute> paths =
         new ArrayList<>(
-            ConsolePaths.of(
+            ConsoleRoutes.of(
                 new BrokerId(node),
                 () -> "shop",
                 new ClusterMonitor(
@@ -179,13 +179,13 @@ class ConsoleFailuresTest {
                 SystemClock.INSTANCE,
                 threads));
     paths.add(
-        HttpPath.get("/health/live", "")
+        HttpRoute.get("/health/live", "")
             .forEveryone()
             .answer(call -> HttpReply.probe(200, Map.of())));
     // The pages ask which of their buttons the user may press, and who can be removed from a group.
-    paths.add(HttpPath.get("/api/permissions", "").answer(call -> HttpReply.json(Map.of())));
+    paths.add(HttpRoute.get("/api/permissions", "").answer(call -> HttpReply.json(Map.of())));
     paths.add(
-        HttpPath.get("/api/groups/{group}/members", "")
+        HttpRoute.get("/api/groups/{group}/members", "")
             .live(call -> CompletableFuture.completedFuture(List.of())));
     HttpServer server =
         new HttpServer(

@@ -21,7 +21,7 @@ import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.IsrCandidates;
 import dev.ritsem.broker.replication.role.IsrRules;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
-import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.replication.role.RecordingOwner;
 import dev.ritsem.broker.replication.role.RefusedBatches;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -58,7 +58,7 @@ final class DataPartition {
   private final Verifier verifier;
   private final RefusedBatches refused = new RefusedBatches();
   private Log log;
-  private @Nullable LeaderReplica leading;
+  private @Nullable LeaderRole leading;
   private int leaderEpoch;
 
   DataPartition(TransactionEnvironment environment, int number) {
@@ -108,12 +108,12 @@ final class DataPartition {
     leaderEpoch++;
     List<BrokerId> both = List.of(LEADER, FOLLOWER);
     leading =
-        new LeaderReplica(
+        new LeaderRole(
             log,
             refused,
             new LeaderAndIsr(new LeaderEpoch(leaderEpoch), leaderEpoch, both, both),
             config,
-            new LeaderReplica.Node(
+            new LeaderRole.Node(
                 LEADER,
                 environment.clock,
                 LeadershipLease.ALWAYS,
@@ -129,7 +129,7 @@ final class DataPartition {
    * Its leader stops, with or without responses to waiting requests; another one is elected soon.
    */
   void loseLeader() {
-    LeaderReplica lost = leading;
+    LeaderRole lost = leading;
     if (lost == null) {
       return;
     }
@@ -170,7 +170,7 @@ final class DataPartition {
    * @param adds whether the leader adds the partition to the transaction (KIP-890)
    */
   void produce(String transactionalId, ByteBuffer batch, boolean adds, Consumer<ErrorCode> answer) {
-    LeaderReplica led = leading;
+    LeaderRole led = leading;
     RecordBatch header = RecordBatch.at(batch, batch.position());
     if (led == null) {
       refused.add(header, ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -201,7 +201,7 @@ final class DataPartition {
       boolean adds,
       Consumer<ErrorCode> refused,
       Consumer<@Nullable VerificationGuard> admitted) {
-    LeaderReplica led = leading;
+    LeaderRole led = leading;
     if (led == null) {
       refused.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return;
@@ -233,7 +233,7 @@ final class DataPartition {
   }
 
   private void append(
-      LeaderReplica led,
+      LeaderRole led,
       ByteBuffer batch,
       @Nullable VerificationGuard guard,
       Consumer<ErrorCode> answer) {
@@ -252,7 +252,7 @@ final class DataPartition {
 
   /** A marker has arrived. */
   void end(TransactionEnd end, Consumer<ErrorCode> answer) {
-    LeaderReplica led = leading;
+    LeaderRole led = leading;
     if (led == null) {
       answer.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     } else if (!environment.mutation.writesMarkers(number())) {
@@ -271,7 +271,7 @@ final class DataPartition {
 
   /** Appends what a coordinator on the leader's broker has decided. */
   void append(AppendRequest request, Consumer<ErrorCode> answer) {
-    LeaderReplica led = leading;
+    LeaderRole led = leading;
     if (led == null) {
       answer.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     } else {
@@ -279,7 +279,7 @@ final class DataPartition {
     }
   }
 
-  private void append(LeaderReplica led, AppendRequest request, Consumer<ErrorCode> answer) {
+  private void append(LeaderRole led, AppendRequest request, Consumer<ErrorCode> answer) {
     if (led != leading) {
       answer.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return;
@@ -297,7 +297,7 @@ final class DataPartition {
 
   /** The follower replicates all current records. */
   private void pullSoon() {
-    LeaderReplica led = leading;
+    LeaderRole led = leading;
     long end = log.view().logEndOffset();
     environment.scheduler.afterUs(
         environment.random.nextInt(PULL_US),

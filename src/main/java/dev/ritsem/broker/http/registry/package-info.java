@@ -1,6 +1,6 @@
 /**
  * The HTTP paths of the schema registry. Start reading at {@link
- * dev.ritsem.broker.http.registry.RegistryPaths}.
+ * dev.ritsem.broker.http.registry.RegistryRoutes}.
  */
 @NullMarked
 package dev.ritsem.broker.http.registry;

@@ -6,7 +6,7 @@ import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigEvent.GroupConfigsChanged;
 import dev.ritsem.broker.metadata.controller.ControllerResult;
 import dev.ritsem.broker.metadata.controller.DuplicateNames;
-import dev.ritsem.broker.metadata.controller.MetadataRoom;
+import dev.ritsem.broker.metadata.controller.MetadataMemoryLimit;
 import dev.ritsem.broker.metadata.controller.PolicyCheck;
 import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
@@ -40,8 +40,8 @@ final class GroupConfigChanges {
         DuplicateNames.in(alterations.stream().map(GroupConfigAlteration::group).toList());
     List<GroupConfigResult> results = new ArrayList<>();
     List<MetadataEvent> events = new ArrayList<>();
-    MetadataRoom room =
-        new MetadataRoom(
+    MetadataMemoryLimit room =
+        new MetadataMemoryLimit(
             "group configs",
             () ->
                 GroupConfigsImage.of(image).all().stream()

@@ -1,6 +1,6 @@
 package dev.ritsem.broker.metadata.topic;
 
-import dev.ritsem.broker.metadata.controller.MetadataRoom;
+import dev.ritsem.broker.metadata.controller.MetadataMemoryLimit;
 import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.Map;
@@ -12,12 +12,12 @@ import java.util.Map;
 final class LargeTopicConfigs {
   private static final long ORDINARY_BYTES_MAX = 8_000;
 
-  private final MetadataRoom room;
+  private final MetadataMemoryLimit room;
 
   /** For one request. */
   LargeTopicConfigs(ClusterImage image) {
     this.room =
-        new MetadataRoom(
+        new MetadataMemoryLimit(
             "large topic configs",
             () ->
                 TopicsImage.of(image).all().stream()
@@ -25,7 +25,7 @@ final class LargeTopicConfigs {
                     .sum());
   }
 
-  /** As {@link MetadataRoom#take}. */
+  /** As {@link MetadataMemoryLimit#take}. */
   void take(Map<String, String> before, Map<String, String> after) {
     room.take(bytesOf(before), bytesOf(after));
   }

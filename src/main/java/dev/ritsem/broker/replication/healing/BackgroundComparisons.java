@@ -15,7 +15,7 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.fetch.DigestRequest.Occasion;
 import dev.ritsem.broker.replication.healing.ComparisonSchedule.Turn;
 import dev.ritsem.broker.replication.healing.ReplicaComparison.Result;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -117,7 +117,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   }
 
   private boolean compacts(TopicIdPartition id) {
-    PartitionHandle replica = parts.replica(id);
+    ReplicaHandle replica = parts.replica(id);
     return replica != null && replica.status().config().compacts();
   }
 
@@ -156,7 +156,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
 
   private Behavior<Command> onScanDue() {
     long nowMs = parts.clock().nowMs();
-    for (PartitionHandle replica : parts.registry().all()) {
+    for (ReplicaHandle replica : parts.registry().all()) {
       Log log = replica.log();
       if (log != null && log.digests().takeComparisonDue()) {
         schedule.add(replica.id(), 0, nowMs);
@@ -179,7 +179,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   }
 
   private boolean hasCopies(TopicIdPartition id) {
-    PartitionHandle replica = parts.replica(id);
+    ReplicaHandle replica = parts.replica(id);
     Log log = replica == null ? null : replica.log();
     return log != null && log.copyMark().exists();
   }
@@ -250,7 +250,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
 
   /** If the mark remains, the next scan finds it again. */
   private void confirm(TopicIdPartition id, @Nullable OffsetRange equal) {
-    PartitionHandle replica = parts.replica(id);
+    ReplicaHandle replica = parts.replica(id);
     if (equal != null && replica != null && hasCopies(id)) {
       CompletionStage<?> unused =
           replica.runOnLog(

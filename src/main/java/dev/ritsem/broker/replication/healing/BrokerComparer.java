@@ -7,8 +7,8 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.digest.LogDigest;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.fetch.DigestRequest;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
 import dev.ritsem.broker.replication.replica.ReplicaComparer;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.supervision.Supervised;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class BrokerComparer implements ReplicaComparer {
 
   /** An idle leader compares nothing: a rolling restart would open every log of the cluster. */
   @Override
-  public boolean mayRejoin(PartitionHandle leader, BrokerId follower, long brokerEpoch) {
+  public boolean mayRejoin(ReplicaHandle leader, BrokerId follower, long brokerEpoch) {
     PartitionRegistration partition = parts.registration(leader.id());
     return (partition == null || partition.admitsToIsr(follower))
         && (leader.idle() != null

@@ -17,9 +17,9 @@ import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.fetch.DigestRequest;
 import dev.ritsem.broker.replication.fetch.DigestRequest.Occasion;
-import dev.ritsem.broker.replication.replica.IdleReplica;
+import dev.ritsem.broker.replication.replica.IdleState;
 import dev.ritsem.broker.replication.replica.LogWorkers;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,10 +63,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
       CompletableFuture<Optional<LogDigest>> reply)
       implements Command, DeadLetterSuppression {}
 
-  private record Begun(Compute job, PartitionHandle replica, @Nullable DigestReading reading)
+  private record Begun(Compute job, ReplicaHandle replica, @Nullable DigestReading reading)
       implements Command, DeadLetterSuppression {}
 
-  private record FilesChecked(Compute job, PartitionHandle replica, boolean areInPlace)
+  private record FilesChecked(Compute job, ReplicaHandle replica, boolean areInPlace)
       implements Command, DeadLetterSuppression {}
 
   private record Ended(Compute job, @Nullable LogDigest digest, @Nullable Throwable fault)
@@ -112,9 +112,9 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   }
 
   private Behavior<Command> onCompute(Compute job) {
-    PartitionHandle replica = parts.replica(job.id());
+    ReplicaHandle replica = parts.replica(job.id());
     DigestScope scope = job.request().scope();
-    IdleReplica idle = replica == null ? null : replica.idle();
+    IdleState idle = replica == null ? null : replica.idle();
     if (replica == null || job.reply().isDone()) {
       job.reply().complete(Optional.empty());
     } else if (replica.isUnwritten()) {
@@ -145,7 +145,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   }
 
   /** Without records in common no file is read, and a reassignment would keep a removed log. */
-  private void checkFiles(Compute job, PartitionHandle replica) {
+  private void checkFiles(Compute job, ReplicaHandle replica) {
     getContext()
         .pipeToSelf(
             replica.checkFiles(),
@@ -154,7 +154,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
 
   private Behavior<Command> onFilesChecked(FilesChecked checked) {
     Compute job = checked.job();
-    PartitionHandle replica = checked.replica();
+    ReplicaHandle replica = checked.replica();
     boolean mayOffer =
         checked.areInPlace() && replica.status().leaderEpoch().value() == job.leaderEpoch();
     job.reply().complete(mayOffer ? offer(replica, job.request().occasion()) : Optional.empty());
@@ -162,7 +162,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   }
 
   private static CompletionStage<Optional<DigestReading>> begin(
-      Compute job, PartitionHandle replica) {
+      Compute job, ReplicaHandle replica) {
     boolean readsAllKeys = job.request().occasion() != Occasion.SCRUB;
     return replica
         .runOnLog("a digest", log -> log.digests().begin(job.request().scope(), readsAllKeys))
@@ -174,7 +174,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
    * committed, so no replica has compacted further, even while its own high watermark is still
    * behind (KIP-207).
    */
-  private Optional<LogDigest> offer(PartitionHandle replica, Occasion occasion) {
+  private Optional<LogDigest> offer(ReplicaHandle replica, Occasion occasion) {
     ReplicaStatus status = replica.status();
     Log log = status.log();
     if (log == null || log.integrity().isSuspect()) {
@@ -197,7 +197,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   }
 
   /** Until it has fetched from a new leader, a follower may have the records of a deposed one. */
-  private boolean hasIsrTruncated(PartitionHandle leader) {
+  private boolean hasIsrTruncated(ReplicaHandle leader) {
     PartitionRegistration partition = parts.registration(leader.id());
     return partition != null
         && partition.isr().stream()
@@ -217,7 +217,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
 
   private void enqueue(
       Compute job,
-      PartitionHandle replica,
+      ReplicaHandle replica,
       Supplier<CompletionStage<Optional<DigestReading>>> reading) {
     Queue queue = queues.computeIfAbsent(job.request().occasion(), this::newQueue);
     queue.waiting.add(() -> await(job, queue.workers.start(replica, reading.get())));
@@ -269,7 +269,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
 
   private boolean isTooLate(Ended ended) {
     DigestRequest request = ended.job().request();
-    PartitionHandle replica = parts.replica(ended.job().id());
+    ReplicaHandle replica = parts.replica(ended.job().id());
     Log log = replica == null ? null : replica.log();
     return request.occasion() == Occasion.SCRUB
         && ended.digest() == null

@@ -20,7 +20,7 @@ import dev.ritsem.broker.log.repair.LogVerification;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.RepairMetrics;
 import dev.ritsem.broker.replication.replica.LogWorkers;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -112,7 +112,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
   }
 
   private void start(TopicIdPartition id) {
-    PartitionHandle replica = parts.replica(id);
+    ReplicaHandle replica = parts.replica(id);
     Log log = replica == null ? null : replica.log();
     if (replica == null
         || log == null
@@ -149,13 +149,13 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
     return known != null && known.attempts() % 2 == 1 && log.integrity().damage().size() > 1;
   }
 
-  private CompletionStage<Void> repairRanges(PartitionHandle replica, Log log) {
+  private CompletionStage<Void> repairRanges(ReplicaHandle replica, Log log) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     getContext().spawnAnonymous(ReplicaRepair.create(parts, replica, log, ended));
     return ended;
   }
 
-  private static CompletionStage<Boolean> restoreProducers(PartitionHandle replica, Log log) {
+  private static CompletionStage<Boolean> restoreProducers(ReplicaHandle replica, Log log) {
     LogView view = log.view();
     long offset = view.localLogStartOffset();
     return view.remote()
@@ -177,7 +177,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
    * The decision must be about this very log, and not about the one that an earlier copy has
    * replaced. So the replica must have computed the deviating digest since the log was opened.
    */
-  private void recopyIfOutvoted(PartitionHandle replica, Log log) {
+  private void recopyIfOutvoted(ReplicaHandle replica, Log log) {
     PartitionRegistration partition = parts.registration(replica.id());
     LogDigest own = log.digests().latest();
     if (partition == null

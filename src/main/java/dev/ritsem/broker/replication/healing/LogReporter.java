@@ -23,8 +23,8 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.ReportedLog;
 import dev.ritsem.broker.metadata.topic.TopicRequest.ReportLogs;
 import dev.ritsem.broker.replication.Role;
-import dev.ritsem.broker.replication.replica.IdleReplica;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.IdleState;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -138,7 +138,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
         ids.hasNext() && logs.size() < LOGS_PER_REQUEST_MAX; ) {
       TopicIdPartition id = ids.next();
       PartitionRegistration partition = SelfHealing.Parts.registration(image, id, parts.self());
-      PartitionHandle replica = parts.replica(id);
+      ReplicaHandle replica = parts.replica(id);
       if (partition == null
           || replica == null
           || replica.status().offlineReason() == ErrorCode.KAFKA_STORAGE_ERROR) {
@@ -177,8 +177,8 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
    * logs.
    */
   private @Nullable LogReport reportOf(
-      PartitionHandle replica, PartitionRegistration partition, long epoch) {
-    IdleReplica idle = replica.idle();
+      ReplicaHandle replica, PartitionRegistration partition, long epoch) {
+    IdleState idle = replica.idle();
     Log log = replica.log();
     if (log == null) {
       return idle == null || idle.isNeeded()

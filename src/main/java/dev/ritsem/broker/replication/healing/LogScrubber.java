@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.config.LogSettings;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
 import java.util.Comparator;
@@ -95,7 +95,7 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
       due.clear();
     } else {
       parts.registry().all().stream()
-          .map(PartitionHandle::id)
+          .map(ReplicaHandle::id)
           .filter(id -> Math.floorMod(nowMs - slotOf(id), intervalMs) < nowMs - lastTickMs)
           .sorted(Comparator.comparingLong(this::slotOf))
           .forEach(due::add);

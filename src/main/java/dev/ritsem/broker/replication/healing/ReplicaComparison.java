@@ -20,9 +20,9 @@ import dev.ritsem.broker.replication.fetch.DigestRequest;
 import dev.ritsem.broker.replication.fetch.DigestRequest.Occasion;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
 import dev.ritsem.broker.replication.replica.RejoinGate;
 import dev.ritsem.broker.replication.replica.ReplicaComparer;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
@@ -101,7 +101,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   private final SelfHealing.Parts parts;
   private final TimerScheduler<Command> timers;
   private final ReplicaComparer local;
-  private final PartitionHandle replica;
+  private final ReplicaHandle replica;
   private final ComparisonCore core;
   private final CompletableFuture<Result> result;
   private final Map<BrokerId, CompletableFuture<Optional<LogDigest>>> requests = new TreeMap<>();
@@ -117,7 +117,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       TimerScheduler<Command> timers,
       SelfHealing.Parts parts,
       ReplicaComparer local,
-      PartitionHandle replica,
+      ReplicaHandle replica,
       ComparisonCore core,
       CompletableFuture<Result> result) {
     super(context);
@@ -133,7 +133,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   static Behavior<Command> create(
       SelfHealing.Parts parts,
       ReplicaComparer local,
-      PartitionHandle replica,
+      ReplicaHandle replica,
       ComparisonCore core,
       CompletableFuture<Result> result) {
     return Supervised.replaceable(

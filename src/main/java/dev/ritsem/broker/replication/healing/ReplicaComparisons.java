@@ -17,8 +17,8 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.fetch.DigestRequest.Occasion;
 import dev.ritsem.broker.replication.healing.ComparisonCore.Portion;
 import dev.ritsem.broker.replication.healing.ReplicaComparison.Result;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
 import dev.ritsem.broker.replication.replica.ReplicaComparer;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -128,7 +128,7 @@ public final class ReplicaComparisons extends AbstractBehavior<ReplicaComparison
   }
 
   private boolean hasWaitingFollowers(TopicIdPartition id) {
-    PartitionHandle replica = parts.replica(id);
+    ReplicaHandle replica = parts.replica(id);
     return replica != null && !replica.rejoinGate().waiting(parts.clock().nanoTime()).isEmpty();
   }
 
@@ -196,7 +196,7 @@ public final class ReplicaComparisons extends AbstractBehavior<ReplicaComparison
   }
 
   private void start(TopicIdPartition id, Occasion occasion, List<Request> requests) {
-    PartitionHandle replica = parts.replica(id);
+    ReplicaHandle replica = parts.replica(id);
     boolean isNeeded =
         occasion == Occasion.REJOIN
             ? hasWaitingFollowers(id)
@@ -222,7 +222,7 @@ public final class ReplicaComparisons extends AbstractBehavior<ReplicaComparison
   }
 
   /** On any thread. */
-  private long startOfTurn(PartitionHandle replica, long endOffset) {
+  private long startOfTurn(ReplicaHandle replica, long endOffset) {
     Log log = replica.log();
     long rate = parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND);
     return log == null

@@ -17,7 +17,7 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.topic.LogReport;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.RepairMetrics;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.supervision.Supervised;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
@@ -68,7 +68,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
 
   private final SelfHealing.Parts parts;
   private final TimerScheduler<Command> timers;
-  private final PartitionHandle replica;
+  private final ReplicaHandle replica;
   private final Log log;
   private final CompletableFuture<Void> ended;
   private final List<SegmentPatch> patches;
@@ -96,7 +96,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       SelfHealing.Parts parts,
-      PartitionHandle replica,
+      ReplicaHandle replica,
       Log log,
       CompletableFuture<Void> ended) {
     super(context);
@@ -113,7 +113,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
    * @param ended completed when the attempt is over, whatever it has achieved
    */
   static Behavior<Command> create(
-      SelfHealing.Parts parts, PartitionHandle replica, Log log, CompletableFuture<Void> ended) {
+      SelfHealing.Parts parts, ReplicaHandle replica, Log log, CompletableFuture<Void> ended) {
     return Supervised.replaceable(
         "repair",
         Behaviors.setup(

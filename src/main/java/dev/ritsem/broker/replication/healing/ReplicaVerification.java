@@ -14,9 +14,9 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.repair.LogVerification;
-import dev.ritsem.broker.replication.replica.IdleReplica;
+import dev.ritsem.broker.replication.replica.IdleState;
 import dev.ritsem.broker.replication.replica.LogWorkers;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
@@ -118,7 +118,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   }
 
   private Behavior<Command> onAttempt() {
-    PartitionHandle replica = parts.registry().find(parts.id().topicId(), parts.id().partition());
+    ReplicaHandle replica = parts.registry().find(parts.id().topicId(), parts.id().partition());
     if (replica == null || replica.isUnwritten()) {
       return finish(null);
     }
@@ -128,7 +128,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
     if (++attempts > ATTEMPTS_MAX) {
       return finish("the log was closed repeatedly");
     }
-    IdleReplica idle = replica.idle();
+    IdleState idle = replica.idle();
     Log log = replica.log();
     if (idle != null) {
       getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> new Attempt());

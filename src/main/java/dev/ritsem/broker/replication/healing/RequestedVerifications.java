@@ -24,7 +24,7 @@ import dev.ritsem.broker.replication.RepairMetrics;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.fetch.DigestRequest;
 import dev.ritsem.broker.replication.healing.ReplicaVerification.Result;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import dev.ritsem.wire.calls.VerificationStatus;
@@ -182,7 +182,7 @@ public final class RequestedVerifications extends AbstractBehavior<RequestedVeri
       round++;
       checks.keySet().removeIf(id -> replica(id) == null);
     }
-    for (PartitionHandle replica : registry.all()) {
+    for (ReplicaHandle replica : registry.all()) {
       Check last = checks.get(replica.id());
       if (request.includes(replica.id()) && (last == null || last.round != round)) {
         PartitionView view = replica.view();
@@ -239,7 +239,7 @@ public final class RequestedVerifications extends AbstractBehavior<RequestedVeri
 
   /** The leader verifies the objects in the remote storage. */
   private CompletionStage<Result> verifyRemote(Check check) {
-    PartitionHandle replica = replica(check.id);
+    ReplicaHandle replica = replica(check.id);
     TopicImage topic = TopicsImage.of(image.get()).find(check.id.topicId());
     PartitionRegistration partition = topic == null ? null : topic.partition(check.id.partition());
     if (closed
@@ -326,7 +326,7 @@ public final class RequestedVerifications extends AbstractBehavior<RequestedVeri
   }
 
   private void addFindings(Check check, List<Finding> findings) {
-    PartitionHandle replica = replica(check.id);
+    ReplicaHandle replica = replica(check.id);
     Result local = check.local;
     if (replica == null || !check.done) {
       return;
@@ -368,7 +368,7 @@ public final class RequestedVerifications extends AbstractBehavior<RequestedVeri
         .toList();
   }
 
-  private @Nullable PartitionHandle replica(TopicIdPartition id) {
+  private @Nullable ReplicaHandle replica(TopicIdPartition id) {
     return registry.find(id.topicId(), id.partition());
   }
 }

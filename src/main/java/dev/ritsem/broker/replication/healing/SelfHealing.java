@@ -13,7 +13,7 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class SelfHealing {
       LongSupplier salts,
       Executor blockingIo) {
 
-    @Nullable PartitionHandle replica(TopicIdPartition id) {
+    @Nullable ReplicaHandle replica(TopicIdPartition id) {
       return registry.find(id.topicId(), id.partition());
     }
 

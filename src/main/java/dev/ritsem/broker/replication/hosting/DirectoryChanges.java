@@ -7,8 +7,8 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.replication.hosting.ReplicaSupervisor.CopyInPlace;
 import dev.ritsem.broker.replication.hosting.ReplicaSupervisor.CopyReady;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ final class DirectoryChanges {
     if (placement.isAnyOffline()) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
-    PartitionHandle replica = registry.find(partition);
+    ReplicaHandle replica = registry.find(partition);
     if (replica == null || replica.isOpening()) {
       placement.want(partition, to);
       return ErrorCode.REPLICA_NOT_AVAILABLE;
@@ -112,7 +112,7 @@ final class DirectoryChanges {
    *
    * @param replica the running replica of that partition, or null
    */
-  void close(CopyReady copy, @Nullable HostedReplica replica, PartitionReplica.Close close) {
+  void close(CopyReady copy, @Nullable ReplicaEntityRef replica, ReplicaEntity.Close close) {
     TopicIdPartition id = copy.partition().id();
     if (offline.contains(id)) {
       copy.files().abandonFailedLog();
@@ -137,7 +137,7 @@ final class DirectoryChanges {
    * @param clean whether its log was closed in order
    * @return whether its copy takes its place now
    */
-  boolean stopped(PartitionHandle partition, boolean clean) {
+  boolean stopped(ReplicaHandle partition, boolean clean) {
     CopyReady copy = switching.get(partition.id().topicPartition());
     if (copy == null || copy.partition() != partition) {
       return false;
@@ -173,7 +173,7 @@ final class DirectoryChanges {
   }
 
   /** The replica to open again, in its new directory or, after a fault, in the old one; or null. */
-  @Nullable PartitionHandle ended(CopyInPlace result) {
+  @Nullable ReplicaHandle ended(CopyInPlace result) {
     CopyReady copy = result.copy();
     TopicIdPartition id = copy.partition().id();
     switching.remove(id.topicPartition());

@@ -1,7 +1,7 @@
 package dev.ritsem.broker.replication.hosting;
 
 import dev.ritsem.base.TopicIdPartition;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ final class DirectoryProbes {
    *
    * @param replica the owner of the files; null for files of the directory
    */
-  record Fault(@Nullable PartitionHandle replica, String what, @Nullable Throwable cause) {
+  record Fault(@Nullable ReplicaHandle replica, String what, @Nullable Throwable cause) {
     String subject() {
       TopicIdPartition id = replica == null ? null : replica.id();
       return id == null ? what : id.topicPartition() + ": " + what;

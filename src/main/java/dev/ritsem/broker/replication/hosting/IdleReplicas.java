@@ -7,10 +7,10 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
-import dev.ritsem.broker.replication.replica.IdleReplica;
 import dev.ritsem.broker.replication.replica.IdleRoles;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.IdleState;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.replication.replica.ReplicaState.Assignment;
 import dev.ritsem.broker.replication.replica.ReplicaStatus;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica begins idle if it has no files yet, or the last stop closed its log in order. It
  * becomes idle again when it was not used between two checks of the retention: {@link
- * PartitionIdling}. Neither compaction, tiered storage nor delayed delivery may work on it. It is
+ * IdlingBehavior}. Neither compaction, tiered storage nor delayed delivery may work on it. It is
  * started by the first request that needs its records, by new records of its leader, by a change of
  * these conditions, and when its oldest records expire. Used on the supervisor's thread only.
  */
@@ -46,8 +46,8 @@ final class IdleReplicas {
   private final LogDirectoryPlacement placement;
   private final ReplicaRegistry registry;
   private final Clock clock;
-  private final Consumer<PartitionHandle> start;
-  private final Map<TopicIdPartition, PartitionHandle> idle = new HashMap<>();
+  private final Consumer<ReplicaHandle> start;
+  private final Map<TopicIdPartition, ReplicaHandle> idle = new HashMap<>();
 
   /**
    * Replicas whose logs are being closed, with the commands that wait for it. By name, because a
@@ -56,7 +56,7 @@ final class IdleReplicas {
   private final Map<TopicPartition, List<ReplicaSupervisor.Command>> closing = new HashMap<>();
 
   /** Replicas that were found unused and wait, because closing a log takes the disk's time. */
-  private final Deque<HostedReplica> unused = new ArrayDeque<>();
+  private final Deque<ReplicaEntityRef> unused = new ArrayDeque<>();
 
   /**
    * @param start requests the start of a replica; called on any thread
@@ -66,7 +66,7 @@ final class IdleReplicas {
       LogDirectoryPlacement placement,
       ReplicaRegistry registry,
       Clock clock,
-      Consumer<PartitionHandle> start) {
+      Consumer<ReplicaHandle> start) {
     this.roles = roles;
     this.placement = placement;
     this.registry = registry;
@@ -84,8 +84,8 @@ final class IdleReplicas {
   }
 
   /** Adds a replica. */
-  void add(PartitionHandle replica, ClosedLog log) {
-    replica.rest(new IdleReplica(log, () -> start.accept(replica)));
+  void add(ReplicaHandle replica, ClosedLog log) {
+    replica.rest(new IdleState(log, () -> start.accept(replica)));
     registry.add(replica);
     idle.put(replica.id(), replica);
   }
@@ -97,8 +97,8 @@ final class IdleReplicas {
    * @return false if there is none, or it must be started
    */
   boolean follow(TopicIdPartition id, @Nullable Assignment assignment, LogConfig config) {
-    PartitionHandle replica = idle.get(id);
-    IdleReplica state = replica == null ? null : replica.idle();
+    ReplicaHandle replica = idle.get(id);
+    IdleState state = replica == null ? null : replica.idle();
     if (replica == null
         || state == null
         || state.isNeeded()
@@ -122,9 +122,9 @@ final class IdleReplicas {
   }
 
   /** Takes out a replica that starts now, or was deleted; null if it is not idle. */
-  @Nullable PartitionHandle take(TopicIdPartition id) {
-    PartitionHandle replica = idle.remove(id);
-    IdleReplica state = replica == null ? null : replica.idle();
+  @Nullable ReplicaHandle take(TopicIdPartition id) {
+    ReplicaHandle replica = idle.remove(id);
+    IdleState state = replica == null ? null : replica.idle();
     if (state != null) {
       state.begin();
       placement.place(id).reopens(state.log());
@@ -137,14 +137,14 @@ final class IdleReplicas {
    *
    * @param replicas all that have an actor, without those that wait for a role or have failed
    */
-  void closeUnused(Stream<HostedReplica> replicas) {
+  void closeUnused(Stream<ReplicaEntityRef> replicas) {
     unused.clear();
     replicas.filter(this::isUnused).forEach(unused::add);
     closeNext();
   }
 
-  private boolean isUnused(HostedReplica replica) {
-    PartitionHandle partition = replica.partition();
+  private boolean isUnused(ReplicaEntityRef replica) {
+    ReplicaHandle partition = replica.partition();
     ReplicaStatus status = partition.status();
     // It may have been deleted or moved since it was found.
     return registry.find(partition.id().topicPartition()) == partition
@@ -157,10 +157,10 @@ final class IdleReplicas {
 
   private void closeNext() {
     while (closing.size() < CLOSING_MAX && !unused.isEmpty()) {
-      HostedReplica next = unused.remove();
+      ReplicaEntityRef next = unused.remove();
       if (isUnused(next)) {
         closing.put(next.partition().id().topicPartition(), new ArrayList<>(0));
-        next.tell(new PartitionReplica.BecomeIdle());
+        next.tell(new ReplicaEntity.BecomeIdle());
       }
     }
   }
@@ -181,7 +181,7 @@ final class IdleReplicas {
    *
    * @return the commands that have waited
    */
-  List<ReplicaSupervisor.Command> closed(PartitionHandle replica) {
+  List<ReplicaSupervisor.Command> closed(ReplicaHandle replica) {
     List<ReplicaSupervisor.Command> waiting = closing.remove(replica.id().topicPartition());
     if (waiting == null) {
       return List.of();
@@ -203,9 +203,9 @@ final class IdleReplicas {
    *
    * @return the replica if it must start, to refuse the requests that wait for it; else null
    */
-  @Nullable PartitionHandle standDown(TopicIdPartition id) {
-    PartitionHandle replica = idle.get(id);
-    IdleReplica state = replica == null ? null : replica.idle();
+  @Nullable ReplicaHandle standDown(TopicIdPartition id) {
+    ReplicaHandle replica = idle.get(id);
+    IdleState state = replica == null ? null : replica.idle();
     if (replica == null || state == null) {
       return null;
     }
@@ -223,8 +223,8 @@ final class IdleReplicas {
   /** Has the replicas started whose oldest records have expired. */
   void startExpired() {
     long nowMs = clock.nowMs();
-    for (PartitionHandle replica : idle.values()) {
-      IdleReplica state = replica.idle();
+    for (ReplicaHandle replica : idle.values()) {
+      IdleState state = replica.idle();
       if (state != null && state.log().hasExpired(replica.status().config(), nowMs)) {
         state.need();
       }
@@ -233,10 +233,10 @@ final class IdleReplicas {
 
   /** Takes the replicas of a failed directory offline, and returns them. */
   List<TopicIdPartition> fail(ReplicaDirectory directory) {
-    List<PartitionHandle> here = new ArrayList<>(idle.values());
+    List<ReplicaHandle> here = new ArrayList<>(idle.values());
     here.removeIf(replica -> replica.home() != directory);
     here.forEach(replica -> replica.goOffline(ErrorCode.KAFKA_STORAGE_ERROR));
-    List<TopicIdPartition> ids = here.stream().map(PartitionHandle::id).toList();
+    List<TopicIdPartition> ids = here.stream().map(ReplicaHandle::id).toList();
     ids.forEach(idle::remove);
     return ids;
   }

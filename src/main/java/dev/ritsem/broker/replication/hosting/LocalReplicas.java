@@ -30,14 +30,14 @@ import dev.ritsem.broker.replication.journal.LocalJournalSetup;
 import dev.ritsem.broker.replication.replica.IsrProposals;
 import dev.ritsem.broker.replication.replica.IsrWatch;
 import dev.ritsem.broker.replication.replica.KeyIndexMemory;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaListener;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.replication.replica.UndeliveredRequests;
 import dev.ritsem.broker.replication.role.IsrCandidates;
 import dev.ritsem.broker.replication.role.IsrRules;
-import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.wire.calls.VerificationStatus;
 import java.nio.file.Path;
@@ -189,11 +189,11 @@ public final class LocalReplicas implements Replicas {
         parts.images());
   }
 
-  private static PartitionReplica.Node node(
+  private static ReplicaEntity.Node node(
       Parts parts, IsrWatch isrWatch, Executor blockingIo, ReplicaListener listener) {
     Settings settings = parts.settings().get();
-    return new PartitionReplica.Node(
-        new LeaderReplica.Node(
+    return new ReplicaEntity.Node(
+        new LeaderRole.Node(
             parts.self(),
             parts.clock(),
             parts.lease(),
@@ -239,7 +239,7 @@ public final class LocalReplicas implements Replicas {
   @Override
   public FollowerFetchTargets followerFetchTargets() {
     return (topicId, partition) -> {
-      PartitionHandle found = registry.find(topicId, partition);
+      ReplicaHandle found = registry.find(topicId, partition);
       return found == null ? null : found.fetchTarget();
     };
   }
@@ -311,7 +311,7 @@ public final class LocalReplicas implements Replicas {
   @Override
   public void abandon() {
     registry.all().stream()
-        .map(PartitionHandle::log)
+        .map(ReplicaHandle::log)
         .filter(Objects::nonNull)
         .filter(Log::isOpen)
         .forEach(Log::abandon);

@@ -22,7 +22,7 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.replica.LogHome;
 import dev.ritsem.broker.replication.replica.LogWorkers;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
       Executor blockingIo) {}
 
   /** A log that is dirty enough. */
-  private record Found(PartitionHandle partition, CleanableLog target) {}
+  private record Found(ReplicaHandle partition, CleanableLog target) {}
 
   /** One compaction. */
   private record RunningCompaction(
@@ -160,7 +160,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   /** On the blocking-I/O dispatcher. */
   private List<Found> scan(Set<TopicPartition> underWay) {
     List<Found> found = new ArrayList<>();
-    for (PartitionHandle partition : parts.registry().all()) {
+    for (ReplicaHandle partition : parts.registry().all()) {
       Log log = partition.status().log();
       if (log != null
           && log.config().compacts()
@@ -175,7 +175,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return found;
   }
 
-  private static Optional<Found> examine(PartitionHandle partition, Log log) {
+  private static Optional<Found> examine(ReplicaHandle partition, Log log) {
     try {
       CleanableLog target = log.cleaning().candidate(partition.home().cleanedUpTo(log));
       return target.isWorthCleaning()
@@ -225,7 +225,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   // One log.
 
   private void begin(Found found) {
-    PartitionHandle partition = found.partition();
+    ReplicaHandle partition = found.partition();
     CleanerLimits limits = CleanerLimits.of(settings);
     boolean deletionsExpire = areAllInSync(partition);
     CompletionStage<Optional<LogCompaction>> begun =
@@ -246,7 +246,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
    * A replica that never got a tombstone would keep the value, and one without a marker would end
    * the transaction with the producer's next one.
    */
-  private boolean areAllInSync(PartitionHandle partition) {
+  private boolean areAllInSync(ReplicaHandle partition) {
     PartitionRegistration known =
         TopicsImage.of(parts.image().get()).partition(partition.id().topicPartition());
     return known != null && known.isr().containsAll(known.replicas());

@@ -16,7 +16,7 @@ import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.hosting.ReplicaDirectory.Checkpoint;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
@@ -50,8 +50,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   sealed interface Command {}
 
   /** From the supervisor, when no replica is left: close all directories, then stop. */
-  record Close(Set<PartitionHandle> closedCleanly, CompletableFuture<Done> done)
-      implements Command {}
+  record Close(Set<ReplicaHandle> closedCleanly, CompletableFuture<Done> done) implements Command {}
 
   private record CleanerStopped() implements Command {}
 
@@ -219,12 +218,12 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   }
 
   private void work(Work work, ReplicaDirectory directory, @Nullable Close last) {
-    List<PartitionHandle> here = replicasIn(directory);
+    List<ReplicaHandle> here = replicasIn(directory);
     switch (work) {
       case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
       case REMOVAL ->
           directory.removeDeleted(
-              here.stream().map(PartitionHandle::log).filter(Objects::nonNull).toList(),
+              here.stream().map(ReplicaHandle::log).filter(Objects::nonNull).toList(),
               parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
       case CLOSE ->
           directory.close(
@@ -237,19 +236,18 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     }
   }
 
-  private List<PartitionHandle> replicasIn(ReplicaDirectory directory) {
+  private List<ReplicaHandle> replicasIn(ReplicaDirectory directory) {
     return parts.registry().all().stream().filter(one -> one.home() == directory).toList();
   }
 
-  private boolean areAllClosed(List<PartitionHandle> here, Set<PartitionHandle> closedCleanly) {
+  private boolean areAllClosed(List<ReplicaHandle> here, Set<ReplicaHandle> closedCleanly) {
     return parts.allOpened().isDone()
         && here.stream().allMatch(one -> one.isAtRest() || closedCleanly.contains(one));
   }
 
   /** A checkpoint replaces the previous one, so it is only written when all logs are open. */
-  private void write(
-      Checkpoint checkpoint, ReplicaDirectory directory, List<PartitionHandle> here) {
-    if (parts.allOpened().isDone() && here.stream().noneMatch(PartitionHandle::isOpening)) {
+  private void write(Checkpoint checkpoint, ReplicaDirectory directory, List<ReplicaHandle> here) {
+    if (parts.allOpened().isDone() && here.stream().noneMatch(ReplicaHandle::isOpening)) {
       directory.write(checkpoint, () -> directory.checkpointed(replicasIn(directory)));
     }
   }

@@ -12,7 +12,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.healing.SelfHealing;
 import dev.ritsem.broker.replication.hosting.DirectoryProbes.Fault;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -122,7 +122,7 @@ final class OfflineReplicas {
   }
 
   /** Logs the failure of a replica after the probe of its directory. */
-  void explain(PartitionHandle replica, String what, @Nullable Throwable fault) {
+  void explain(ReplicaHandle replica, String what, @Nullable Throwable fault) {
     Throwable cause = CompletionCause.ofNullable(fault);
     Fault failure = new Fault(replica, what, cause);
     if (cause != null && FileFaults.isPassing(cause)) {

@@ -3,8 +3,8 @@ package dev.ritsem.broker.replication.hosting;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.ActiveFile;
 import dev.ritsem.broker.log.Log;
-import dev.ritsem.broker.replication.replica.IdleReplica;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.IdleState;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ final class OpenFileChecks {
    *
    * @param replicas all of the directory
    */
-  void run(List<PartitionHandle> replicas) {
+  void run(List<ReplicaHandle> replicas) {
     if (directory.hasFailed()) {
       return;
     }
@@ -47,9 +47,9 @@ final class OpenFileChecks {
     round = (round + 1) % ROUNDS_PER_QUIET_CHECK;
     Map<TopicIdPartition, Long> before = endOffsets;
     endOffsets = new HashMap<>();
-    for (PartitionHandle replica : replicas) {
+    for (ReplicaHandle replica : replicas) {
       Log log = replica.log();
-      IdleReplica idle = replica.idle();
+      IdleState idle = replica.idle();
       if (log != null && log.isOpen()) {
         Long end = log.view().logEndOffset();
         endOffsets.put(replica.id(), end);
@@ -62,7 +62,7 @@ final class OpenFileChecks {
     }
   }
 
-  private static void check(PartitionHandle replica, Log log) {
+  private static void check(ReplicaHandle replica, Log log) {
     if (!ActiveFile.looksUnchanged(log)) {
       var unused = replica.checkFiles();
     }

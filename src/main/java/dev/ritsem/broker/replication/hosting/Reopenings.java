@@ -5,7 +5,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +32,8 @@ final class Reopenings {
 
   private final TimerScheduler<ReplicaSupervisor.Command> timers;
   private final Clock clock;
-  private final Map<TopicIdPartition, PartitionHandle> waiting = new HashMap<>();
-  private final Map<TopicPartition, PartitionHandle> closing = new HashMap<>();
+  private final Map<TopicIdPartition, ReplicaHandle> waiting = new HashMap<>();
+  private final Map<TopicPartition, ReplicaHandle> closing = new HashMap<>();
   private int attempts;
 
   private long lastFailureNanos;
@@ -44,7 +44,7 @@ final class Reopenings {
   }
 
   /** Adds a failed replica, unless its log directory has failed. */
-  void add(PartitionHandle replica) {
+  void add(ReplicaHandle replica) {
     if (hasFailedDisk(replica)) {
       return;
     }
@@ -59,7 +59,7 @@ final class Reopenings {
     waiting.put(replica.id(), replica);
   }
 
-  private static boolean hasFailedDisk(PartitionHandle replica) {
+  private static boolean hasFailedDisk(ReplicaHandle replica) {
     return replica.home() instanceof ReplicaDirectory directory && directory.hasFailed();
   }
 
@@ -69,7 +69,7 @@ final class Reopenings {
   }
 
   /** Whether a replica is opened again after the pause. */
-  boolean isWaiting(PartitionHandle replica) {
+  boolean isWaiting(ReplicaHandle replica) {
     return waiting.get(replica.id()) == replica;
   }
 
@@ -78,13 +78,13 @@ final class Reopenings {
    *
    * @param stillLeads those that must wait for another pause
    */
-  List<PartitionHandle> begin(Predicate<TopicIdPartition> stillLeads) {
-    Map<Boolean, List<PartitionHandle>> byLeadership =
+  List<ReplicaHandle> begin(Predicate<TopicIdPartition> stillLeads) {
+    Map<Boolean, List<ReplicaHandle>> byLeadership =
         waiting.values().stream()
             .filter(replica -> !hasFailedDisk(replica))
             .collect(Collectors.partitioningBy(replica -> stillLeads.test(replica.id())));
-    List<PartitionHandle> due = Objects.requireNonNull(byLeadership.get(false));
-    List<PartitionHandle> leaders = Objects.requireNonNull(byLeadership.get(true));
+    List<ReplicaHandle> due = Objects.requireNonNull(byLeadership.get(false));
+    List<ReplicaHandle> leaders = Objects.requireNonNull(byLeadership.get(true));
     if (!due.isEmpty()) {
       logger.info("Reopening {} failed replicas", due.size());
     }
@@ -97,7 +97,7 @@ final class Reopenings {
     return due;
   }
 
-  void closes(PartitionHandle replica) {
+  void closes(ReplicaHandle replica) {
     closing.put(replica.id().topicPartition(), replica);
   }
 
@@ -107,7 +107,7 @@ final class Reopenings {
   }
 
   /** A replica has stopped. Returns whether it is to be opened again now. */
-  boolean stopped(PartitionHandle replica) {
+  boolean stopped(ReplicaHandle replica) {
     return closing.remove(replica.id().topicPartition(), replica);
   }
 }

@@ -14,8 +14,8 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.healing.SelfHealing;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaState.Assignment;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   private static final Logger logger = LoggerFactory.getLogger(ReplicaAssigner.class);
 
   private final ReplicaSupervisor.Parts parts;
-  private final HostedReplicas replicas;
+  private final ReplicaEntities replicas;
   private final SettlingReplicas settling;
   private final OfflineReplicas offline;
   private final DirectoryChanges directoryChanges;
@@ -55,7 +55,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   ReplicaAssigner(
       ReplicaSupervisor.Parts parts,
-      HostedReplicas replicas,
+      ReplicaEntities replicas,
       IdleReplicas idle,
       SettlingReplicas settling,
       OfflineReplicas offline,
@@ -161,8 +161,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       deleted(id);
     } else {
       // It stays until removeStrayReplicasOnce, without a role.
-      PartitionHandle needed = idle.standDown(id);
-      HostedReplica replica = needed == null ? replicas.find(id) : replicas.start(needed);
+      ReplicaHandle needed = idle.standDown(id);
+      ReplicaEntityRef replica = needed == null ? replicas.find(id) : replicas.start(needed);
       if (replica != null && !isClosing(id.topicPartition())) {
         stayOut(replica);
       }
@@ -180,11 +180,11 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         || reopenings.isClosing(partition);
   }
 
-  private void stayOut(HostedReplica replica) {
+  private void stayOut(ReplicaEntityRef replica) {
     settling.begin(replica.partition());
     // While it was idle it may have led in an epoch that its journal lacks.
     replica.partition().assignedToLead(LeaderEpoch.NONE);
-    replica.tell(new PartitionReplica.StayOut());
+    replica.tell(new ReplicaEntity.StayOut());
   }
 
   private void assign(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
@@ -194,7 +194,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         || isClosing(id.topicPartition())) {
       return;
     }
-    HostedReplica running = replicas.find(id);
+    ReplicaEntityRef running = replicas.find(id);
     if (running == null && !isNewerThanFiles && parts.placement().mayHoldOtherTopic(id)) {
       postponed.add(id);
       return;
@@ -205,7 +205,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       return;
     }
     boolean hasNoRole = registration.leader() == null && running == null;
-    HostedReplica replica = running == null ? start(id, registration, config) : running;
+    ReplicaEntityRef replica = running == null ? start(id, registration, config) : running;
     if (hasNoRole || (registration.isLedBy(parts.self()) && !isCurrentRegistration())) {
       stayOut(replica);
       return;
@@ -214,7 +214,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (registration.isLedBy(parts.self())) {
       replica.partition().assignedToLead(new LeaderEpoch(registration.leaderEpoch()));
     }
-    replica.tell(new PartitionReplica.Assign(Assignment.of(registration), config));
+    replica.tell(new ReplicaEntity.Assign(Assignment.of(registration), config));
   }
 
   /** Whether the replica needs no actor yet: see {@link IdleReplicas}. */
@@ -231,9 +231,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     return idle.follow(id, isOutdated ? null : Assignment.of(registration), config);
   }
 
-  private PartitionHandle newHandle(TopicIdPartition id, LogConfig config) {
-    PartitionHandle handle =
-        new PartitionHandle(
+  private ReplicaHandle newHandle(TopicIdPartition id, LogConfig config) {
+    ReplicaHandle handle =
+        new ReplicaHandle(
             id, config, parts.placement().place(id), parts.lease(), parts.registry().metricsOf(id));
     handle.compareThrough(healing.comparer());
     return handle;
@@ -248,14 +248,14 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     return registration != null && registration.epoch() == parts.brokerEpoch().getAsLong();
   }
 
-  private HostedReplica start(
+  private ReplicaEntityRef start(
       TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
     ReplicaDirectory home = parts.placement().place(id);
     noteOnlyCopy(id, registration, home);
     if (registration.isArriving(parts.self())) {
       home.arrives(id);
     }
-    PartitionHandle rested = idle.take(id);
+    ReplicaHandle rested = idle.take(id);
     return replicas.start(rested == null ? newHandle(id, config) : rested);
   }
 
@@ -269,7 +269,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   /** Starts an idle replica; nothing happens if it has started or was deleted. */
-  void startIdle(PartitionHandle replica) {
+  void startIdle(ReplicaHandle replica) {
     if (idle.contains(replica.id())) {
       changes.repeat(replica.id());
     }
@@ -287,7 +287,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         TopicsImage.of(image).find(id.topicId()) == null
             ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
             : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    PartitionHandle rested = idle.take(id);
+    ReplicaHandle rested = idle.take(id);
     if (rested != null && rested.isUnwritten()) {
       parts.registry().remove(rested);
       rested.goOffline(reason);
@@ -297,7 +297,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (rested != null) {
       replicas.start(rested);
     }
-    HostedReplica replica = replicas.delete(id, reason);
+    ReplicaEntityRef replica = replicas.delete(id, reason);
     if (replica != null) {
       settling.remove(replica.partition());
       parts.placement().forget(id);
@@ -318,7 +318,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   /** Opens a failed replica again, unless its topic was deleted. */
-  void reopenAfterFault(PartitionHandle failed) {
+  void reopenAfterFault(ReplicaHandle failed) {
     if (failed.home() instanceof ReplicaDirectory directory) {
       directory.recoverNext(failed);
       PartitionRegistration registration =
@@ -332,7 +332,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   /** Opens a replica again after a change of its directory, unless its topic was deleted. */
-  void reopen(PartitionHandle moved) {
+  void reopen(ReplicaHandle moved) {
     TopicIdPartition id = moved.id();
     replicas.start(moved);
     if (TopicsImage.of(image).find(id.topicId()) == null) {

@@ -26,7 +26,7 @@ import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.repair.LogRepair;
 import dev.ritsem.broker.replication.replica.FlushRounds;
 import dev.ritsem.broker.replication.replica.LogHome;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaState;
 import dev.ritsem.broker.replication.replica.ReplicaState.Leader;
 import java.io.IOException;
@@ -248,7 +248,7 @@ final class ReplicaDirectory implements LogHome {
   }
 
   @Override
-  public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
+  public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
     return CompletableFuture.supplyAsync(
         () -> openNow(partition.id(), partition.status().config(), decided), openers);
   }
@@ -259,7 +259,7 @@ final class ReplicaDirectory implements LogHome {
    *
    * @param failed the replica as it was; its actor has stopped
    */
-  void recoverNext(PartitionHandle failed) {
+  void recoverNext(ReplicaHandle failed) {
     Log log = failed.log();
     if (log != null) {
       failedLogs.put(failed.id(), log);
@@ -673,9 +673,9 @@ final class ReplicaDirectory implements LogHome {
   }
 
   /** The replicas with their offsets. One whose log could not be opened keeps those that it had. */
-  List<Checkpointed> checkpointed(List<PartitionHandle> replicas) {
+  List<Checkpointed> checkpointed(List<ReplicaHandle> replicas) {
     List<Checkpointed> logs = new ArrayList<>();
-    for (PartitionHandle replica : replicas) {
+    for (ReplicaHandle replica : replicas) {
       Checkpointed log = replica.checkpointed();
       if (log != null) {
         logs.add(log);

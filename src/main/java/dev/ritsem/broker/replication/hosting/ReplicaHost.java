@@ -6,7 +6,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -20,10 +20,10 @@ public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplica
     /**
      * Returns the behavior for an entity id.
      *
-     * @param passivate has the host stop the actor, with {@link PartitionReplica.Stop}
+     * @param passivate has the host stop the actor, with {@link ReplicaEntity.Stop}
      */
-    Behavior<PartitionReplica.Command> of(
-        String entityId, Consumer<ActorRef<PartitionReplica.Command>> passivate);
+    Behavior<ReplicaEntity.Command> of(
+        String entityId, Consumer<ActorRef<ReplicaEntity.Command>> passivate);
   }
 
   /** For a node without a cluster: its supervisor's children. */
@@ -45,7 +45,7 @@ public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplica
    * Starts the host. The result gives the address of a replica that is to start, by entity id; it
    * is called on the supervisor's thread. The first message starts the actor, at the latest.
    */
-  abstract Function<String, RecipientRef<PartitionReplica.Command>> start(
+  abstract Function<String, RecipientRef<ReplicaEntity.Command>> start(
       ActorContext<?> supervisor, BrokerId self, Factory replicas);
 
   /** Whether the replicas stop because the cluster has shut this node out. */

@@ -13,7 +13,7 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.directory.LogMove;
 import dev.ritsem.broker.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.broker.replication.replica.LogWorkers;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
   sealed interface Command {}
 
   /** Moves this replica to exactly this directory. */
-  record Move(PartitionHandle partition, ReplicaDirectory to) implements Command {}
+  record Move(ReplicaHandle partition, ReplicaDirectory to) implements Command {}
 
   /** Do not move this replica any more. */
   record Cancel(TopicPartition partition) implements Command {}

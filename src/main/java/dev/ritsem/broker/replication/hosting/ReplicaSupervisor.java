@@ -30,12 +30,12 @@ import dev.ritsem.broker.replication.healing.ReplicaComparisons;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
 import dev.ritsem.broker.replication.healing.SelfHealing;
 import dev.ritsem.broker.replication.hosting.DirectoryProbes.Fault;
-import dev.ritsem.broker.replication.replica.IdleReplica;
 import dev.ritsem.broker.replication.replica.IdleRoles;
-import dev.ritsem.broker.replication.replica.PartitionActor;
-import dev.ritsem.broker.replication.replica.PartitionCommand;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.IdleState;
+import dev.ritsem.broker.replication.replica.LogOwner;
+import dev.ritsem.broker.replication.replica.LogOwnerCommand;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaListener;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
@@ -69,21 +69,21 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   record AwaitImage(long version, CompletableFuture<Done> done) implements Command {}
 
   /** From a replica: its actor has started. */
-  record ReplicaStarted(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor)
+  record ReplicaStarted(ReplicaHandle partition, ActorRef<ReplicaEntity.Command> actor)
       implements Command {}
 
   /** From a replica: its log is closed or deleted, and it waits for its passivation. */
-  record ReplicaEnded(PartitionHandle partition) implements Command {}
+  record ReplicaEnded(ReplicaHandle partition) implements Command {}
 
   /** From a replica: it has applied its last assignment. */
-  record ReplicaSettled(PartitionHandle partition) implements Command {}
+  record ReplicaSettled(ReplicaHandle partition) implements Command {}
 
   /** From a replica: it is offline until it is opened again. */
-  record ReplicaFailed(PartitionHandle partition, String what, @Nullable Throwable fault)
+  record ReplicaFailed(ReplicaHandle partition, String what, @Nullable Throwable fault)
       implements Command {}
 
   /** From a replica: its log has become suspect, or has ceased to be. */
-  record IntegrityChanged(PartitionHandle partition) implements Command {}
+  record IntegrityChanged(ReplicaHandle partition) implements Command {}
 
   /** From {@link RequestedVerifications}. */
   record CompareReplicas(ReplicaComparisons.Request request)
@@ -92,11 +92,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** From {@link Reopenings}: failed replicas can be tried again. */
   record ReopeningDue() implements Command {}
 
-  /** From an {@link IdleReplica}: something needs its log. */
-  record ReplicaNeeded(PartitionHandle partition) implements Command {}
+  /** From an {@link IdleState}: something needs its log. */
+  record ReplicaNeeded(ReplicaHandle partition) implements Command {}
 
   /** From the owner of a log that was to be closed because it was not used. */
-  record ReplicaStaysInUse(PartitionHandle partition) implements Command {}
+  record ReplicaStaysInUse(ReplicaHandle partition) implements Command {}
 
   /** From {@link LogDirectoryMaintenance}: an operation on a directory's own files has failed. */
   record DirectoryFaulted(ReplicaDirectory directory, String what, Throwable fault)
@@ -120,7 +120,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       implements Command {}
 
   /** From {@link ReplicaMoves}: the copy lacks only the newest records. */
-  record CopyReady(PartitionHandle partition, LogMove files, ReplicaDirectory to)
+  record CopyReady(ReplicaHandle partition, LogMove files, ReplicaDirectory to)
       implements Command {}
 
   /** From {@link DirectoryChanges}: the copy has taken the place of the replica, or has not. */
@@ -129,11 +129,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** Stop everything; complete when that is done. */
   record Shutdown(CompletableFuture<Done> done) implements Command {}
 
-  private record ReplicaClosed(PartitionActor.Closed closed) implements Command {}
+  private record ReplicaClosed(LogOwner.Closed closed) implements Command {}
 
-  private record ReplicaStopped(PartitionHandle partition) implements Command {}
+  private record ReplicaStopped(ReplicaHandle partition) implements Command {}
 
-  private record MaintenanceDue(PartitionCommand.Maintenance task) implements Command {}
+  private record MaintenanceDue(LogOwnerCommand.Maintenance task) implements Command {}
 
   /**
    * The parts that it needs.
@@ -152,7 +152,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       LongSupplier brokerEpoch,
       LeadershipLease lease,
       Controller controller,
-      Function<ReplicaListener, PartitionReplica.Node> replicas,
+      Function<ReplicaListener, ReplicaEntity.Node> replicas,
       LongSupplier salts,
       Executor blockingIo,
       int eventLoops,
@@ -160,7 +160,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
-  private final HostedReplicas replicas;
+  private final ReplicaEntities replicas;
   private final IdleReplicas idle;
   private final SettlingReplicas settling = new SettlingReplicas();
   private final OfflineReplicas offline;
@@ -168,7 +168,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final Reopenings reopenings;
   private final ReplicaAssigner assigner;
   private final SelfHealing healing;
-  private final Set<PartitionHandle> closedCleanly = new HashSet<>();
+  private final Set<ReplicaHandle> closedCleanly = new HashSet<>();
   private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
   private final AtomicReference<ClusterImage> image = new AtomicReference<>(ClusterImage.EMPTY);
 
@@ -187,15 +187,15 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     Settings settings = parts.settings().get();
     every(
         settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS),
-        new MaintenanceDue(PartitionCommand.Maintenance.RETENTION));
+        new MaintenanceDue(LogOwnerCommand.Maintenance.RETENTION));
     every(
         settings.get(LogSettings.FLUSH_SCHEDULER_INTERVAL_MS),
-        new MaintenanceDue(PartitionCommand.Maintenance.FLUSH));
+        new MaintenanceDue(LogOwnerCommand.Maintenance.FLUSH));
     every(
         settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
-        new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
-    PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
-    this.replicas = new HostedReplicas(context, parts, node);
+        new MaintenanceDue(LogOwnerCommand.Maintenance.PRODUCER_EXPIRATION));
+    ReplicaEntity.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
+    this.replicas = new ReplicaEntities(context, parts, node);
     this.healing =
         new SelfHealing(
             context,
@@ -385,7 +385,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   /** If the log of a replica was being closed, that is over: it follows the metadata again. */
-  private void endClosing(PartitionHandle partition) {
+  private void endClosing(ReplicaHandle partition) {
     if (idle.isClosing(partition.id().topicPartition())) {
       List<Command> waited = idle.closed(partition);
       if (shutdown == null && !systemEnds()) {
@@ -396,13 +396,13 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private Behavior<Command> onReopeningDue() {
-    ActorRef<PartitionActor.Closed> closed =
-        getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
-    for (PartitionHandle partition : reopenings.begin(offline::awaitsSuccessor)) {
-      HostedReplica replica = replicas.find(partition.id());
+    ActorRef<LogOwner.Closed> closed =
+        getContext().messageAdapter(LogOwner.Closed.class, ReplicaClosed::new);
+    for (ReplicaHandle partition : reopenings.begin(offline::awaitsSuccessor)) {
+      ReplicaEntityRef replica = replicas.find(partition.id());
       if (replica != null && replica.partition() == partition) {
         reopenings.closes(partition);
-        replica.tell(new PartitionReplica.Close(ErrorCode.KAFKA_STORAGE_ERROR, closed));
+        replica.tell(new ReplicaEntity.Close(ErrorCode.KAFKA_STORAGE_ERROR, closed));
       } else if (replica == null && offline.contains(partition.id())) {
         // Its actor has stopped by itself, because it could not use the journal.
         openAgain(partition);
@@ -411,7 +411,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     return this;
   }
 
-  private void openAgain(PartitionHandle partition) {
+  private void openAgain(ReplicaHandle partition) {
     offline.reopened(partition.id());
     if (!replicas.isDeleting(partition.id().topicPartition())) {
       assigner.reopenAfterFault(partition);
@@ -434,11 +434,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** A disk that cannot be written is not used for its other partitions either. */
   private void takeOffline(ReplicaDirectory directory) {
     directory.fail();
-    List<HostedReplica> here =
+    List<ReplicaEntityRef> here =
         replicas.assigned().stream().filter(one -> one.partition().home() == directory).toList();
-    for (HostedReplica replica : here) {
+    for (ReplicaEntityRef replica : here) {
       settling.remove(replica.partition());
-      replica.tell(new PartitionReplica.GoOffline("The log directory has failed"));
+      replica.tell(new ReplicaEntity.GoOffline("The log directory has failed"));
     }
     offline.add(here.stream().map(replica -> replica.partition().id()).toList());
     here.forEach(replica -> endClosing(replica.partition()));
@@ -460,7 +460,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private Behavior<Command> onReplicaStopped(ReplicaStopped stopped) {
-    PartitionHandle partition = stopped.partition();
+    ReplicaHandle partition = stopped.partition();
     TopicIdPartition id = partition.id();
     if (replicas.stopped(partition)) {
       if (partition.home() instanceof ReplicaDirectory directory) {
@@ -506,11 +506,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private Behavior<Command> onMoveReplica(MoveReplica request) {
-    PartitionHandle replica = parts.registry().find(request.partition());
+    ReplicaHandle replica = parts.registry().find(request.partition());
     if (replica != null && idle.defer(request.partition(), request)) {
       return this;
     }
-    IdleReplica resting = replica == null || shutdown != null ? null : replica.idle();
+    IdleState resting = replica == null || shutdown != null ? null : replica.idle();
     if (resting == null) {
       request.reply().complete(directoryChanges.request(request.partition(), request.directory()));
     } else {
@@ -523,18 +523,18 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     TopicIdPartition id = copy.partition().id();
     // Only a cancelled move can meet a log that is being closed because it was not used.
     boolean continues = shutdown == null && !idle.isClosing(id.topicPartition());
-    HostedReplica replica = continues ? replicas.find(id) : null;
+    ReplicaEntityRef replica = continues ? replicas.find(id) : null;
     directoryChanges.close(
         copy,
         replica,
-        new PartitionReplica.Close(
+        new ReplicaEntity.Close(
             ErrorCode.NOT_LEADER_OR_FOLLOWER,
-            getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new)));
+            getContext().messageAdapter(LogOwner.Closed.class, ReplicaClosed::new)));
     return this;
   }
 
   private Behavior<Command> onCopyInPlace(CopyInPlace result) {
-    PartitionHandle moved = directoryChanges.ended(result);
+    ReplicaHandle moved = directoryChanges.ended(result);
     if (moved != null && shutdown == null) {
       assigner.reopen(moved);
     }
@@ -545,13 +545,13 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private Behavior<Command> onMaintenanceDue(MaintenanceDue due) {
     removeStrayReplicasOnce();
     replicas.assigned().forEach(replica -> replica.partition().maintain(due.task()));
-    if (due.task() == PartitionCommand.Maintenance.RETENTION) {
+    if (due.task() == LogOwnerCommand.Maintenance.RETENTION) {
       idle.startExpired();
       idle.closeUnused(replicas.assigned().stream());
       if (assigner.takeDeletions()) {
         // A topic that is deleted before the journal acts still has its replicas.
         TopicsImage assigned = topics();
-        PartitionReplica.dropDeletedTopics(
+        ReplicaEntity.dropDeletedTopics(
             getContext().getSystem(),
             topic -> assigned.find(topic) != null || topics().find(topic) != null);
       }
@@ -573,12 +573,12 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     settling.abandon();
     healing.stop();
     timers.cancelAll();
-    ActorRef<PartitionActor.Closed> closed =
-        getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
+    ActorRef<LogOwner.Closed> closed =
+        getContext().messageAdapter(LogOwner.Closed.class, ReplicaClosed::new);
     replicas.abandonStarts();
     idle.close();
-    for (HostedReplica replica : replicas.assigned()) {
-      replica.tell(new PartitionReplica.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed));
+    for (ReplicaEntityRef replica : replicas.assigned()) {
+      replica.tell(new ReplicaEntity.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed));
     }
     closeDirectoriesWhenAllAreGone();
     return this;

@@ -2,7 +2,7 @@ package dev.ritsem.broker.replication.hosting;
 
 import akka.Done;
 import dev.ritsem.broker.replication.hosting.ReplicaSupervisor.AwaitImage;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,20 +11,20 @@ import java.util.Map;
 /** The replicas that have not applied their last role yet, and the requests that wait for them. */
 final class SettlingReplicas {
   /** Number of role commands that a replica has not applied yet; at least 1. */
-  private final Map<PartitionHandle, Integer> open = new HashMap<>();
+  private final Map<ReplicaHandle, Integer> open = new HashMap<>();
 
   private final List<AwaitImage> waiting = new ArrayList<>();
 
-  void begin(PartitionHandle partition) {
+  void begin(ReplicaHandle partition) {
     open.merge(partition, 1, Integer::sum);
   }
 
-  void settled(PartitionHandle partition) {
+  void settled(ReplicaHandle partition) {
     open.computeIfPresent(partition, (key, commands) -> commands == 1 ? null : commands - 1);
   }
 
   /** The replica will apply nothing more. */
-  void remove(PartitionHandle partition) {
+  void remove(ReplicaHandle partition) {
     open.remove(partition);
   }
 

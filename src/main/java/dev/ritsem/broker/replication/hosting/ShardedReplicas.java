@@ -15,7 +15,7 @@ import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.cluster.typed.Cluster;
 import akka.dispatch.Futures;
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -29,11 +29,11 @@ import scala.concurrent.Future;
  * crosses the network.
  */
 final class ShardedReplicas extends ReplicaHost {
-  static final EntityTypeKey<PartitionReplica.Command> KEY =
-      EntityTypeKey.create(PartitionReplica.Command.class, "PartitionReplica");
+  static final EntityTypeKey<ReplicaEntity.Command> KEY =
+      EntityTypeKey.create(ReplicaEntity.Command.class, "ReplicaEntity");
 
   @Override
-  Function<String, RecipientRef<PartitionReplica.Command>> start(
+  Function<String, RecipientRef<ReplicaEntity.Command>> start(
       ActorContext<?> supervisor, BrokerId self, Factory replicas) {
     ClusterSharding sharding = ClusterSharding.get(supervisor.getSystem());
     sharding.init(
@@ -48,7 +48,7 @@ final class ShardedReplicas extends ReplicaHost {
                 ClusterShardingSettings.create(supervisor.getSystem())
                     .withRememberEntities(false)
                     .withNoPassivationStrategy())
-            .withStopMessage(new PartitionReplica.Stop())
+            .withStopMessage(new ReplicaEntity.Stop())
             .withMessageExtractor(new OneShard(self.toString()))
             .withAllocationStrategy(new AtTheRequester()));
     return entityId -> sharding.entityRefFor(KEY, entityId);
@@ -62,7 +62,7 @@ final class ShardedReplicas extends ReplicaHost {
 
   private static final class OneShard
       extends ShardingMessageExtractor<
-          ShardingEnvelope<PartitionReplica.Command>, PartitionReplica.Command> {
+          ShardingEnvelope<ReplicaEntity.Command>, ReplicaEntity.Command> {
     private final String shardId;
 
     OneShard(String shardId) {
@@ -70,7 +70,7 @@ final class ShardedReplicas extends ReplicaHost {
     }
 
     @Override
-    public String entityId(ShardingEnvelope<PartitionReplica.Command> envelope) {
+    public String entityId(ShardingEnvelope<ReplicaEntity.Command> envelope) {
       return envelope.entityId();
     }
 
@@ -80,8 +80,7 @@ final class ShardedReplicas extends ReplicaHost {
     }
 
     @Override
-    public PartitionReplica.Command unwrapMessage(
-        ShardingEnvelope<PartitionReplica.Command> envelope) {
+    public ReplicaEntity.Command unwrapMessage(ShardingEnvelope<ReplicaEntity.Command> envelope) {
       return envelope.message();
     }
   }

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.replication.hosting;
 
 import akka.actor.typed.ActorRef;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
-import dev.ritsem.broker.replication.replica.PartitionReplica;
+import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaListener;
 import org.jspecify.annotations.Nullable;
 
@@ -10,37 +10,37 @@ import org.jspecify.annotations.Nullable;
 record SupervisorReports(ActorRef<ReplicaSupervisor.Command> supervisor)
     implements ReplicaListener {
   @Override
-  public void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor) {
+  public void started(ReplicaHandle partition, ActorRef<ReplicaEntity.Command> actor) {
     supervisor.tell(new ReplicaSupervisor.ReplicaStarted(partition, actor));
   }
 
   @Override
-  public void settled(PartitionHandle partition) {
+  public void settled(ReplicaHandle partition) {
     supervisor.tell(new ReplicaSupervisor.ReplicaSettled(partition));
   }
 
   @Override
-  public void failed(PartitionHandle partition, String what, @Nullable Throwable fault) {
+  public void failed(ReplicaHandle partition, String what, @Nullable Throwable fault) {
     supervisor.tell(new ReplicaSupervisor.ReplicaFailed(partition, what, fault));
   }
 
   @Override
-  public void integrityChanged(PartitionHandle partition) {
+  public void integrityChanged(ReplicaHandle partition) {
     supervisor.tell(new ReplicaSupervisor.IntegrityChanged(partition));
   }
 
   @Override
-  public void needed(PartitionHandle partition) {
+  public void needed(ReplicaHandle partition) {
     supervisor.tell(new ReplicaSupervisor.ReplicaNeeded(partition));
   }
 
   @Override
-  public void staysInUse(PartitionHandle partition) {
+  public void staysInUse(ReplicaHandle partition) {
     supervisor.tell(new ReplicaSupervisor.ReplicaStaysInUse(partition));
   }
 
   @Override
-  public void ended(PartitionHandle partition) {
+  public void ended(ReplicaHandle partition) {
     supervisor.tell(new ReplicaSupervisor.ReplicaEnded(partition));
   }
 }

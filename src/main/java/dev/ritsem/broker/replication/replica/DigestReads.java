@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * computed. Used on the connection's thread.
  */
 final class DigestReads implements FollowerFetchTarget {
-  private final PartitionHandle partition;
+  private final ReplicaHandle partition;
 
   private @Nullable FollowerFetchRequest request;
   private CompletableFuture<Optional<LogDigest>> digest = new CompletableFuture<>();
 
-  DigestReads(PartitionHandle partition) {
+  DigestReads(ReplicaHandle partition) {
     this.partition = partition;
   }
 

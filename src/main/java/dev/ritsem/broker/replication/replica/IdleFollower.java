@@ -7,7 +7,7 @@ import dev.ritsem.broker.replication.fetch.FollowerFetchListener;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.fetch.LeaderLink;
-import dev.ritsem.broker.replication.role.FollowerReplica;
+import dev.ritsem.broker.replication.role.FollowerRole;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * closed log. That keeps it in the ISR, or brings it back. It applies no response: any that would
  * change the log has the replica started, which then fetches by itself. Thread-safe.
  */
-final class IdleFollower implements IdleDuty, FollowerFetchListener {
+final class IdleFollower implements IdleRole, FollowerFetchListener {
 
   /** The records of a response are dropped, and it has one batch at least. */
   private static final int FETCH_BYTES = 1;
@@ -96,7 +96,7 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
   private synchronized void fetchLater() {
     if (!paused && !retries) {
       retries = true;
-      timer.after(FollowerReplica.BACKOFF.pause(++failures), this::retry);
+      timer.after(FollowerRole.BACKOFF.pause(++failures), this::retry);
     }
   }
 

@@ -7,7 +7,7 @@ import dev.ritsem.broker.metadata.topic.IsrMember;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 import dev.ritsem.broker.replication.role.IsrCandidates;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
-import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.LeaderRole;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * registration. If the replica starts before that, its role takes over the {@link #proposal}: else
  * it could acknowledge records that a member of the ISR lacks.
  */
-final class IdleLeader implements IdleDuty {
-  private final PartitionHandle partition;
+final class IdleLeader implements IdleRole {
+  private final ReplicaHandle partition;
   private final long logEndOffset;
-  private final LeaderReplica.Node node;
+  private final LeaderRole.Node node;
   private final IsrWatch watch;
 
   // Guarded by this.
@@ -32,10 +32,10 @@ final class IdleLeader implements IdleDuty {
   private boolean paused;
 
   IdleLeader(
-      PartitionHandle partition,
+      ReplicaHandle partition,
       long logEndOffset,
       LeaderAndIsr committed,
-      LeaderReplica.Node node,
+      LeaderRole.Node node,
       IsrWatch watch) {
     this.partition = partition;
     this.logEndOffset = logEndOffset;
@@ -118,7 +118,7 @@ final class IdleLeader implements IdleDuty {
   }
 
   /** A success counts when the image has it: the replica would start with that registration. */
-  private synchronized void answered(PartitionCommand.IsrAnswered answer) {
+  private synchronized void answered(LogOwnerCommand.IsrAnswered answer) {
     ErrorCode error = answer.result().error();
     boolean refused = error == ErrorCode.INELIGIBLE_REPLICA || error == ErrorCode.INVALID_REQUEST;
     if (refused && answer.proposal().equals(proposal)) {

@@ -19,10 +19,10 @@ public final class IdleRoles {
     void after(Duration delay, Runnable task);
   }
 
-  private final PartitionReplica.Node node;
+  private final ReplicaEntity.Node node;
   private final Timer timer;
 
-  public IdleRoles(PartitionReplica.Node node, Timer timer) {
+  public IdleRoles(ReplicaEntity.Node node, Timer timer) {
     this.node = node;
     this.timer = timer;
   }
@@ -32,8 +32,8 @@ public final class IdleRoles {
    *
    * @param assignment null for no role
    */
-  public void assign(PartitionHandle partition, IdleReplica idle, @Nullable Assignment assignment) {
-    IdleReplica.View before = idle.view();
+  public void assign(ReplicaHandle partition, IdleState idle, @Nullable Assignment assignment) {
+    IdleState.View before = idle.view();
     BrokerId leader = assignment == null ? null : assignment.leader();
     if (assignment == null || leader == null) {
       partition.assignedToLead(LeaderEpoch.NONE);
@@ -48,7 +48,7 @@ public final class IdleRoles {
     }
   }
 
-  private void lead(PartitionHandle partition, IdleReplica idle, Assignment assignment) {
+  private void lead(ReplicaHandle partition, IdleState idle, Assignment assignment) {
     partition.assignedToLead(assignment.leaderEpoch());
     idle.show(Role.LEADER, assignment.leaderEpoch(), assignment.replicas());
     if (assignment.replicas().size() == 1) {
@@ -69,8 +69,7 @@ public final class IdleRoles {
     }
   }
 
-  private void follow(
-      PartitionHandle partition, IdleReplica idle, LeaderEpoch epoch, BrokerId leader) {
+  private void follow(ReplicaHandle partition, IdleState idle, LeaderEpoch epoch, BrokerId leader) {
     partition.assignedToLead(LeaderEpoch.NONE);
     idle.show(Role.FOLLOWER, epoch, List.of());
     if (!(idle.dutyIn(epoch) instanceof IdleFollower)) {

@@ -56,7 +56,7 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
   public sealed interface Command {}
 
   /** From a leader, whose listener must not block. */
-  record Propose(IsrProposal proposal, Consumer<PartitionCommand.IsrAnswered> replyTo)
+  record Propose(IsrProposal proposal, Consumer<LogOwnerCommand.IsrAnswered> replyTo)
       implements Command {}
 
   /** The first leader is in {@link IsrWatch} since it was empty. */
@@ -218,7 +218,7 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
     Propose known = open.get(key);
     if (known != null && known.proposal().equals(proposal)) {
       open.remove(key);
-      known.replyTo().accept(new PartitionCommand.IsrAnswered(proposal, result));
+      known.replyTo().accept(new LogOwnerCommand.IsrAnswered(proposal, result));
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * checks.
  */
 public final class IsrWatch {
-  private final Set<PartitionHandle> unsettled = ConcurrentHashMap.newKeySet();
+  private final Set<ReplicaHandle> unsettled = ConcurrentHashMap.newKeySet();
 
   /** {@link IsrProposals} checks periodically; false only while it is empty. */
   private final AtomicBoolean watching = new AtomicBoolean();
@@ -24,24 +24,24 @@ public final class IsrWatch {
     this.proposals = proposals;
   }
 
-  void add(PartitionHandle partition) {
+  void add(ReplicaHandle partition) {
     unsettled.add(partition);
     if (watching.compareAndSet(false, true)) {
       proposals.tell(new IsrProposals.WatchBegun(this));
     }
   }
 
-  void remove(PartitionHandle partition) {
+  void remove(ReplicaHandle partition) {
     unsettled.remove(partition);
   }
 
-  void propose(IsrProposal proposal, Consumer<PartitionCommand.IsrAnswered> replyTo) {
+  void propose(IsrProposal proposal, Consumer<LogOwnerCommand.IsrAnswered> replyTo) {
     proposals.tell(new IsrProposals.Propose(proposal, replyTo));
   }
 
   /** Lets each leader check its followers and the lease. */
   public void checkNow() {
-    for (PartitionHandle partition : unsettled) {
+    for (ReplicaHandle partition : unsettled) {
       partition.checkFollowers();
     }
   }

@@ -11,7 +11,7 @@ import dev.ritsem.broker.replication.KeyLookup;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.LeaderClaim;
-import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchRejected;
@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conditional appends and lookups by key, in front of a {@link LeaderReplica} and for as long as
- * that exists. Runs on the thread of the log's owner and never blocks: appends wait, in order,
- * while the index is asked for keys that are not cached.
+ * Conditional appends and lookups by key, in front of a {@link LeaderRole} and for as long as that
+ * exists. Runs on the thread of the log's owner and never blocks: appends wait, in order, while the
+ * index is asked for keys that are not cached.
  *
  * <p>The index only knows committed records. So nothing is answered until the records of earlier
  * leaders are committed, and a key stays cached until its own records are.
@@ -46,7 +46,7 @@ final class KeyedLeader {
   static final int PENDING_RECORDS_MAX = 4 * KeySequences.BATCH_RECORDS_MAX;
 
   private final Log log;
-  private final LeaderReplica leader;
+  private final LeaderRole leader;
   private final KeyIndexTasks tasks;
   private final Clock clock;
   private final KeyIndexMemory.Reservation cacheMemory;
@@ -77,12 +77,11 @@ final class KeyedLeader {
   private record Last(long sequence, long endOffset) {}
 
   private record Queued(
-      PartitionCommand.Append append, ConditionalBatch conditions, long sinceNanos) {}
+      LogOwnerCommand.Append append, ConditionalBatch conditions, long sinceNanos) {}
 
   private record Lookup(List<KeyHash> keys, CompletableFuture<long[]> sequences) {}
 
-  KeyedLeader(
-      Log log, LeaderReplica leader, KeyIndexTasks tasks, KeyIndexMemory memory, Clock clock) {
+  KeyedLeader(Log log, LeaderRole leader, KeyIndexTasks tasks, KeyIndexMemory memory, Clock clock) {
     this.log = log;
     this.leader = leader;
     this.tasks = tasks;
@@ -117,7 +116,7 @@ final class KeyedLeader {
   }
 
   /** Queues or rejects an append; {@link #proceed} follows. */
-  void add(PartitionCommand.Append append) {
+  void add(LogOwnerCommand.Append append) {
     try {
       if (append.request().acks() != AppendRequest.ACKS_ALL) {
         throw new BatchRejected(
@@ -135,7 +134,7 @@ final class KeyedLeader {
       queue.add(new Queued(append, conditions, clock.nanoTime()));
       queuedRecords += records;
     } catch (BatchRejected rejection) {
-      LeaderReplica.answer(append.listener(), AppendResult.rejected(rejection, null));
+      LeaderRole.answer(append.listener(), AppendResult.rejected(rejection, null));
     } catch (WireException refusal) {
       refuse(append, refusal.error(), refusal.getMessage());
     }
@@ -238,9 +237,9 @@ final class KeyedLeader {
     }
   }
 
-  private void reject(PartitionCommand.Append append, BatchRejected conflict) {
+  private void reject(LogOwnerCommand.Append append, BatchRejected conflict) {
     try {
-      LeaderReplica.answer(append.listener(), AppendResult.rejected(conflict, leader.claim()));
+      LeaderRole.answer(append.listener(), AppendResult.rejected(conflict, leader.claim()));
     } catch (WireException refusal) {
       refuse(append, refusal.error(), refusal.getMessage());
     }
@@ -314,7 +313,7 @@ final class KeyedLeader {
     return first;
   }
 
-  private void refuse(PartitionCommand.Append append, ErrorCode error, @Nullable String message) {
+  private void refuse(LogOwnerCommand.Append append, ErrorCode error, @Nullable String message) {
     leader.refuse(append.request().firstBatch(), append.listener(), error, message);
   }
 }

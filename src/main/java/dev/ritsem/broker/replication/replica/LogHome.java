@@ -14,7 +14,7 @@ public interface LogHome {
    * @param decided the journaled state: the manifest, and a leader epoch of this replica that may
    *     have to be added to the log's leader epochs
    */
-  CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided);
+  CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided);
 
   /**
    * Lowers the recovery point of a truncated log, so that the next start scans the records that are

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Blocking tasks of one log on the blocking-I/O dispatcher: one at a time, the most urgent first.
- * Notifies the log's owner with {@link PartitionCommand.TaskDone}.
+ * Notifies the log's owner with {@link LogOwnerCommand.TaskDone}.
  */
 final class LogTasks {
   /** In order of urgency. */
@@ -36,7 +36,7 @@ final class LogTasks {
   private final BrokerTopicMetrics metrics;
   private final Clock clock;
   private final Executor blockingIo;
-  private final ActorContext<PartitionCommand> owner;
+  private final ActorContext<LogOwnerCommand> owner;
   private final Set<Task> due = EnumSet.noneOf(Task.class);
   private @Nullable Task running;
 
@@ -46,10 +46,10 @@ final class LogTasks {
   private @Nullable LogRepair repair;
 
   LogTasks(
-      PartitionHandle partition,
+      ReplicaHandle partition,
       Clock clock,
       Executor blockingIo,
-      ActorContext<PartitionCommand> owner) {
+      ActorContext<LogOwnerCommand> owner) {
     this.home = partition.home();
     this.metrics = partition.metrics();
     this.clock = clock;
@@ -97,7 +97,7 @@ final class LogTasks {
     owner.pipeToSelf(
         CompletableFuture.supplyAsync(() -> run(next, log), executorOf(next, log))
             .thenCompose(end -> end),
-        (nothing, fault) -> new PartitionCommand.TaskDone(next, fault));
+        (nothing, fault) -> new LogOwnerCommand.TaskDone(next, fault));
   }
 
   private Executor executorOf(Task task, Log log) {
@@ -107,7 +107,7 @@ final class LogTasks {
         : blockingIo;
   }
 
-  /** The owner has got {@link PartitionCommand.TaskDone}. */
+  /** The owner has got {@link LogOwnerCommand.TaskDone}. */
   void ended() {
     running = null;
   }

@@ -42,7 +42,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
    * @param done gets whether the work is done, or its failure
    */
   record Parts(
-      PartitionHandle partition,
+      ReplicaHandle partition,
       Executor blockingIo,
       LongUnaryOperator restMs,
       CompletableFuture<Boolean> done) {}

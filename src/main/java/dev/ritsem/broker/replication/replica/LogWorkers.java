@@ -53,7 +53,7 @@ public final class LogWorkers {
    * @param begun empty if it cannot begin now
    */
   public <W extends LogWork> Started<W> start(
-      PartitionHandle partition, CompletionStage<Optional<W>> begun) {
+      ReplicaHandle partition, CompletionStage<Optional<W>> begun) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     ActorRef<LogWorker.Command> worker =
         parent.spawnAnonymous(

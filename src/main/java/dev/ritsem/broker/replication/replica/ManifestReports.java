@@ -3,7 +3,7 @@ package dev.ritsem.broker.replication.replica;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.manifest.LogManifest;
-import dev.ritsem.broker.replication.replica.PartitionReplica.AfterJournal;
+import dev.ritsem.broker.replication.replica.ReplicaEntity.AfterJournal;
 
 /**
  * Sends the manifest of a log to the persistent actor of its replica. Changes that happen while one
@@ -11,7 +11,7 @@ import dev.ritsem.broker.replication.replica.PartitionReplica.AfterJournal;
  * of the log's owner.
  */
 final class ManifestReports {
-  private final ActorRef<PartitionReplica.Command> parent;
+  private final ActorRef<ReplicaEntity.Command> parent;
 
   private LogManifest sent = LogManifest.EMPTY;
   private long sealedUpTo;
@@ -22,7 +22,7 @@ final class ManifestReports {
   private boolean mayHaveChanged;
   private boolean integrityChanged;
 
-  ManifestReports(ActorRef<PartitionReplica.Command> parent) {
+  ManifestReports(ActorRef<ReplicaEntity.Command> parent) {
     this.parent = parent;
   }
 
@@ -83,6 +83,6 @@ final class ManifestReports {
     integrityChanged = false;
     inFlight++;
     sent = log.integrity().manifest();
-    parent.tell(new PartitionReplica.LogChanged(sent, log.integrity().isSuspect(), then));
+    parent.tell(new ReplicaEntity.LogChanged(sent, log.integrity().isSuspect(), then));
   }
 }

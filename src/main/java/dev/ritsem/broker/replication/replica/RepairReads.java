@@ -27,13 +27,13 @@ final class RepairReads implements FollowerFetchTarget {
 
   private static final int BYTES_MAX = 1 << 20;
 
-  private final PartitionHandle partition;
+  private final ReplicaHandle partition;
 
   // Used on the connection's thread. A request that replaces another one waits for its read.
   private long offset;
   private @Nullable CompletableFuture<ByteBuffer> read;
 
-  RepairReads(PartitionHandle partition) {
+  RepairReads(ReplicaHandle partition) {
     this.partition = partition;
   }
 
@@ -65,7 +65,7 @@ final class RepairReads implements FollowerFetchTarget {
   }
 
   private CompletableFuture<ByteBuffer> begin(long from, int maxBytes) {
-    IdleReplica idle = partition.idle();
+    IdleState idle = partition.idle();
     CompletableFuture<Void> opened =
         idle == null || idle.log().isUnwritten()
             ? CompletableFuture.completedFuture(null)

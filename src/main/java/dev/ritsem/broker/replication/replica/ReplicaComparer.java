@@ -19,7 +19,7 @@ public interface ReplicaComparer {
         }
 
         @Override
-        public boolean mayRejoin(PartitionHandle leader, BrokerId follower, long brokerEpoch) {
+        public boolean mayRejoin(ReplicaHandle leader, BrokerId follower, long brokerEpoch) {
           return true;
         }
       };
@@ -37,5 +37,5 @@ public interface ReplicaComparer {
    * Whether a follower that has caught up may join the ISR now. If it must be compared first, that
    * begins, and the leader checks its followers again afterwards.
    */
-  boolean mayRejoin(PartitionHandle leader, BrokerId follower, long brokerEpoch);
+  boolean mayRejoin(ReplicaHandle leader, BrokerId follower, long brokerEpoch);
 }

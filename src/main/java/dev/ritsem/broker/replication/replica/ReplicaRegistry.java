@@ -15,23 +15,22 @@ import org.jspecify.annotations.Nullable;
  * any thread reads, without a lock.
  */
 public final class ReplicaRegistry {
-  private static final PartitionHandle[] NONE = {};
+  private static final ReplicaHandle[] NONE = {};
 
-  private final ConcurrentHashMap<TopicPartition, PartitionHandle> byName =
-      new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<TopicPartition, ReplicaHandle> byName = new ConcurrentHashMap<>();
 
   /** By topic, then by partition number; arrays are replaced, never changed. */
-  private final ConcurrentHashMap<TopicId, PartitionHandle[]> byId = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<TopicId, ReplicaHandle[]> byId = new ConcurrentHashMap<>();
 
   /** All replicas; null after a change, until they are asked for. */
-  private volatile @Nullable List<PartitionHandle> all;
+  private volatile @Nullable List<ReplicaHandle> all;
 
   private final BrokerTopicMetrics allTopics = BrokerTopicMetrics.ofAllTopics();
   private final RepairMetrics repairMetrics = new RepairMetrics();
 
   /** The counters of a partition's topic, from its first partition here to its last. */
   public BrokerTopicMetrics metricsOf(TopicIdPartition id) {
-    for (PartitionHandle partition : byId.getOrDefault(id.topicId(), NONE)) {
+    for (ReplicaHandle partition : byId.getOrDefault(id.topicId(), NONE)) {
       if (partition != null) {
         return partition.metrics();
       }
@@ -47,23 +46,23 @@ public final class ReplicaRegistry {
     return allTopics;
   }
 
-  public @Nullable PartitionHandle find(TopicPartition topicPartition) {
+  public @Nullable ReplicaHandle find(TopicPartition topicPartition) {
     return byName.get(topicPartition);
   }
 
-  public @Nullable PartitionHandle find(TopicId topicId, int partition) {
-    PartitionHandle[] partitions = byId.getOrDefault(topicId, NONE);
+  public @Nullable ReplicaHandle find(TopicId topicId, int partition) {
+    ReplicaHandle[] partitions = byId.getOrDefault(topicId, NONE);
     return partition >= 0 && partition < partitions.length ? partitions[partition] : null;
   }
 
   /** The same object until a replica is added or removed. */
-  public List<PartitionHandle> all() {
-    List<PartitionHandle> known = all;
+  public List<ReplicaHandle> all() {
+    List<ReplicaHandle> known = all;
     return known == null ? readAll() : known;
   }
 
-  private synchronized List<PartitionHandle> readAll() {
-    List<PartitionHandle> read = List.copyOf(byName.values());
+  private synchronized List<ReplicaHandle> readAll() {
+    List<ReplicaHandle> read = List.copyOf(byName.values());
     all = read;
     return read;
   }
@@ -76,14 +75,14 @@ public final class ReplicaRegistry {
     all = null;
   }
 
-  public void add(PartitionHandle replica) {
+  public void add(ReplicaHandle replica) {
     TopicIdPartition id = replica.id();
     byId.compute(
         id.topicId(),
         (topicId, partitions) -> {
-          PartitionHandle[] before = partitions == null ? NONE : partitions;
+          ReplicaHandle[] before = partitions == null ? NONE : partitions;
           int size = Math.max(before.length, id.partition() + 1);
-          PartitionHandle[] after = Arrays.copyOf(before, size);
+          ReplicaHandle[] after = Arrays.copyOf(before, size);
           after[id.partition()] = replica;
           return after;
         });
@@ -92,14 +91,14 @@ public final class ReplicaRegistry {
   }
 
   /** Takes a replica out; another one of the same name, of a newer topic, stays. */
-  public void remove(PartitionHandle replica) {
+  public void remove(ReplicaHandle replica) {
     TopicIdPartition id = replica.id();
     byName.remove(id.topicPartition(), replica);
     changed();
     byId.computeIfPresent(
         id.topicId(),
         (topicId, partitions) -> {
-          PartitionHandle[] after = partitions.clone();
+          ReplicaHandle[] after = partitions.clone();
           after[id.partition()] = null;
           return Arrays.stream(after).allMatch(other -> other == null) ? null : after;
         });

@@ -28,7 +28,7 @@ public record ReplicaStatus(
     List<BrokerId> replicas,
     long epochStart,
     @Nullable VerificationGuards guards,
-    @Nullable IdleReplica idle) {
+    @Nullable IdleState idle) {
   static ReplicaStatus starting(LogConfig config) {
     return offline(LeaderEpoch.NONE, config, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
@@ -38,7 +38,7 @@ public record ReplicaStatus(
         Role.OFFLINE, leaderEpoch, null, config, reason, List.of(), 0, null, null);
   }
 
-  static ReplicaStatus idle(LogConfig config, IdleReplica idle) {
+  static ReplicaStatus idle(LogConfig config, IdleState idle) {
     return new ReplicaStatus(
         Role.OFFLINE,
         LeaderEpoch.NONE,

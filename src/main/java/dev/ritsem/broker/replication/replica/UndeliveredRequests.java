@@ -40,29 +40,29 @@ public final class UndeliveredRequests {
             }));
   }
 
-  private static WireException refusalOf(PartitionHandle target) {
+  private static WireException refusalOf(ReplicaHandle target) {
     AppendResult refusal = target.refusal();
     return new WireException(refusal.error(), Objects.toString(refusal.message(), ""));
   }
 
   /** Refuses a request; other messages are ignored. */
   static void answer(Object message) {
-    if (message instanceof PartitionCommand.Append append) {
+    if (message instanceof LogOwnerCommand.Append append) {
       append.target().refuse(append.request(), append.listener());
-    } else if (message instanceof PartitionCommand.LeaderResponded answered) {
+    } else if (message instanceof LogOwnerCommand.LeaderResponded answered) {
       answered.release();
-    } else if (message instanceof PartitionCommand.DeleteRecords request) {
+    } else if (message instanceof LogOwnerCommand.DeleteRecords request) {
       AppendResult refusal = request.target().refusal();
       request.reply().complete(DeleteRecordsResult.failed(refusal.error(), refusal.message()));
-    } else if (message instanceof PartitionCommand.ListProducers request) {
+    } else if (message instanceof LogOwnerCommand.ListProducers request) {
       request.reply().completeExceptionally(refusalOf(request.target()));
-    } else if (message instanceof PartitionCommand.FindKey request) {
+    } else if (message instanceof LogOwnerCommand.FindKey request) {
       request.reply().completeExceptionally(refusalOf(request.target()));
-    } else if (message instanceof PartitionCommand.BecomeIdle request) {
+    } else if (message instanceof LogOwnerCommand.BecomeIdle request) {
       request.refuse();
-    } else if (message instanceof PartitionCommand.Repair request) {
+    } else if (message instanceof LogOwnerCommand.Repair request) {
       request.started().complete(false);
-    } else if (message instanceof PartitionCommand.RunOnLog<?> request) {
+    } else if (message instanceof LogOwnerCommand.RunOnLog<?> request) {
       request.refuse();
     }
   }

@@ -7,10 +7,10 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 
 /**
- * The role of a replica: {@link LeaderReplica} or {@link FollowerReplica}. Single-threaded, without
+ * The role of a replica: {@link LeaderRole} or {@link FollowerRole}. Single-threaded, without
  * actors; lives on its owner's thread from taking the role until {@link #end}.
  */
-public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica {
+public sealed interface ReplicaRole permits LeaderRole, FollowerRole {
   void reconfigure(LogConfig config);
 
   /**
@@ -38,23 +38,23 @@ public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica {
 
     /**
      * Whether a follower that has caught up is known to have the same records, as far as that can
-     * be found out. If not yet, {@link LeaderReplica#checkFollowers} follows.
+     * be found out. If not yet, {@link LeaderRole#checkFollowers} follows.
      */
     boolean mayRejoin(BrokerId follower, long brokerEpoch);
 
-    /** Ask the controller for another ISR; {@link LeaderReplica#isrAnswered} follows. */
+    /** Ask the controller for another ISR; {@link LeaderRole#isrAnswered} follows. */
     void propose(IsrProposal proposal);
 
     /** The controller has elected another leader: end the role. Its decision follows later. */
     void replaced();
 
-    /** Whether to call {@link LeaderReplica#checkFollowers} from time to time. */
+    /** Whether to call {@link LeaderRole#checkFollowers} from time to time. */
     void watchFollowers(boolean watch);
 
     /**
      * Run a truncation of the log where the disk may block, and make it durable; {@link
-     * FollowerReplica#truncated} follows. Until then nothing else changes the log, and the next
-     * role waits.
+     * FollowerRole#truncated} follows. Until then nothing else changes the log, and the next role
+     * waits.
      */
     void truncate(Runnable truncation);
 

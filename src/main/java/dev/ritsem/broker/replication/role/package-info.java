@@ -3,8 +3,8 @@
  * watermark and the appends that wait for it; a follower with its fetch requests and truncations.
  * The simulations run these classes as they are.
  *
- * <p>Start reading at {@link dev.ritsem.broker.replication.role.LeaderReplica}, whose decisions are
- * in {@code LeaderCore}, and at {@link dev.ritsem.broker.replication.role.FollowerReplica}.
+ * <p>Start reading at {@link dev.ritsem.broker.replication.role.LeaderRole}, whose decisions are in
+ * {@code LeaderCore}, and at {@link dev.ritsem.broker.replication.role.FollowerRole}.
  */
 @NullMarked
 package dev.ritsem.broker.replication.role;

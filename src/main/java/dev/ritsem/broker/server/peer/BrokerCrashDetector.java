@@ -7,7 +7,7 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.fetch.PeerAddresses;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.Dialler;
+import dev.ritsem.wire.transport.BrokerConnector;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ConnectTimeoutException;
@@ -37,7 +37,7 @@ public final class BrokerCrashDetector {
 
   private final ImagePublisher images;
   private final PeerAddresses addresses;
-  private final Dialler dialler;
+  private final BrokerConnector dialler;
   private final BrokerLivenessListener liveness;
 
   /** The number of heartbeat connections with each broker. */
@@ -49,7 +49,7 @@ public final class BrokerCrashDetector {
   public BrokerCrashDetector(
       ImagePublisher images,
       PeerAddresses addresses,
-      Dialler dialler,
+      BrokerConnector dialler,
       BrokerLivenessListener liveness) {
     this.images = images;
     this.addresses = addresses;

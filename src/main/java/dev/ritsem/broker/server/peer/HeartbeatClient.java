@@ -30,7 +30,7 @@ final class HeartbeatClient {
   /** Shorter failures are usual, for instance while a voter restarts. */
   private static final long REPORT_AFTER_NANOS = 5_000_000_000L;
 
-  private final DialledHeartbeatClients.Parts parts;
+  private final TcpHeartbeatClients.Parts parts;
   private final BrokerId voter;
   private final EventLoop loop;
 
@@ -45,7 +45,7 @@ final class HeartbeatClient {
 
   private boolean closed;
 
-  HeartbeatClient(DialledHeartbeatClients.Parts parts, BrokerId voter, EventLoop loop) {
+  HeartbeatClient(TcpHeartbeatClients.Parts parts, BrokerId voter, EventLoop loop) {
     this.parts = parts;
     this.voter = voter;
     this.loop = loop;

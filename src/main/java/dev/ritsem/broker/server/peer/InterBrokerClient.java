@@ -9,7 +9,7 @@ import dev.ritsem.broker.replication.fetch.PeerAddresses;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.BrokerConnection;
-import dev.ritsem.wire.transport.Dialler;
+import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class InterBrokerClient implements BrokerClient, AutoCloseable {
   private final ImagePublisher images;
   private final PeerAddresses addresses;
-  private final Dialler dialler;
+  private final BrokerConnector dialler;
   private final TransportOptions options;
   private final Map<Key, Peer> peers = new ConcurrentHashMap<>();
   private final Set<Open> open = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,10 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
    *     it for the whole request timeout
    */
   public InterBrokerClient(
-      ImagePublisher images, PeerAddresses addresses, Dialler dialler, TransportOptions options) {
+      ImagePublisher images,
+      PeerAddresses addresses,
+      BrokerConnector dialler,
+      TransportOptions options) {
     this.images = images;
     this.subscription = images.subscribe(image -> open.forEach(one -> one.failIfFenced(image)));
     this.addresses = addresses;

@@ -5,10 +5,10 @@
  * <ul>
  *   <li>for records, of {@code replication.peer}: {@link
  *       dev.ritsem.broker.replication.fetch.PeerUpgrade} is the leader's side; a follower connects
- *       to its leaders ({@link dev.ritsem.broker.replication.fetch.DialledLinks});
+ *       to its leaders ({@link dev.ritsem.broker.replication.fetch.TcpPeerLinks});
  *   <li>for heartbeats, of {@code liveness}: {@link dev.ritsem.broker.server.peer.HeartbeatUpgrade}
  *       is the voter's side; every broker connects to the voters ({@link
- *       dev.ritsem.broker.server.peer.DialledHeartbeatClients}).
+ *       dev.ritsem.broker.server.peer.TcpHeartbeatClients}).
  * </ul>
  *
  * <p>This package has only frames and timers; the other packages decide what is sent when.

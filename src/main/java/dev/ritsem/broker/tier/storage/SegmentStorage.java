@@ -4,7 +4,7 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.file.FileFaults;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.NioDisk;
@@ -69,7 +69,8 @@ public final class SegmentStorage implements RemoteStorageManager {
     }
     objects =
         TierStorages.store(
-            Settings.of(declared, given), Sources.of(SystemClock.INSTANCE, new SecureRandom()));
+            Settings.of(declared, given),
+            ClockAndRandomness.of(SystemClock.INSTANCE, new SecureRandom()));
   }
 
   @Override

@@ -4,7 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Backoff;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.tier.config.TierSettings;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class TierStorages {
    * @throws SettingsException if the settings select no storage, or one that cannot be used
    */
   public static @Nullable RemoteStorageManager open(
-      Settings settings, BrokerId self, Sources sources) {
+      Settings settings, BrokerId self, ClockAndRandomness sources) {
     if (!TierSettings.isEnabled(settings)) {
       return null;
     }
@@ -63,7 +63,7 @@ public final class TierStorages {
   }
 
   /** Where {@link TierSettings#TIER} is. */
-  static ObjectStore store(Settings settings, Sources sources) {
+  static ObjectStore store(Settings settings, ClockAndRandomness sources) {
     String tier = settings.get(TierSettings.TIER);
     return tier.startsWith(TierSettings.S3_SCHEME)
         ? bucket(settings, System.getenv(), sources)
@@ -101,7 +101,7 @@ public final class TierStorages {
   }
 
   private static ObjectStore bucket(
-      Settings settings, Map<String, String> environment, Sources sources) {
+      Settings settings, Map<String, String> environment, ClockAndRandomness sources) {
     S3Bucket bucket = S3Bucket.of(settings, environment);
     S3Credentials credentials =
         new S3Credentials(

@@ -7,7 +7,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.ClusterVerification;
 import dev.ritsem.client.internal.diagnostics.CopyThrottle;
-import dev.ritsem.client.internal.diagnostics.Departure;
+import dev.ritsem.client.internal.diagnostics.Decommission;
 import dev.ritsem.client.internal.diagnostics.Health;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.NodeDrain;
@@ -53,8 +53,8 @@ public final class ClusterReplicas {
     return new NodeDrain(reader, node);
   }
 
-  public Departure departure(int node) {
-    return new Departure(reader, node);
+  public Decommission departure(int node) {
+    return new Decommission(reader, node);
   }
 
   public ClusterVerification verification(ClusterState state, @Nullable String topic) {

@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
 import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffset;
 import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffsets;
 import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
-import dev.ritsem.client.internal.diagnostics.UnreadRecords.Position;
+import dev.ritsem.client.internal.diagnostics.NextRecordReader.Position;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ public final class GroupReader {
   private final ListedGroups listing;
   private final GroupOffsetReader offsetReader;
   private final Clock clock;
-  private final UnreadRecords unread;
+  private final NextRecordReader unread;
   private final HoldingTransactions transactions;
 
   /** By group. */
@@ -48,7 +48,7 @@ public final class GroupReader {
     this.listing = new ListedGroups(reader);
     this.offsetReader = new GroupOffsetReader(reader);
     this.clock = clock;
-    this.unread = new UnreadRecords(reader, clock);
+    this.unread = new NextRecordReader(reader, clock);
     this.transactions = new HoldingTransactions(reader, clock);
   }
 
@@ -252,11 +252,11 @@ public final class GroupReader {
             });
   }
 
-  private static PartitionLag with(PartitionLag lag, @Nullable Unread unread, long nowMs) {
+  private static PartitionLag with(PartitionLag lag, @Nullable NextRecord unread, long nowMs) {
     if (unread == null || lag.lag() == null) {
       return lag;
     }
-    boolean isEnd = unread.kind() == Unread.Kind.NONE;
+    boolean isEnd = unread.kind() == NextRecord.Kind.NONE;
     Long timeMs = unread.timeMs();
     return new PartitionLag(
         lag.topic(),
@@ -272,7 +272,7 @@ public final class GroupReader {
   }
 
   /** Offsets from the next record to the end, at least that record's own. */
-  private static long left(PartitionLag lag, Unread unread) {
+  private static long left(PartitionLag lag, NextRecord unread) {
     return lag.end() == null ? Long.MAX_VALUE : Math.max(1, lag.end() - unread.offset());
   }
 
@@ -313,13 +313,13 @@ public final class GroupReader {
         !group.type().equalsIgnoreCase(ListedGroups.SHARE));
   }
 
-  private static boolean isHeld(@Nullable Unread next) {
-    return next != null && next.kind() == Unread.Kind.TRANSACTION;
+  private static boolean isHeld(@Nullable NextRecord next) {
+    return next != null && next.kind() == NextRecord.Kind.TRANSACTION;
   }
 
   /** Names the transactions that hold groups. */
   private CompletionStage<List<GroupLag>> withTransactions(
-      ClusterState state, Map<Position, Unread> next, List<GroupLag> groups) {
+      ClusterState state, Map<Position, NextRecord> next, List<GroupLag> groups) {
     Map<String, List<TopicPartition>> held = new HashMap<>();
     groups.forEach(
         group -> {

@@ -2,7 +2,7 @@ package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.LastCopy;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.LastCopy;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import java.util.ArrayList;
 import java.util.List;

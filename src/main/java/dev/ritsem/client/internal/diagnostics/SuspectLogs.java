@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.diagnostics;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.LastCopy;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.LastCopy;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.wire.calls.IntegrityReport.Difference;
 import dev.ritsem.wire.calls.IntegrityReport.ReplicaLog;

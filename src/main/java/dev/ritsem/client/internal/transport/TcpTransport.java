@@ -2,9 +2,9 @@ package dev.ritsem.client.internal.transport;
 
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.BrokerConnection;
+import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionEvent;
 import dev.ritsem.wire.transport.ConnectionSecurity;
-import dev.ritsem.wire.transport.Dialler;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /** One connection per broker and purpose, made when it is first needed. */
 final class TcpTransport implements Transport {
   private final List<BrokerAddress> bootstrap;
-  private final Dialler dialler;
+  private final BrokerConnector dialler;
   private final TransportOptions options;
   private final List<Runnable> afterClose;
   private final Map<Key, BrokerConnection> connections = new ConcurrentHashMap<>();

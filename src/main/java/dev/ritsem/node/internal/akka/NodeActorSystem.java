@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.liveness.membership.MembershipTimings;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.quorum.QuorumRemoting;
@@ -65,7 +65,7 @@ public final class NodeActorSystem {
    * @param akka overrides the configuration that every node has
    */
   public record Parts(
-      BrokerId nodeId, Settings settings, Config akka, Disk disk, Sources sources) {}
+      BrokerId nodeId, Settings settings, Config akka, Disk disk, ClockAndRandomness sources) {}
 
   /**
    * Starts the actor system.

@@ -11,7 +11,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.file.FileFaults;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.SystemActors;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
@@ -107,7 +107,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private final Metrics metrics;
   private final Restarts restarts;
   private final StartObserver observer;
-  private final Sources sources;
+  private final ClockAndRandomness sources;
   private final Disk disk;
   private final ImagePublisher images = new ImagePublisher();
   private final EffectiveSettings effective;
@@ -138,7 +138,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
             images,
             NodeIdentity.nodeId(settings));
     this.akka = akka;
-    this.sources = Sources.of(machine.clock(), new SecureRandom());
+    this.sources = ClockAndRandomness.of(machine.clock(), new SecureRandom());
     this.disk = machine.disk();
     this.ports = Map.copyOf(ports);
     this.metrics = metrics;

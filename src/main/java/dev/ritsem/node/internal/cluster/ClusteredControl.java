@@ -12,7 +12,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.liveness.AkkaClusterMembers;
 import dev.ritsem.broker.liveness.BrokerSession;
@@ -53,13 +53,13 @@ import dev.ritsem.broker.metadata.voter.VotersImage;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
-import dev.ritsem.broker.replication.fetch.DialledLinks;
 import dev.ritsem.broker.replication.fetch.ImageThrottleRules;
 import dev.ritsem.broker.replication.fetch.PeerAddresses;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.fetch.PeerSettings;
 import dev.ritsem.broker.replication.fetch.PeerUpgrade;
 import dev.ritsem.broker.replication.fetch.ReplicationThrottle;
+import dev.ritsem.broker.replication.fetch.TcpPeerLinks;
 import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.server.Listener;
 import dev.ritsem.broker.server.SocketServer;
@@ -70,8 +70,8 @@ import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
-import dev.ritsem.wire.transport.Dialler;
 import dev.ritsem.wire.transport.EventLoops;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.time.Duration;
@@ -120,7 +120,7 @@ public final class ClusteredControl implements NodeControl {
   private final Executor blockingIo;
 
   /** Creates all connections to other brokers. */
-  private final Dialler dialler;
+  private final BrokerConnector dialler;
 
   private final CompletionStage<Done> joined;
   private final Controller controller;
@@ -130,7 +130,7 @@ public final class ClusteredControl implements NodeControl {
   private final NamedVoters named;
 
   /** Null until the cluster id is known. */
-  private volatile @Nullable DialledLinks links;
+  private volatile @Nullable TcpPeerLinks links;
 
   /** Whether this node has formed the cluster, and so has the newest of a majority's metadata. */
   private volatile boolean founder;
@@ -151,7 +151,7 @@ public final class ClusteredControl implements NodeControl {
       EventLoops loops,
       ImagePublisher images,
       Disk disk,
-      Sources sources,
+      ClockAndRandomness sources,
       Policies policies,
       StartObserver observer) {
     Clock clock() {
@@ -172,7 +172,7 @@ public final class ClusteredControl implements NodeControl {
     this.blockingIo =
         system.dispatchers().lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_IO));
     this.dialler =
-        new Dialler(
+        new BrokerConnector(
             InterBrokerSecurity.of(parts.settings(), interBrokerListener(), system),
             blockingIo,
             parts.loops().allocator());
@@ -395,9 +395,9 @@ public final class ClusteredControl implements NodeControl {
 
   @Override
   public PeerLinks links(String clusterId) {
-    DialledLinks made =
-        new DialledLinks(
-            new DialledLinks.Parts(
+    TcpPeerLinks made =
+        new TcpPeerLinks(
+            new TcpPeerLinks.Parts(
                 clusterId,
                 parts.nodeId(),
                 session::brokerEpoch,
@@ -497,7 +497,7 @@ public final class ClusteredControl implements NodeControl {
     named.close();
     heartbeats.close();
     otherBrokers.close();
-    DialledLinks made = links;
+    TcpPeerLinks made = links;
     if (made != null) {
       made.close();
     }

@@ -17,11 +17,11 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.voter.VotersImage;
 import dev.ritsem.broker.replication.fetch.PeerAddresses;
 import dev.ritsem.broker.server.peer.BrokerCrashDetector;
-import dev.ritsem.broker.server.peer.DialledHeartbeatClients;
 import dev.ritsem.broker.server.peer.HeartbeatUpgrade;
+import dev.ritsem.broker.server.peer.TcpHeartbeatClients;
 import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
-import dev.ritsem.wire.transport.Dialler;
 import dev.ritsem.wire.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -46,7 +46,7 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
   private final SuspectedBrokers suspectedBrokers;
   private final MemberDetectorUpdates members;
   private final BrokerCrashDetector crashes;
-  private final DialledHeartbeatClients clients;
+  private final TcpHeartbeatClients clients;
   private final ImagePublisher.Subscription subscription;
   private volatile @Nullable BrokerSession session;
 
@@ -57,7 +57,7 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
       ClusterTimings timings,
       ImagePublisher images,
       PeerAddresses addresses,
-      Dialler dialler,
+      BrokerConnector dialler,
       EventLoops loops,
       Clock clock) {
     this.self = self;
@@ -69,8 +69,8 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
     this.members = new MemberDetectorUpdates(system);
     this.crashes = new BrokerCrashDetector(images, addresses, dialler, this);
     this.clients =
-        new DialledHeartbeatClients(
-            new DialledHeartbeatClients.Parts(
+        new TcpHeartbeatClients(
+            new TcpHeartbeatClients.Parts(
                 () -> images.current().clusterId(),
                 self,
                 receiver,

@@ -7,7 +7,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
@@ -78,7 +78,7 @@ public final class StandaloneControl implements NodeControl {
       EffectiveSettings effective,
       LogDirectories directories,
       ImagePublisher images,
-      Sources sources,
+      ClockAndRandomness sources,
       Policies policies) {
     this.nodeId = nodeId;
     this.settings = effective.atStart();

@@ -5,7 +5,7 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.broker.http.HttpAddress;
 import dev.ritsem.broker.http.HttpLogin;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.HttpServer;
 import dev.ritsem.broker.http.HttpSites;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
@@ -41,7 +41,7 @@ public final class HttpFeature implements Feature {
   /** Hosts that stand for all interfaces. */
   private static final Set<String> EVERYWHERE = Set.of("", "0.0.0.0", "::");
 
-  private final List<HttpPath> paths = new ArrayList<>();
+  private final List<HttpRoute> paths = new ArrayList<>();
   private final List<Service> services = new ArrayList<>();
 
   /** Guarded by this; null if there is none. */
@@ -63,7 +63,7 @@ public final class HttpFeature implements Feature {
       int port,
       boolean wanted,
       String prefix,
-      Function<String, List<HttpPath>> paths) {}
+      Function<String, List<HttpRoute>> paths) {}
 
   /**
    * @param observer gets the address of the console
@@ -81,12 +81,12 @@ public final class HttpFeature implements Feature {
   }
 
   /** Adds a path; called by {@link Feature#start} of another feature. */
-  void add(HttpPath path) {
+  void add(HttpRoute path) {
     paths.add(path);
   }
 
   /** Serves paths below a prefix; the first request creates them. */
-  void add(String prefix, Supplier<List<HttpPath>> of) {
+  void add(String prefix, Supplier<List<HttpRoute>> of) {
     services.add(new Service(prefix, 0, false, prefix, same -> of.get()));
   }
 
@@ -103,7 +103,7 @@ public final class HttpFeature implements Feature {
       String name,
       Setting<Integer> port,
       String prefix,
-      Function<String, List<HttpPath>> of) {
+      Function<String, List<HttpRoute>> of) {
     // Nodes that take any free port run beside others.
     boolean passing = HttpAddress.of(node.settings()).filter(one -> one.port() > 0).isEmpty();
     boolean wanted = node.settings().isGiven(port);

@@ -15,7 +15,7 @@ import dev.ritsem.broker.server.MetricsReporters;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
-import dev.ritsem.node.internal.metrics.MetricsPaths;
+import dev.ritsem.node.internal.metrics.MetricsRoutes;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class MetricsFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     reporters = new MetricsReporters(node.settings());
-    MetricsPaths.of(
+    MetricsRoutes.of(
             node.metrics(),
             new ClusterReader(
                 node.cluster().brokers(), node.nodeId(), IdleThreads.of("ritsem-metrics", 1)),

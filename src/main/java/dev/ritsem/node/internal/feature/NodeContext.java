@@ -10,7 +10,7 @@ import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorRuntime;
@@ -88,7 +88,7 @@ public record NodeContext(
    *
    * @param eventLoops the number of event loops
    */
-  public record Machine(int eventLoops, Disk disk, Sources sources) {}
+  public record Machine(int eventLoops, Disk disk, ClockAndRandomness sources) {}
 
   /** Of a group or transactional id; those of one kind can take half of the heap. */
   private static final int ENTITY_BYTES = 5 * 1024;

@@ -7,7 +7,7 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.history.HistoryImage;
 import dev.ritsem.broker.metadata.history.HistoryRequest.RecordChanges;
@@ -238,13 +238,13 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
-  public void serve(String prefix, Supplier<List<HttpPath>> paths) {
+  public void serve(String prefix, Supplier<List<HttpRoute>> paths) {
     http.add(prefix, paths);
   }
 
   @Override
   public void serve(
-      String name, Setting<Integer> port, String prefix, Function<String, List<HttpPath>> paths) {
+      String name, Setting<Integer> port, String prefix, Function<String, List<HttpRoute>> paths) {
     http.add(node, name, port, prefix, paths);
   }
 

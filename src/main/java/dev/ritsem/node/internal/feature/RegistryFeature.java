@@ -6,7 +6,7 @@ import dev.ritsem.broker.coordinator.CoordinatorRuntime;
 import dev.ritsem.broker.coordinator.CoordinatorSettings;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
 import dev.ritsem.broker.coordinator.StateMachineFactories;
-import dev.ritsem.broker.http.registry.RegistryPaths;
+import dev.ritsem.broker.http.registry.RegistryRoutes;
 import dev.ritsem.broker.registry.NodeRegistry;
 import dev.ritsem.broker.registry.RegisteredSchemas;
 import dev.ritsem.broker.registry.RegistryEnvelopeHandler;
@@ -95,7 +95,8 @@ public final class RegistryFeature implements Feature {
     schemas = new RegisteredSchemas(registry, node.clock(), bytesMax);
     node.handlers().addRegistry(new RegistryEnvelopeHandler(registry));
     if (http.isServed(node)) {
-      http.add(node, "schema registry", PORT, PREFIX, prefix -> RegistryPaths.of(registry, prefix));
+      http.add(
+          node, "schema registry", PORT, PREFIX, prefix -> RegistryRoutes.of(registry, prefix));
     }
   }
 

@@ -2,8 +2,8 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
-import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.telemetry.ClientMetricsImage;
 import dev.ritsem.broker.metrics.PrometheusText;
@@ -62,7 +62,7 @@ public final class TelemetryFeature implements Feature {
             new GetTelemetrySubscriptionsHandler(manager, bytesMax, () -> newId(node)))
         .add(ApiKeys.PUSH_TELEMETRY, new PushTelemetryHandler(manager, receiver, bytesMax));
     http.add(
-        HttpPath.get("/metrics/clients", "Returns client telemetry in Prometheus text format.")
+        HttpRoute.get("/metrics/clients", "Returns client telemetry in Prometheus text format.")
             // It names clients, as the console's view of them.
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .answer(

@@ -3,7 +3,7 @@ package dev.ritsem.node.internal.takeover;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.file.FileFaults;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.log.directory.LogDirectories;
@@ -71,7 +71,8 @@ public final class KafkaTakeover {
   /** What the journal stores with each event, at most. */
   private static final int EVENT_OVERHEAD_BYTES = 256;
 
-  private static final Sources SOURCES = Sources.of(SystemClock.INSTANCE, new SecureRandom());
+  private static final ClockAndRandomness SOURCES =
+      ClockAndRandomness.of(SystemClock.INSTANCE, new SecureRandom());
 
   private final Disk disk;
   private final Settings settings;

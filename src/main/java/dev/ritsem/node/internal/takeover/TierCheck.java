@@ -2,7 +2,7 @@ package dev.ritsem.node.internal.takeover;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -25,7 +25,7 @@ final class TierCheck {
    * @param kafkas whether Kafka has copied segments, and not only an earlier node of Ritsem
    */
   static List<Finding> check(
-      Settings settings, TopicsImage topics, boolean kafkas, Sources sources) {
+      Settings settings, TopicsImage topics, boolean kafkas, ClockAndRandomness sources) {
     List<TopicImage> tiered = topics.all().stream().filter(TopicImage::isTiered).toList();
     String problem = tiered.isEmpty() ? null : problem(settings, kafkas, sources);
     return problem == null
@@ -40,7 +40,8 @@ final class TierCheck {
             .toList();
   }
 
-  private static @Nullable String problem(Settings settings, boolean kafkas, Sources sources) {
+  private static @Nullable String problem(
+      Settings settings, boolean kafkas, ClockAndRandomness sources) {
     if (!TierSettings.isEnabled(settings)) {
       return "which is not configured: add remote.log.storage.system.enable=true and, on brokers,"
           + " Kafka's remote.log.storage.manager.* and rsm.config.*";
@@ -53,7 +54,7 @@ final class TierCheck {
   }
 
   /** A start would find it only when Kafka cannot start again. */
-  private static @Nullable String failure(Settings settings, Sources sources) {
+  private static @Nullable String failure(Settings settings, ClockAndRandomness sources) {
     try {
       Objects.requireNonNull(
               TierStorages.open(settings, NodeIdentity.nodeId(settings), sources),

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.disk.AtomicFile;
@@ -200,7 +200,7 @@ final class VoterRelease {
                 self.toString(),
                 LogSettings.LOG_DIRS.name(),
                 firstDirectory.toString()));
-    Sources sources = Sources.of(machine.clock(), new SecureRandom());
+    ClockAndRandomness sources = ClockAndRandomness.of(machine.clock(), new SecureRandom());
     EventLoops loops = EventLoops.of(1);
     ActorSystem<Void> system =
         NodeActorSystem.start(

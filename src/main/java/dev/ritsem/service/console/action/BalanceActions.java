@@ -3,7 +3,7 @@ package dev.ritsem.service.console.action;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import dev.ritsem.wire.calls.BalancerCommand;
 import dev.ritsem.wire.calls.BalancerCommand.Command;
@@ -19,7 +19,7 @@ final class BalanceActions {
     return List.of(
         new ConsoleAction(
             "balance",
-            HttpPath.change(
+            HttpRoute.change(
                     HttpMethod.POST,
                     "/api/balance/{command}",
                     "Controls the balancer: now, pause or resume.",

@@ -4,7 +4,7 @@ import dev.ritsem.base.ShellWords;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.connect.ConnectRest;
 import dev.ritsem.client.internal.connect.ConnectRestException;
 import dev.ritsem.client.internal.connect.Secrets;
@@ -58,7 +58,7 @@ final class ConnectorActions {
     return List.of(
         action(
             "create",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST,
                 "/api/connectors",
                 "Validates and creates a connector.",
@@ -67,7 +67,7 @@ final class ConnectorActions {
         command(
             "restart",
             "restarted",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST,
                 CONNECTOR + "/restart",
                 "Restarts the failed parts of a connector, or all parts if none has failed.",
@@ -76,21 +76,21 @@ final class ConnectorActions {
         command(
             "pause",
             "paused",
-            HttpPath.change(HttpMethod.POST, CONNECTOR + "/pause", "Pauses a connector.", 0),
+            HttpRoute.change(HttpMethod.POST, CONNECTOR + "/pause", "Pauses a connector.", 0),
             (worker, connector) -> worker.pause(connector.name())),
         command(
             "resume",
             "resumed",
-            HttpPath.change(HttpMethod.POST, CONNECTOR + "/resume", "Resumes a connector.", 0),
+            HttpRoute.change(HttpMethod.POST, CONNECTOR + "/resume", "Resumes a connector.", 0),
             (worker, connector) -> worker.resume(connector.name())),
         command(
             "delete",
             "deleted",
-            HttpPath.change(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.", 0),
+            HttpRoute.change(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.", 0),
             (worker, connector) -> worker.delete(connector.name())));
   }
 
-  private static ConsoleAction action(String verb, HttpPath.Plan path, ConsoleAction.Work work) {
+  private static ConsoleAction action(String verb, HttpRoute.Plan path, ConsoleAction.Work work) {
     return new ConsoleAction(
         verb + "-connector",
         path.needs(AclOperation.ALTER),
@@ -99,7 +99,7 @@ final class ConnectorActions {
   }
 
   private static ConsoleAction command(
-      String verb, String done, HttpPath.Plan path, ConnectorCommand command) {
+      String verb, String done, HttpRoute.Plan path, ConnectorCommand command) {
     return action(
         verb,
         path,

@@ -1,7 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.broker.http.HttpCall;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param name by which the pages ask whether the user may do it
  * @param work sends the requests to the brokers
  */
-record ConsoleAction(String name, HttpPath.Plan path, Permission permission, Work work) {
+record ConsoleAction(String name, HttpRoute.Plan path, Permission permission, Work work) {
   /** The requests to the brokers that an action consists of, sent with the user's permissions. */
   @FunctionalInterface
   interface Work {

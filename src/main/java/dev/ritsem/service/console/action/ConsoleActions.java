@@ -2,8 +2,8 @@ package dev.ritsem.service.console.action;
 
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
-import dev.ritsem.broker.http.HttpPath;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.connect.ConnectRest;
 import dev.ritsem.client.internal.diagnostics.Connectors;
@@ -66,72 +66,72 @@ public final class ConsoleActions {
   }
 
   /** The paths of all actions, and of what their pages have to know before. */
-  public static List<HttpPath> of(Parts parts) {
+  public static List<HttpRoute> of(Parts parts) {
     ConsoleActions actions = new ConsoleActions(parts);
-    List<HttpPath> paths = new ArrayList<>(ALL.stream().map(actions::path).toList());
+    List<HttpRoute> paths = new ArrayList<>(ALL.stream().map(actions::path).toList());
     paths.add(
-        HttpPath.get("/api/permissions", "Lists the actions that you are denied, and why.")
+        HttpRoute.get("/api/permissions", "Lists the actions that you are denied, and why.")
             .option("topic", "The topic to check.")
             .option("group", "The group to check.")
             .answer(call -> HttpReply.json(missingPermissions(call))));
     paths.add(
-        HttpPath.get("/api/topic-settings", "Lists the available topic configs.")
+        HttpRoute.get("/api/topic-settings", "Lists the available topic configs.")
             .answer(call -> HttpReply.json(parts.node().topicSettings())));
     paths.addAll(
         List.of(
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                     "/api/topics/{topic}/settings",
                     "Returns all settings of a topic, with their sources."),
                 SettingViews::ofTopic),
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                         "/api/nodes/{node}/settings",
                         "Returns all settings of a node, with their sources.")
                     .needs(AclOperation.DESCRIBE_CONFIGS),
                 SettingViews::ofNode),
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                         "/api/connectors/{connector}/settings",
                         "Returns the settings of a connector, without secrets.")
                     .needs(AclOperation.ALTER),
                 ConnectorActions::settings),
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                         "/api/transactions",
                         "Lists up to 50 transactional IDs, open transactions first.")
                     .option("search", "Only IDs that contain this text."),
                 TransactionViews::list),
             actions.read(
-                HttpPath.get("/api/topics/{topic}/content", "Counts a topic's records."),
+                HttpRoute.get("/api/topics/{topic}/content", "Counts a topic's records."),
                 TopicActions::content),
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                         "/api/topics/{topic}/deleting-settings",
                         "Checks which config changes could delete records.")
                     .option("set", "A setting as NAME=VALUE; may be repeated.")
                     .option("reset", "A setting that returns to its default; may be repeated."),
                 TopicActions::deletingSettings),
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                     "/api/topics/{topic}/schema",
                     "Returns the schema of a topic's values, with an example; an empty list without one."),
                 RecordActions::schema),
             actions.read(
-                HttpPath.get(
+                HttpRoute.get(
                     "/api/groups/{group}/members", "Returns the members of a consumer group."),
                 GroupActions::members),
             actions.read(
                 OffsetPlan.describe(
-                    HttpPath.get("/api/groups/{group}/offsets", "Previews an offset reset.")),
+                    HttpRoute.get("/api/groups/{group}/offsets", "Previews an offset reset.")),
                 (call, cluster) -> OffsetPlan.of(call).steps(cluster.admin())),
             actions.read(
-                HttpPath.get("/api/users", "Returns the users with their permissions and quotas.")
+                HttpRoute.get("/api/users", "Returns the users with their permissions and quotas.")
                     .option("search", "Only names with this text.")
                     .needs(AclOperation.DESCRIBE),
                 ClusterUsers::all),
             actions.read(
-                HttpPath.get("/api/users/{user}", "Returns a user's ACLs and quotas.")
+                HttpRoute.get("/api/users/{user}", "Returns a user's ACLs and quotas.")
                     .needs(AclOperation.DESCRIBE),
                 ClusterUsers::one)));
     return List.copyOf(paths);
@@ -152,8 +152,8 @@ public final class ConsoleActions {
     return missing;
   }
 
-  private HttpPath read(
-      HttpPath.Plan plan, BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading) {
+  private HttpRoute read(
+      HttpRoute.Plan plan, BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading) {
     return plan.live(call -> reading.apply(call, cluster(call.access())));
   }
 
@@ -161,7 +161,7 @@ public final class ConsoleActions {
     return UserCluster.of(user, parts);
   }
 
-  private HttpPath path(ConsoleAction action) {
+  private HttpRoute path(ConsoleAction action) {
     return action.path().answerLater(call -> run(action, call));
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ final class GroupActions {
     return List.of(
         new ConsoleAction(
             "reset-offsets",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST,
                 GROUP + "/offsets",
                 "Resets the offsets of an inactive group.",
@@ -40,13 +40,13 @@ final class GroupActions {
             GroupActions::setOffsets),
         new ConsoleAction(
             "remove-member",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.DELETE, GROUP + "/members/{member}", "Removes a member of a group.", 0),
             new Permission(AclOperation.READ, ResourceType.GROUP, "--group"),
             GroupActions::removeMember),
         new ConsoleAction(
             "delete-group",
-            HttpPath.change(HttpMethod.DELETE, GROUP, "Deletes a group with its offsets.", 0),
+            HttpRoute.change(HttpMethod.DELETE, GROUP, "Deletes a group with its offsets.", 0),
             new Permission(AclOperation.DELETE, ResourceType.GROUP, "--delete-group"),
             GroupActions::delete));
   }

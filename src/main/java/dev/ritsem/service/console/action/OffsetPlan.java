@@ -2,7 +2,7 @@ package dev.ritsem.service.console.action;
 
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.client.OffsetTarget;
@@ -34,7 +34,7 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
   record Step(String topic, int partition, @Nullable Long from, long to) {}
 
   /** The options of {@link #of}. */
-  static HttpPath.Plan describe(HttpPath.Plan plan) {
+  static HttpRoute.Plan describe(HttpRoute.Plan plan) {
     return plan.option("topic", "Only this topic.")
         .option("to", "earliest, latest, time or shift.")
         .option("value", "The time, or the number of records.");

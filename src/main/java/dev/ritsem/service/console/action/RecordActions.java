@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.browse.RecordPlace;
 import dev.ritsem.client.internal.browse.RecordResender;
 import dev.ritsem.client.internal.browse.RecordResender.Resent;
@@ -50,13 +50,13 @@ final class RecordActions {
     return List.of(
         new ConsoleAction(
             "produce",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST, TOPIC + "/records", "Writes a record.", BODY_BYTES_MAX),
             WRITE,
             RecordActions::produce),
         new ConsoleAction(
             "resend",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST,
                 TOPIC + "/resend",
                 "Resends records to a topic, or dead letters to one of the given origins.",

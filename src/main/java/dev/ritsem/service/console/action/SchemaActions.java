@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ final class SchemaActions {
     return List.of(
         new ConsoleAction(
             "register-schema",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST,
                 SUBJECT,
                 "Registers a schema, as the registry does.",
@@ -35,7 +35,7 @@ final class SchemaActions {
             SchemaActions::register),
         new ConsoleAction(
             "change-compatibility",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.PUT,
                 SUBJECT + "/compatibility",
                 "Sets the compatibility level of a subject.",
@@ -44,7 +44,7 @@ final class SchemaActions {
             SchemaActions::changeCompatibility),
         new ConsoleAction(
             "delete-schemas",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.DELETE,
                 SUBJECT,
                 "Deletes a subject; records with its schemas stay readable.",

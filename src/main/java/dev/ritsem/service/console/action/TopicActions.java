@@ -3,7 +3,7 @@ package dev.ritsem.service.console.action;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.client.internal.diagnostics.RetentionChanges;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
@@ -43,12 +43,12 @@ final class TopicActions {
     return List.of(
         new ConsoleAction(
             "create-topic",
-            HttpPath.change(HttpMethod.POST, "/api/topics", "Creates a topic.", BODY_BYTES_MAX),
+            HttpRoute.change(HttpMethod.POST, "/api/topics", "Creates a topic.", BODY_BYTES_MAX),
             new Permission(AclOperation.CREATE, ResourceType.TOPIC, "--create"),
             TopicActions::create),
         new ConsoleAction(
             "change-topic",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.PATCH,
                 TOPIC + "/settings",
                 "Changes settings of a topic; null means the default.",
@@ -57,19 +57,19 @@ final class TopicActions {
             TopicActions::change),
         new ConsoleAction(
             "grow-topic",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.POST, TOPIC + "/partitions", "Adds partitions.", BODY_BYTES_MAX),
             new Permission(AclOperation.ALTER, ResourceType.TOPIC, "--alter"),
             TopicActions::grow),
         new ConsoleAction(
             "empty-topic",
-            HttpPath.change(
+            HttpRoute.change(
                 HttpMethod.DELETE, TOPIC + "/records", "Deletes all records of a topic.", 0),
             new Permission(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
             TopicActions::empty),
         new ConsoleAction(
             "delete-topic",
-            HttpPath.change(HttpMethod.DELETE, TOPIC, "Deletes a topic with its records.", 0),
+            HttpRoute.change(HttpMethod.DELETE, TOPIC, "Deletes a topic with its records.", 0),
             new Permission(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
             TopicActions::delete));
   }

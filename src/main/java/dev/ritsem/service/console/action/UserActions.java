@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
-import dev.ritsem.broker.http.HttpPath;
+import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.diagnostics.NamedPermission;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ final class UserActions {
       Permission permission,
       ConsoleAction.Work work) {
     return new ConsoleAction(
-        name, HttpPath.change(method, path, about, BODY_BYTES_MAX), permission, work);
+        name, HttpRoute.change(method, path, about, BODY_BYTES_MAX), permission, work);
   }
 
   private static CompletionStage<Outcome> create(HttpCall call, UserCluster cluster) {

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 success; 1 a necessary move is blocked."
     })
-public final class BalanceCommand extends InsightCommand {
+public final class BalanceCommand extends DiagnosticCommand {
   @ArgGroup private @Nullable Choice choice;
 
   private static final class Choice {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 yes; 1 no; 5 no broker responded."
     })
-public final class CanRestartCommand extends InsightCommand {
+public final class CanRestartCommand extends DiagnosticCommand {
   @Parameters(paramLabel = "NODE", description = "The node ID.")
   private int node;
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
       "The file contains no passwords or records."
     },
     footer = {"", "Example:", "  ritsem debug bundle --file problem.zip"})
-public final class DebugBundleCommand extends InsightCommand {
+public final class DebugBundleCommand extends DiagnosticCommand {
   /** Of each log, from its end. */
   private static final int LOG_BYTES_MAX = 5_000_000;
 

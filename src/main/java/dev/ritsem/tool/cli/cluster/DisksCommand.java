@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 all directories are usable; 1 some have failed, are nearly full or are unknown."
     })
-public final class DisksCommand extends InsightCommand {
+public final class DisksCommand extends DiagnosticCommand {
   private static final String NEARLY_FULL = "nearly full";
 
   @Parameters(

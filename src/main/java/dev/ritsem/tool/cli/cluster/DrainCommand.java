@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 success; 1 some partitions have no other in-sync replica or no node to move to."
     })
-public final class DrainCommand extends InsightCommand {
+public final class DrainCommand extends DiagnosticCommand {
   private static final int CHECKS = 20;
   private static final Duration INTERVAL = Duration.ofMillis(500);
 

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 success or nothing to do; 1 some partitions have no eligible replica."
     })
-public final class ElectCommand extends InsightCommand {
+public final class ElectCommand extends DiagnosticCommand {
   @Parameters(
       paramLabel = "TOPIC[:P,P]",
       arity = "0..*",

@@ -2,7 +2,7 @@ package dev.ritsem.tool.cli.cluster;
 
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.GroupReader;
-import dev.ritsem.client.internal.diagnostics.Hit;
+import dev.ritsem.client.internal.diagnostics.SearchResult;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.connection.ToolCluster;
 import java.util.List;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 found; 1 nothing found."
     })
-public final class FindCommand extends InsightCommand {
+public final class FindCommand extends DiagnosticCommand {
   @Parameters(paramLabel = "TEXT", arity = "0..1", description = "Text that the name must contain.")
   private String text = "";
 
@@ -44,8 +44,8 @@ public final class FindCommand extends InsightCommand {
             ? cluster.await(cluster.monitor().groupNames(state))
             : GroupReader.Names.NONE;
     groups.missing().forEach(reason -> err().println("Could not list the groups of " + reason));
-    List<Hit> hits =
-        Hit.find(state, groups.known(), text).stream()
+    List<SearchResult> hits =
+        SearchResult.find(state, groups.known(), text).stream()
             .filter(hit -> kind == null || hit.kind().equals(kind))
             .toList();
     if (!printsTable()) {

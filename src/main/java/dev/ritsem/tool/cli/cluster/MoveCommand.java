@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 started or nothing to do; 1 rejected for some partitions."
     })
-public final class MoveCommand extends InsightCommand {
+public final class MoveCommand extends DiagnosticCommand {
   private static final int PERCENT = 100;
 
   @Parameters(

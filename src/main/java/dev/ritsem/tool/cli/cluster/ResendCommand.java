@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 success; 1 a record could not be written (the records before it were)."
     })
-public final class ResendCommand extends InsightCommand {
+public final class ResendCommand extends DiagnosticCommand {
   @Parameters(paramLabel = "TOPIC", description = "The topic to read the records from.")
   private String topic = "";
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Base of the commands for the cluster's schema registry. */
-abstract class SchemaSubcommand extends InsightCommand {
+abstract class SchemaSubcommand extends DiagnosticCommand {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   /** Calls the registry; what it rejects ends the command with its reason. */

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "using = != < <= > >= and ~ (contains). Combine them with and, or, not and parentheses. Other",
       "text is searched for in the key, value and headers; quote it if it contains an operator."
     })
-public final class TailCommand extends InsightCommand {
+public final class TailCommand extends DiagnosticCommand {
   private static final Pattern AGE = Pattern.compile("(\\d+)([smhd])");
   private static final Duration POLL = Duration.ofMillis(300);
 

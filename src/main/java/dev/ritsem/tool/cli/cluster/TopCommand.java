@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     description =
         "Continuously show the busiest topics and clients, and the groups with the most lag.",
     footer = {"", "Examples:", "  ritsem top", "  ritsem top --count 1 --output json"})
-public final class TopCommand extends InsightCommand {
+public final class TopCommand extends DiagnosticCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   /** Before the first screen: enough for rates. */

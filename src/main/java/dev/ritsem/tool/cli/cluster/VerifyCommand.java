@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 no damage remains; 1 damage remains, or some data could not be verified;",
       "5 no broker responded."
     })
-public final class VerifyCommand extends InsightCommand {
+public final class VerifyCommand extends DiagnosticCommand {
 
   @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "A topic (default: all).")
   private @Nullable String topic;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 success; 1 rejected."
     })
-public final class VotersCommand extends InsightCommand {
+public final class VotersCommand extends DiagnosticCommand {
   @Option(names = "--add", paramLabel = "NODE", description = "Add this node to the voters.")
   private @Nullable Integer added;
 

@@ -7,7 +7,7 @@ import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.metadata.ConfigRules;
@@ -76,7 +76,7 @@ public final class ClusterFixture {
             configRules(new FewConfigs()),
             registered -> alive.contains(registered.incarnation()),
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-            new Sources(SystemClock.INSTANCE, ids, random));
+            new ClockAndRandomness(SystemClock.INSTANCE, ids, random));
     commit(core.start(image, CLUSTER_ID, new BrokerId(0)));
   }
 

@@ -16,7 +16,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.MetadataSerializer;
 import dev.ritsem.broker.metadata.MetadataSubjects;
@@ -433,7 +433,7 @@ class ControllerActorTest {
             ClusterFixture.configRules(new ClusterFixture.FewConfigs()),
             registered -> false,
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-            Sources.of(SystemClock.INSTANCE, random));
+            ClockAndRandomness.of(SystemClock.INSTANCE, random));
     return spawnIn(deployment, settings, core, to);
   }
 

@@ -2,7 +2,7 @@ package dev.ritsem.broker.metadata.controller;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
@@ -31,7 +31,7 @@ public final class ControllerDecisions {
             ClusterFixture.configRules(new LogConfigRules(Settings::defaults, settings -> true)),
             registered -> false,
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-            Sources.of(SystemClock.INSTANCE, random));
+            ClockAndRandomness.of(SystemClock.INSTANCE, random));
   }
 
   /**

@@ -13,7 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.disk.Disk;
@@ -253,7 +253,7 @@ class ControllerOnLocalJournalTest {
               ClusterFixture.configRules(new LogConfigRules(Settings::defaults)),
               registered -> registered.incarnation().equals(incarnation),
               new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-              Sources.of(SystemClock.INSTANCE, random));
+              ClockAndRandomness.of(SystemClock.INSTANCE, random));
       ActorRef<ControllerActor.Command> actor =
           system.systemActorOf(
               ControllerActor.create(

@@ -3,7 +3,7 @@ package dev.ritsem.broker.metadata.controller;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.metadata.MetadataSubjects;
@@ -51,7 +51,7 @@ public final class CoreController implements Controller {
             ClusterFixture.configRules(new LogConfigRules(() -> broker)),
             registered -> false,
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-            Sources.of(SystemClock.INSTANCE, random));
+            ClockAndRandomness.of(SystemClock.INSTANCE, random));
     commit(core.start(image, CLUSTER_ID, new BrokerId(1)));
   }
 

@@ -9,8 +9,8 @@ import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.broker.server.SocketServerSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionSecurity;
-import dev.ritsem.wire.transport.Dialler;
 import dev.ritsem.wire.transport.EventLoops;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class PeerFixture implements AutoCloseable {
   /** Stands still, so that no connection counts as lost because a busy machine was slow. */
   private final Clock clock = new ManualClock(1);
 
-  private final List<DialledLinks> dialled = new ArrayList<>();
+  private final List<TcpPeerLinks> dialled = new ArrayList<>();
 
   public PeerFixture(FollowerFetchTargets source) throws IOException {
     this(source, RequestServices.NONE);
@@ -59,20 +59,20 @@ public final class PeerFixture implements AutoCloseable {
     server.serve(new RequestDispatcher(Map.of(), services));
   }
 
-  public DialledLinks links() {
+  public TcpPeerLinks links() {
     return links(CLUSTER, FOLLOWER, 10 << 20);
   }
 
   /** A follower's links, of a cluster of this name. */
-  public DialledLinks links(String clusterId, BrokerId self, long handedOutBytesMax) {
-    DialledLinks links =
-        new DialledLinks(
-            new DialledLinks.Parts(
+  public TcpPeerLinks links(String clusterId, BrokerId self, long handedOutBytesMax) {
+    TcpPeerLinks links =
+        new TcpPeerLinks(
+            new TcpPeerLinks.Parts(
                 clusterId,
                 self,
                 brokerEpoch::get,
                 broker -> new BrokerAddress(broker.value(), "127.0.0.1", server.port("PLAINTEXT")),
-                new Dialler(
+                new BrokerConnector(
                     ConnectionSecurity.PLAINTEXT,
                     ForkJoinPool.commonPool(),
                     followerLoops.allocator()),
@@ -87,7 +87,7 @@ public final class PeerFixture implements AutoCloseable {
 
   @Override
   public void close() {
-    dialled.forEach(DialledLinks::close);
+    dialled.forEach(TcpPeerLinks::close);
     server.stop(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     leaderLoops.close(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     followerLoops.close(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();

@@ -15,8 +15,8 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.fetch.DigestRequest;
 import dev.ritsem.broker.replication.hosting.ReplicationTestCluster;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
 import dev.ritsem.broker.replication.replica.PartitionHandles;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.testing.Patience;
@@ -112,7 +112,7 @@ class BackgroundComparisonsTest {
   }
 
   private CompletableFuture<Optional<LogDigest>> digestOfLeader() {
-    PartitionHandle leader = (PartitionHandle) cluster.leader(ONE);
+    ReplicaHandle leader = (ReplicaHandle) cluster.leader(ONE);
     DigestScope all = new DigestScope(new OffsetRange(0, RECORDS), KeyHashRange.all(1), 0, false);
     return PartitionHandles.comparerOf(leader)
         .digest(
@@ -150,6 +150,6 @@ class BackgroundComparisonsTest {
   }
 
   private Log log(BrokerId id) {
-    return Objects.requireNonNull(((PartitionHandle) cluster.partition(id)).log());
+    return Objects.requireNonNull(((ReplicaHandle) cluster.partition(id)).log());
   }
 }

@@ -18,7 +18,7 @@ import dev.ritsem.broker.metadata.topic.TopicRequest;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.hosting.ReplicationTestCluster;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
@@ -77,7 +77,7 @@ class DamagedReplicaTest {
       }
 
       for (BrokerId id : ALL) {
-        Log log = ((PartitionHandle) cluster.partition(id)).log();
+        Log log = ((ReplicaHandle) cluster.partition(id)).log();
         Objects.requireNonNull(log).integrity().suspect(0);
       }
 
@@ -113,7 +113,7 @@ class DamagedReplicaTest {
       byte[] garbage = {1, 2, 3};
       Files.write(index, garbage);
       ReplicaRegistry registry = new ReplicaRegistry();
-      registry.add((PartitionHandle) cluster.partition(TWO));
+      registry.add((ReplicaHandle) cluster.partition(TWO));
       var verifications =
           kit.spawn(
               RequestedVerifications.create(
@@ -140,7 +140,7 @@ class DamagedReplicaTest {
       byte[] intact = Files.readAllBytes(segment(cluster, TWO));
       flip(segment(cluster, TWO), 7);
       ReplicaRegistry registry = new ReplicaRegistry();
-      registry.add((PartitionHandle) cluster.partition(TWO));
+      registry.add((ReplicaHandle) cluster.partition(TWO));
       CompletableFuture<Void> diskResponds = new CompletableFuture<>();
       Executor disk =
           task -> {
@@ -273,7 +273,7 @@ class DamagedReplicaTest {
           () -> {
             cluster.clock.advanceMs(50);
             return ALL.stream()
-                .map(id -> ((PartitionHandle) cluster.partition(id)).log())
+                .map(id -> ((ReplicaHandle) cluster.partition(id)).log())
                 .allMatch(
                     log ->
                         log != null && log.logStartOffset() == 8 && !log.integrity().isSuspect());
@@ -299,7 +299,7 @@ class DamagedReplicaTest {
       cluster.isolate(THREE);
       cluster.restart(THREE);
       assertThat(
-              Objects.requireNonNull(((PartitionHandle) cluster.partition(THREE)).log())
+              Objects.requireNonNull(((ReplicaHandle) cluster.partition(THREE)).log())
                   .logStartOffset())
           .isEqualTo(8);
     }

@@ -9,7 +9,7 @@ import dev.ritsem.broker.metadata.topic.ElectionType;
 import dev.ritsem.broker.metadata.topic.NewReassignment;
 import dev.ritsem.broker.metadata.topic.TopicRequest;
 import dev.ritsem.broker.replication.Replicas;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.testing.Patience;
@@ -180,7 +180,7 @@ class DifferentReplicasTest {
   @Test
   void aNewDiskVotesOnceAllReplicasHaveConfirmedIt() throws IOException {
     replaceDisk(TWO);
-    Log log = Objects.requireNonNull(((PartitionHandle) cluster.partition(TWO)).log());
+    Log log = Objects.requireNonNull(((ReplicaHandle) cluster.partition(TWO)).log());
     awaitInBackground("the copy is confirmed", () -> !log.copyMark().exists());
     alter(THREE, 7);
 

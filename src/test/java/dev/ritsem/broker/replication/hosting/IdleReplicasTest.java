@@ -22,7 +22,7 @@ import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.replication.Role;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.Leaders;
@@ -164,8 +164,8 @@ class IdleReplicasTest {
   private void assertShortAndWithoutRole() {
     try (ReplicationTestNode node = start()) {
       node.awaitReady();
-      PartitionHandle partition =
-          (PartitionHandle)
+      ReplicaHandle partition =
+          (ReplicaHandle)
               Objects.requireNonNull(node.replicas().find(new TopicPartition("topic", 0)));
       assertThat(partition.view().role()).isEqualTo(Role.OFFLINE);
       assertThat(Objects.requireNonNull(partition.log()).integrity().requiredEnd()).isEqualTo(2);

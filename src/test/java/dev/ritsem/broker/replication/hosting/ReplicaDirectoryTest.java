@@ -30,8 +30,8 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
 import dev.ritsem.broker.replication.replica.PartitionHandles;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaState;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.testing.ManualClock;
@@ -271,7 +271,7 @@ class ReplicaDirectoryTest {
   @CsvSource({"1, false", "2, true"})
   void aFailedLogMissesOnlyRecordsThatItMayHaveConfirmed(long flushMessages, boolean isShort) {
     ReplicaDirectory home = home();
-    PartitionHandle replica = handle(home, OLD);
+    ReplicaHandle replica = handle(home, OLD);
     Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
     PartitionHandles.opened(replica, failed);
     failed.reconfigure(failed.config().with(TopicSettings.FLUSH_MESSAGES, flushMessages));
@@ -305,7 +305,7 @@ class ReplicaDirectoryTest {
   @Test
   void aFailedTruncationIsNoLossOfRecords() {
     ReplicaDirectory home = home();
-    PartitionHandle replica = handle(home, OLD);
+    ReplicaHandle replica = handle(home, OLD);
     Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
     PartitionHandles.opened(replica, failed);
     failed.appendAsLeader(Batches.of("kept"), 3);
@@ -330,7 +330,7 @@ class ReplicaDirectoryTest {
     SimulatedDisk backup = disk.copy();
     disk.loseDirectory(Path.of("/data/topic-0"));
     ReplicaDirectory home = home();
-    PartitionHandle replica = handle(home, NEW);
+    ReplicaHandle replica = handle(home, NEW);
     Log log = home.open(replica, FOLLOWER).toCompletableFuture().join();
     PartitionHandles.opened(replica, log);
     if (wasIdle) {
@@ -375,7 +375,7 @@ class ReplicaDirectoryTest {
   @Test
   void aFailedLogKnowsTheSegmentsThatItsJournalHasLost() {
     ReplicaDirectory home = home();
-    PartitionHandle replica = handle(home, OLD);
+    ReplicaHandle replica = handle(home, OLD);
     Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
     PartitionHandles.opened(replica, failed);
     failed.appendAsLeader(Batches.of("closed"), 3);
@@ -603,7 +603,7 @@ class ReplicaDirectoryTest {
     before(OLD);
     disk.put(Path.of("/data/topic-0/00000000000000000000.log"), new byte[0]);
     ReplicaDirectory home = home();
-    PartitionHandle replica = handle(home, OLD);
+    ReplicaHandle replica = handle(home, OLD);
     PartitionHandles.opened(replica, home.open(replica, FOLLOWER).toCompletableFuture().join());
 
     home.recoverNext(replica);
@@ -668,8 +668,8 @@ class ReplicaDirectoryTest {
     return home.open(handle(home, topicId), decided).toCompletableFuture().join();
   }
 
-  private static PartitionHandle handle(ReplicaDirectory home, TopicId topicId) {
-    return new PartitionHandle(
+  private static ReplicaHandle handle(ReplicaDirectory home, TopicId topicId) {
+    return new ReplicaHandle(
         new TopicIdPartition(topicId, NAME),
         LogConfig.defaults(),
         home,

@@ -24,7 +24,7 @@ import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.replication.Role;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.Batches;
@@ -328,7 +328,7 @@ class ReplicasTest {
       Patience.await(
           "its log cannot be opened",
           () ->
-              node.replicas().find(created) instanceof PartitionHandle replica
+              node.replicas().find(created) instanceof ReplicaHandle replica
                   && replica.status().offlineReason() == ErrorCode.KAFKA_STORAGE_ERROR);
       Objects.requireNonNull(node.replicas().find(created))
           .append(Batches.leaderOnly("b"), answers);
@@ -440,7 +440,7 @@ class ReplicasTest {
       node.openAll();
       sound.append(Batches.leaderOnly("first"), answers);
       answers.next();
-      Log log = Objects.requireNonNull(((PartitionHandle) sound).log());
+      Log log = Objects.requireNonNull(((ReplicaHandle) sound).log());
       Patience.await(
           "its epoch is journaled", () -> !log.integrity().journaled().epochs().isEmpty());
       faulty.refuse("force");

@@ -14,7 +14,7 @@ import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.Role;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.Batches;
@@ -264,7 +264,7 @@ class ReplicationTest {
       for (int i = 0; i < 20; i++) {
         assertThat(answers.next().baseOffset()).isEqualTo(i);
         for (BrokerId id : List.of(FIRST, SECOND, THIRD)) {
-          PartitionHandle partition = (PartitionHandle) cluster.partition(id);
+          ReplicaHandle partition = (ReplicaHandle) cluster.partition(id);
           assertThat(Objects.requireNonNull(partition.log()).recoveryPoint()).isGreaterThan(i);
         }
       }

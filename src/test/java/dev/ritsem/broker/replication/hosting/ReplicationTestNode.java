@@ -30,9 +30,9 @@ import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.journal.LocalJournalSetup;
-import dev.ritsem.broker.replication.replica.IdleReplica;
-import dev.ritsem.broker.replication.replica.PartitionHandle;
+import dev.ritsem.broker.replication.replica.IdleState;
 import dev.ritsem.broker.replication.replica.ReplicaEventSerializer;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.Leaders;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
@@ -286,7 +286,7 @@ final class ReplicationTestNode implements AutoCloseable {
   /** Opens all logs: a new one has no files before its first use. */
   void openAll() {
     for (Partition partition : replicas.all()) {
-      IdleReplica idle = ((PartitionHandle) partition).idle();
+      IdleState idle = ((ReplicaHandle) partition).idle();
       if (idle != null) {
         await(idle.whenOpen().thenApply(open -> true));
       }

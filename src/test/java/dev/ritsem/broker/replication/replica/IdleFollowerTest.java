@@ -20,7 +20,7 @@ class IdleFollowerTest {
   private final List<Long> delaysMs = new ArrayList<>();
   private final IdleFollower follower =
       new IdleFollower(
-          ClosedLog.unwritten(PartitionActorFixture.ID),
+          ClosedLog.unwritten(LogOwnerFixture.ID),
           new LeaderEpoch(1),
           () -> {},
           (delay, task) -> {
@@ -35,7 +35,7 @@ class IdleFollowerTest {
   private void reject() {
     follower.answered(
         new FollowerFetchResponse.Refused(
-            PartitionActorFixture.ID.topicId(), 0, 1, ErrorCode.NOT_LEADER_OR_FOLLOWER),
+            LogOwnerFixture.ID.topicId(), 0, 1, ErrorCode.NOT_LEADER_OR_FOLLOWER),
         () -> {});
   }
 

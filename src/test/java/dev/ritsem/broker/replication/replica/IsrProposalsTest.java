@@ -47,12 +47,12 @@ class IsrProposalsTest {
       CompletableFuture<List<AlterPartitionResult>> answer) {}
 
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
-  private TestProbe<PartitionCommand> leader;
+  private TestProbe<LogOwnerCommand> leader;
   private ActorRef<IsrProposals.Command> proposals;
 
   @BeforeEach
   void start() {
-    leader = actors.probe(PartitionCommand.class);
+    leader = actors.probe(LogOwnerCommand.class);
     proposals =
         actors.spawn(
             IsrProposals.create(TestController.ofRequests(this::answerLater), SELF, () -> 1L),
@@ -76,7 +76,7 @@ class IsrProposalsTest {
     assertThat(asked).isEmpty();
     first.answer().complete(List.of(result(0, ErrorCode.NONE)));
     assertThat(leader.receiveMessage())
-        .isEqualTo(new PartitionCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
+        .isEqualTo(new LogOwnerCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
     assertThat(next().proposals()).containsExactly(proposal(1, 1), proposal(2, 1));
   }
 
@@ -93,7 +93,7 @@ class IsrProposalsTest {
     third.answer().complete(List.of(result(0, ErrorCode.INVALID_UPDATE_VERSION)));
     assertThat(leader.receiveMessage())
         .isEqualTo(
-            new PartitionCommand.IsrAnswered(
+            new LogOwnerCommand.IsrAnswered(
                 proposal(0, 1), result(0, ErrorCode.INVALID_UPDATE_VERSION)));
   }
 
@@ -111,7 +111,7 @@ class IsrProposalsTest {
     propose(proposal(1, 1));
     again.answer().complete(List.of(result(0, ErrorCode.NONE)));
     assertThat(leader.receiveMessage())
-        .isEqualTo(new PartitionCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
+        .isEqualTo(new LogOwnerCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
     assertThat(next().proposals()).as("only the open one").containsExactly(proposal(1, 1));
     assertThat(asked).isEmpty();
   }
@@ -125,7 +125,7 @@ class IsrProposalsTest {
     Asked second = next();
     first.answer().complete(List.of(result(0, ErrorCode.NONE)));
     assertThat(leader.receiveMessage())
-        .isEqualTo(new PartitionCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
+        .isEqualTo(new LogOwnerCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
     second
         .answer()
         .completeExceptionally(new WireException(ErrorCode.REQUEST_TIMED_OUT, "on purpose"));
@@ -160,7 +160,7 @@ class IsrProposalsTest {
     second.answer().complete(List.of(result(0, ErrorCode.NONE)));
 
     assertThat(leader.receiveMessage())
-        .isEqualTo(new PartitionCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
+        .isEqualTo(new LogOwnerCommand.IsrAnswered(proposal(0, 1), result(0, ErrorCode.NONE)));
   }
 
   @Test
@@ -174,7 +174,7 @@ class IsrProposalsTest {
     second.answer().complete(List.of(result(0, ErrorCode.NONE)));
     assertThat(leader.receiveMessage())
         .as("nothing of the first")
-        .isEqualTo(new PartitionCommand.IsrAnswered(proposal(0, 2), result(0, ErrorCode.NONE)));
+        .isEqualTo(new LogOwnerCommand.IsrAnswered(proposal(0, 2), result(0, ErrorCode.NONE)));
   }
 
   @Test

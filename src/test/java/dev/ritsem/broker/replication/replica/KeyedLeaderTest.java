@@ -24,7 +24,7 @@ import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.broker.replication.role.LeaderClaim;
-import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.replication.role.Leaders;
 import dev.ritsem.broker.replication.role.RecordingOwner;
 import dev.ritsem.broker.replication.role.RefusedBatches;
@@ -61,10 +61,10 @@ class KeyedLeaderTest {
   private final Queue<Runnable> blockingIo = new ArrayDeque<>();
   private final Log log =
       Log.open(new SimulatedDisk(), Path.of("/data/topic-0"), ID, CONFIG, clock, OpenState.UNKNOWN);
-  private final PartitionHandle partition =
-      new PartitionHandle(
+  private final ReplicaHandle partition =
+      new ReplicaHandle(
           ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
-  private LeaderReplica leader;
+  private LeaderRole leader;
   private final KeyIndex index = Objects.requireNonNull(log.keyIndex());
   private KeyIndexMemory memory = new KeyIndexMemory(2L << 30);
   private KeyIndexTasks tasks;
@@ -74,7 +74,7 @@ class KeyedLeaderTest {
   void beginToLead() {
     List<BrokerId> both = List.of(SELF, OTHER);
     leader =
-        new LeaderReplica(
+        new LeaderRole(
             log,
             new RefusedBatches(),
             new LeaderAndIsr(EPOCH, 0, both, both),
@@ -304,7 +304,7 @@ class KeyedLeaderTest {
 
   private void add(ByteBuffer batch) {
     keyed.add(
-        new PartitionCommand.Append(
+        new LogOwnerCommand.Append(
             new AppendRequest(KeyedBatches.validated(batch), AppendRequest.ACKS_ALL, TIMEOUT_MS),
             answers,
             partition));

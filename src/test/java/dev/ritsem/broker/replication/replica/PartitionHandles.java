@@ -6,12 +6,12 @@ import dev.ritsem.broker.log.Log;
 public final class PartitionHandles {
   private PartitionHandles() {}
 
-  public static void opened(PartitionHandle replica, Log log) {
+  public static void opened(ReplicaHandle replica, Log log) {
     replica.opened(log);
   }
 
   /** The comparer of the broker that has a replica. */
-  public static ReplicaComparer comparerOf(PartitionHandle replica) {
+  public static ReplicaComparer comparerOf(ReplicaHandle replica) {
     return replica.comparer();
   }
 }

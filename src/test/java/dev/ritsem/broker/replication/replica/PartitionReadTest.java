@@ -36,8 +36,8 @@ class PartitionReadTest {
           LogConfig.defaults(),
           new ManualClock(1_700_000_000_000L),
           OpenState.UNKNOWN);
-  private final PartitionHandle partition =
-      new PartitionHandle(
+  private final ReplicaHandle partition =
+      new ReplicaHandle(
           ID,
           LogConfig.defaults(),
           new TestHome(null),

@@ -20,7 +20,7 @@ class ReplicaRegistryTest {
 
   @Test
   void aReplicaIsFoundByNameAndById() {
-    PartitionHandle third = replica(OLD, 3);
+    ReplicaHandle third = replica(OLD, 3);
     registry.add(third);
     assertThat(registry.find(new TopicPartition("topic", 3))).isSameAs(third);
     assertThat(registry.find(OLD, 3)).isSameAs(third);
@@ -32,8 +32,8 @@ class ReplicaRegistryTest {
 
   @Test
   void aRecreatedTopicHidesTheOldOneDuringItsDeletion() {
-    PartitionHandle before = replica(OLD, 0);
-    PartitionHandle after = replica(NEW, 0);
+    ReplicaHandle before = replica(OLD, 0);
+    ReplicaHandle after = replica(NEW, 0);
     registry.add(before);
     registry.add(after);
     registry.remove(before);
@@ -45,18 +45,18 @@ class ReplicaRegistryTest {
 
   @Test
   void allReplicasAreTheSameListUntilOneComesOrGoes() {
-    PartitionHandle first = replica(OLD, 0);
+    ReplicaHandle first = replica(OLD, 0);
     registry.add(first);
     assertThat(registry.all()).containsExactly(first).isSameAs(registry.all());
-    PartitionHandle second = replica(OLD, 1);
+    ReplicaHandle second = replica(OLD, 1);
     registry.add(second);
     assertThat(registry.all()).containsExactlyInAnyOrder(first, second);
     registry.remove(first);
     assertThat(registry.all()).containsExactly(second);
   }
 
-  private static PartitionHandle replica(TopicId id, int partition) {
-    return new PartitionHandle(
+  private static ReplicaHandle replica(TopicId id, int partition) {
+    return new ReplicaHandle(
         new TopicIdPartition(id, "topic", partition),
         LogConfig.defaults(),
         NO_HOME,

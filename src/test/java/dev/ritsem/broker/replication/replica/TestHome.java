@@ -16,7 +16,7 @@ public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpo
   }
 
   @Override
-  public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
+  public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
     if (log == null) {
       throw new IllegalStateException("nothing is opened in this test");
     }

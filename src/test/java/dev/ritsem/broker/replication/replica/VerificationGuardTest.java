@@ -94,12 +94,12 @@ class VerificationGuardTest {
 
   @Test
   void theGuardsOfAnIdleReplicaAreForgottenUnlessItLeadsNext() {
-    IdleReplica leads = new IdleReplica(ClosedLog.unwritten(PartitionActorFixture.ID), () -> {});
+    IdleState leads = new IdleState(ClosedLog.unwritten(LogOwnerFixture.ID), () -> {});
     VerificationGuard taken = guardOf(leads.guards());
     leads.end(leads.guards());
     assertThat(taken.isForgotten()).isFalse();
 
-    IdleReplica follows = new IdleReplica(ClosedLog.unwritten(PartitionActorFixture.ID), () -> {});
+    IdleState follows = new IdleState(ClosedLog.unwritten(LogOwnerFixture.ID), () -> {});
     VerificationGuard left = guardOf(follows.guards());
     follows.end(null);
     assertThat(left.isForgotten()).isTrue();

@@ -42,7 +42,7 @@ class FollowerResponsesTest {
   private final Log log = open(OpenState.UNKNOWN);
   private final RecordingOwner owner = new RecordingOwner();
   private final FollowerLink link = new FollowerLink();
-  private FollowerReplica following = follow(log);
+  private FollowerRole following = follow(log);
 
   @Test
   void thePauseAfterRefusalsGrows() {
@@ -328,10 +328,9 @@ class FollowerResponsesTest {
     following.truncated();
   }
 
-  private FollowerReplica follow(Log own) {
-    FollowerReplica replica =
-        new FollowerReplica(
-            own, new LeaderEpoch(EPOCH), own.config(), 1 << 20, owner, role -> link);
+  private FollowerRole follow(Log own) {
+    FollowerRole replica =
+        new FollowerRole(own, new LeaderEpoch(EPOCH), own.config(), 1 << 20, owner, role -> link);
     replica.connectionChanged(true);
     return replica;
   }

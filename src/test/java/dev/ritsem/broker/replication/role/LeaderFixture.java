@@ -37,8 +37,8 @@ abstract class LeaderFixture {
 
   LogConfig config = LogConfig.defaults();
 
-  LeaderReplica leading(BrokerId... isr) {
-    return new LeaderReplica(
+  LeaderRole leading(BrokerId... isr) {
+    return new LeaderRole(
         log,
         refused,
         new LeaderAndIsr(EPOCH, 0, REPLICAS, List.of(isr)),
@@ -47,7 +47,7 @@ abstract class LeaderFixture {
         owner);
   }
 
-  static void followerFetched(LeaderReplica leading, BrokerId follower, long offset) {
+  static void followerFetched(LeaderRole leading, BrokerId follower, long offset) {
     leading.followerFetched(follower, Leaders.BROKER_EPOCH, EPOCH, offset);
   }
 

@@ -45,11 +45,11 @@ public final class Leaders {
   }
 
   /** A node that always holds its lease. */
-  public static LeaderReplica.Node node(BrokerId self, Clock clock) {
+  public static LeaderRole.Node node(BrokerId self, Clock clock) {
     return node(self, clock, LeadershipLease.ALWAYS);
   }
 
-  static LeaderReplica.Node node(BrokerId self, Clock clock, LeadershipLease lease) {
-    return new LeaderReplica.Node(self, clock, lease, RULES, ALL_ACTIVE, () -> BROKER_EPOCH);
+  static LeaderRole.Node node(BrokerId self, Clock clock, LeadershipLease lease) {
+    return new LeaderRole.Node(self, clock, lease, RULES, ALL_ACTIVE, () -> BROKER_EPOCH);
   }
 }

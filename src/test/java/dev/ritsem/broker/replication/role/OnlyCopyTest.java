@@ -23,7 +23,7 @@ class OnlyCopyTest extends LeaderFixture {
   void noFurtherAppendIsAcknowledgedAndTheEarlierOnesAreRescued(int replacementBytes)
       throws IOException {
     boolean replaced = replacementBytes > 0;
-    LeaderReplica leading = leading(SELF);
+    LeaderRole leading = leading(SELF);
     leading.append(Batches.allReplicas("a"), answers);
     assertThat(answers.next().isStored()).isTrue();
     byte[] acknowledged = disk.content(segment);
@@ -31,7 +31,7 @@ class OnlyCopyTest extends LeaderFixture {
     if (replaced) {
       disk.put(segment, new byte[replacementBytes]);
     }
-    clock.advanceMs(LeaderReplica.CONFIRMATION_INTERVAL_MS);
+    clock.advanceMs(LeaderRole.CONFIRMATION_INTERVAL_MS);
 
     assertThatThrownBy(() -> leading.append(Batches.allReplicas("b"), answers))
         .as("the owner takes the replica offline")
@@ -46,7 +46,7 @@ class OnlyCopyTest extends LeaderFixture {
 
   @Test
   void anAppendThatCloselyFollowsAConfirmedOneIsRescuedWithIt() throws IOException {
-    LeaderReplica leading = leading(SELF);
+    LeaderRole leading = leading(SELF);
     leading.append(Batches.allReplicas("a"), answers);
     disk.lose(segment);
     leading.append(Batches.allReplicas("b"), answers);
@@ -59,7 +59,7 @@ class OnlyCopyTest extends LeaderFixture {
 
   @Test
   void aWaitingAppendIsNotAcknowledgedWhenTheLastFollowerLeaves() {
-    LeaderReplica leading = leading(SELF, SECOND);
+    LeaderRole leading = leading(SELF, SECOND);
     disk.lose(segment);
     leading.append(Batches.allReplicas("a"), answers);
 

@@ -335,8 +335,8 @@ class PurgedLogReplicationTest {
     void follow(Replica source, int responsesMax) {
       RecordingOwner owner = new RecordingOwner();
       FollowerLink link = new FollowerLink();
-      FollowerReplica following =
-          new FollowerReplica(log, new LeaderEpoch(1), CONFIG, 1, owner, role -> link);
+      FollowerRole following =
+          new FollowerRole(log, new LeaderEpoch(1), CONFIG, 1, owner, role -> link);
       following.connectionChanged(true);
       boolean hasMore = true;
       for (int responses = 0; hasMore && responses < responsesMax; responses++) {

@@ -23,7 +23,7 @@ import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.IsrCandidates;
 import dev.ritsem.broker.replication.role.IsrRules;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
-import dev.ritsem.broker.replication.role.LeaderReplica;
+import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.replication.role.RecordingOwner;
 import dev.ritsem.broker.replication.role.RefusedBatches;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -50,7 +50,7 @@ public final class LedPartition implements Partition {
 
   private final Log log;
   private final RefusedBatches refused = new RefusedBatches();
-  private final LeaderReplica leading;
+  private final LeaderRole leading;
   private LogConfig config;
   private final BrokerTopicMetrics metrics = BrokerTopicMetrics.ofAllTopics();
   private final LongAdder readBytes = new LongAdder();
@@ -72,12 +72,12 @@ public final class LedPartition implements Partition {
             clock,
             OpenState.UNKNOWN);
     this.leading =
-        new LeaderReplica(
+        new LeaderRole(
             log,
             refused,
             new LeaderAndIsr(new LeaderEpoch(LEADER_EPOCH), 0, List.of(SELF), List.of(SELF)),
             config,
-            new LeaderReplica.Node(
+            new LeaderRole.Node(
                 SELF, clock, LeadershipLease.ALWAYS, IsrRules.of(10_000), new Alone(), () -> 1),
             new RecordingOwner());
   }

@@ -26,8 +26,8 @@ import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.broker.server.SocketServerSettings;
 import dev.ritsem.testing.Background;
 import dev.ritsem.testkit.FreePorts;
+import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionSecurity;
-import dev.ritsem.wire.transport.Dialler;
 import dev.ritsem.wire.transport.EventLoops;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -69,7 +69,7 @@ class HeartbeatClientsTest {
   private final Queue<Long> responses = new ConcurrentLinkedQueue<>();
   private final AtomicLong lookedUp = new AtomicLong();
   private SocketServer server;
-  private DialledHeartbeatClients clients;
+  private TcpHeartbeatClients clients;
   private long number;
 
   @BeforeEach
@@ -100,8 +100,8 @@ class HeartbeatClientsTest {
             .apply(registration(VOTER, 2, server.port("PLAINTEXT")))
             .apply(new BrokerEvent.BrokerUnfenced(VOTER, 2)));
     clients =
-        new DialledHeartbeatClients(
-            new DialledHeartbeatClients.Parts(
+        new TcpHeartbeatClients(
+            new TcpHeartbeatClients.Parts(
                 () -> CLUSTER,
                 BROKER,
                 new HeartbeatReceiver(BROKER, images),
@@ -309,8 +309,8 @@ class HeartbeatClientsTest {
         listener);
   }
 
-  private Dialler dialler(Executor resolver) {
-    return new Dialler(ConnectionSecurity.PLAINTEXT, resolver, brokerLoops.allocator());
+  private BrokerConnector dialler(Executor resolver) {
+    return new BrokerConnector(ConnectionSecurity.PLAINTEXT, resolver, brokerLoops.allocator());
   }
 
   private static MetadataEvent registration(BrokerId id, long epoch, int port) {

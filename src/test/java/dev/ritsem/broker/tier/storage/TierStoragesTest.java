@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.Versioned;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.SettingsException;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.NodeSettings;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class TierStoragesTest {
     return TierStorages.open(
         NodeSettings.of(settings),
         new BrokerId(7),
-        Sources.of(SystemClock.INSTANCE, new Random(1)));
+        ClockAndRandomness.of(SystemClock.INSTANCE, new Random(1)));
   }
 
   private static RemoteStorageManager plugin(Map<String, String> more) {

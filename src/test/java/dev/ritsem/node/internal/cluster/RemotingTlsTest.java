@@ -15,7 +15,7 @@ import akka.remote.artery.tcp.ArteryTcpTransport;
 import akka.stream.SharedKillSwitch;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.time.Sources;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.security.TestCertificate;
@@ -190,7 +190,7 @@ class RemotingTlsTest {
                     certificate.certificateText())),
             ConfigFactory.empty(),
             NioDisk.INSTANCE,
-            Sources.of(SystemClock.INSTANCE, new Random(id))),
+            ClockAndRandomness.of(SystemClock.INSTANCE, new Random(id))),
         loops,
         data);
   }

@@ -58,7 +58,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
   private final ClassicSessions sessions;
   private final RebalanceNotice notice;
   private final ClassicCommitValidator validator;
-  private final Recovery recovery;
+  private final ClassicGroupRecovery recovery;
 
   public ClassicGroup(String groupId, ClassicGroupSettings settings, IdSource ids) {
     group = new ClassicState(groupId);
@@ -71,7 +71,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
     departures = new LeaveGroupLogic(group, rebalances, pendingSyncs);
     sessions = new ClassicSessions(group, notice);
     validator = new ClassicCommitValidator(group);
-    recovery = new Recovery(group, settings, rebalances);
+    recovery = new ClassicGroupRecovery(group, settings, rebalances);
   }
 
   @Override
@@ -134,7 +134,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
       case Rebalances.SYNC_TIMER -> rebalances.syncTimeReached(nowMs, output);
       case RebalanceNotice.TIMER -> notice.timeReached(output);
       case RevocationWait.TIMER -> syncs.revocationTimeReached(output);
-      case Recovery.RETRY_TIMER -> recovery.retry(output);
+      case ClassicGroupRecovery.RETRY_TIMER -> recovery.retry(output);
       default -> throw new IllegalArgumentException("no such timer: " + name);
     }
   }

@@ -1,21 +1,21 @@
 package dev.ritsem.tool.cli.node.process;
 
 import dev.ritsem.client.internal.diagnostics.ClusterState;
-import dev.ritsem.client.internal.diagnostics.Departure;
-import dev.ritsem.client.internal.diagnostics.DepartureStep;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.AddVoter;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.AwaitCopies;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.Cordon;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.Forget;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.Gone;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.HiddenReplicas;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.LastCopy;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.MoveReplicas;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.OnlyVoter;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.RemoveVoter;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.Stop;
-import dev.ritsem.client.internal.diagnostics.DepartureStep.Stuck;
-import dev.ritsem.tool.cli.cluster.InsightCommand;
+import dev.ritsem.client.internal.diagnostics.Decommission;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.AddVoter;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.AwaitCopies;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.Cordon;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.Forget;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.Gone;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.HiddenReplicas;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.LastCopy;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.MoveReplicas;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.OnlyVoter;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.RemoveVoter;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.Stop;
+import dev.ritsem.client.internal.diagnostics.DecommissionStep.Stuck;
+import dev.ritsem.tool.cli.cluster.DiagnosticCommand;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 the node was removed; 1 it cannot be removed; 5 no broker responded."
     })
-public final class LeaveCommand extends InsightCommand {
+public final class LeaveCommand extends DiagnosticCommand {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** Of one step. A change of the voters takes up to 20 s to fail. */
@@ -91,14 +91,14 @@ public final class LeaveCommand extends InsightCommand {
       throw new ToolException(
           ExitCode.FAILED, "the cluster has no node %d; it may have left already".formatted(node));
     }
-    Departure departure = cluster.admin().prepareDeparture(node);
+    Decommission departure = cluster.admin().prepareDeparture(node);
     if (cancel) {
       cluster.await(departure.cancel());
       return end(
           "Node %d remains in the cluster and accepts new replicas again.".formatted(node), true);
     }
     while (true) {
-      DepartureStep step = carryOut(cluster, departure);
+      DecommissionStep step = carryOut(cluster, departure);
       if (step instanceof Gone) {
         local.forget(before.clusterId(), node, connection().err());
         return end("Node %d has left the cluster.".formatted(node), false);
@@ -108,11 +108,11 @@ public final class LeaveCommand extends InsightCommand {
   }
 
   /** A request may fail while leaders or the controller move. */
-  private DepartureStep carryOut(ToolCluster cluster, Departure departure) {
+  private DecommissionStep carryOut(ToolCluster cluster, Decommission departure) {
     for (int failures = 1; ; failures++) {
       try {
         ClusterState state = cluster.state();
-        DepartureStep step = cluster.awaitAttempt(departure.next(state));
+        DecommissionStep step = cluster.awaitAttempt(departure.next(state));
         report(step);
         cluster.awaitAttempt(departure.begin(step));
         if (step instanceof Stop) {
@@ -147,7 +147,7 @@ public final class LeaveCommand extends InsightCommand {
     return ExitCode.OK;
   }
 
-  private void report(DepartureStep step) {
+  private void report(DecommissionStep step) {
     if (step instanceof Cordon) {
       report("Node %d no longer accepts new replicas.".formatted(node));
     } else if (step instanceof MoveReplicas replicas) {

@@ -1,0 +1,94 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.http.HttpReply.BodyPart;
+import dev.ritsem.broker.http.HttpReply.PartReply;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The course of a {@link HttpReply.Dialogue}: takes one part of the body after the other, and sends
+ * what is responded to it. On the event loop.
+ */
+final class StreamedExchange {
+  private final ChannelHandlerContext context;
+  private final HttpResponder responder;
+  private final HttpReply.Dialogue dialogue;
+  private final Executor workers;
+  private final SharedBudget<String>.Claim memory;
+
+  /** What is kept of the body. */
+  private int heldBytes;
+
+  /**
+   * @param memory gets the bytes that are kept
+   */
+  StreamedExchange(
+      ChannelHandlerContext context,
+      HttpResponder responder,
+      HttpReply.Dialogue dialogue,
+      Executor workers,
+      SharedBudget<String>.Claim memory) {
+    this.context = context;
+    this.responder = responder;
+    this.dialogue = dialogue;
+    this.workers = workers;
+    this.memory = memory;
+  }
+
+  /** Receives the first part. */
+  void begin() {
+    responder.beginParts(dialogue.type());
+    context.channel().config().setAutoRead(true);
+  }
+
+  /** Takes the next part; no other one comes until it is answered. */
+  void receive(HttpContent content) {
+    context.channel().config().setAutoRead(false);
+    BodyPart part =
+        new BodyPart(
+            ByteBuffer.wrap(ByteBufUtil.getBytes(content.content())),
+            content instanceof LastHttpContent);
+    int bytes = part.bytes().remaining();
+    memory.add(bytes);
+    var unused =
+        CompletableFuture.completedFuture(part)
+            .thenComposeAsync(dialogue.answer(), workers)
+            .whenCompleteAsync(
+                (reply, failure) -> send(part.isLast(), bytes, reply), context.executor());
+  }
+
+  private void send(boolean isLast, int bytes, @Nullable PartReply reply) {
+    if (reply == null) {
+      // The status is sent already.
+      var unused = context.close();
+      return;
+    }
+    memory.add(reply.heldBytes() - heldBytes - bytes);
+    heldBytes = reply.heldBytes();
+    responder
+        .sendPart(reply.response())
+        .addListener(
+            sent -> {
+              if (reply.isOver() && !isLast) {
+                responder.closeAfterwards();
+              }
+              if (reply.isOver() || isLast) {
+                responder.endParts();
+              } else {
+                context.channel().config().setAutoRead(true);
+              }
+            });
+  }
+
+  /** The response has ended, or the client has left. */
+  void end() {
+    memory.release();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.client.internal.diagnostics.NextRecord.Kind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the next record of groups. Each reading looks into a limited number of logs, the most
+ * important ones first, and keeps what it has found for the next reading. Used by one reading after
+ * the other.
+ */
+final class NextRecordReader {
+  /** Logs in one reading. */
+  private static final int SEARCHES_MAX = 200;
+
+  /** A record that was found may have expired or been deleted since. */
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** The bytes of each fetch request of a search. Most end with the first batch. */
+  private static final List<Integer> STEP_BYTES = List.of(1, 64_000, 1_000_000, 1_000_000);
+
+  private final ClusterReader reader;
+  private final Clock clock;
+
+  /** By position: what the last readings found. */
+  private volatile Map<Position, Known> known = Map.of();
+
+  /**
+   * Where a group continues.
+   *
+   * @param committedOnly whether its members get only committed records
+   */
+  record Position(TopicPartition partition, long offset, boolean committedOnly) {}
+
+  private record Known(NextRecord unread, long nanos) {
+    boolean isFresh(long end, long now) {
+      return switch (unread.kind()) {
+        case RECORD -> now - nanos < FRESH_NANOS;
+        case NONE -> end <= unread.offset();
+        case TRANSACTION, SEARCHING -> false;
+      };
+    }
+
+    /** Whether it says something, also if newer records were not looked at. */
+    boolean isValid(long end) {
+      return unread.kind() != Kind.SEARCHING
+          && (unread.kind() != Kind.NONE || end <= unread.offset());
+    }
+  }
+
+  NextRecordReader(ClusterReader reader, Clock clock) {
+    this.reader = reader;
+    this.clock = clock;
+  }
+
+  /**
+   * The next record at each position.
+   *
+   * @param positions with the end of their partition, the most important ones first
+   * @return those that are not known are missing
+   */
+  CompletionStage<Map<Position, NextRecord>> read(
+      ClusterState state, Map<Position, Long> positions) {
+    Map<Position, Known> before = known;
+    long now = clock.nanoTime();
+    Map<Position, Known> kept = new HashMap<>();
+    List<Position> searched = new ArrayList<>();
+    positions.forEach(
+        (position, end) -> {
+          Known found = before.get(position);
+          if (found != null) {
+            kept.put(position, found);
+          }
+          if (found == null || !found.isFresh(end, now)) {
+            searched.add(position);
+          }
+        });
+    // The order of equal ones stays.
+    searched.sort(
+        Comparator.comparingLong(
+            position -> {
+              Known found = kept.get(position);
+              return found == null ? Long.MIN_VALUE : found.nanos() - now;
+            }));
+    return search(state, searched.stream().limit(SEARCHES_MAX).toList(), kept)
+        .thenApply(
+            found -> {
+              found.forEach((position, unread) -> kept.put(position, new Known(unread, now)));
+              known = Map.copyOf(kept);
+              Map<Position, NextRecord> valid = new HashMap<>();
+              positions.forEach(
+                  (position, end) -> {
+                    Known one = kept.get(position);
+                    if (one != null && one.isValid(end)) {
+                      valid.put(position, one.unread());
+                    }
+                  });
+              return valid;
+            });
+  }
+
+  private CompletionStage<Map<Position, NextRecord>> search(
+      ClusterState state, Collection<Position> positions, Map<Position, Known> before) {
+    return reader
+        .offsets(
+            state,
+            positions.stream().map(Position::partition).collect(Collectors.toSet()),
+            ClusterReader.START)
+        .thenCompose(
+            starts ->
+                ClusterReader.merged(
+                    positions.stream()
+                        .map(
+                            position -> {
+                              Known found = before.get(position);
+                              long from =
+                                  Math.max(
+                                      found == null ? position.offset() : found.unread().offset(),
+                                      starts.getOrDefault(position.partition(), 0L));
+                              return search(state, position, from, 0)
+                                  .thenApply(unread -> Map.of(position, unread));
+                            })
+                        .toList()));
+  }
+
+  private CompletionStage<NextRecord> search(
+      ClusterState state, Position position, long offset, int step) {
+    return fetch(state, position.partition(), offset, step, position.committedOnly())
+        .thenCompose(
+            found -> {
+              if (found.kind() == Kind.SEARCHING
+                  && found.offset() > offset
+                  && step + 1 < STEP_BYTES.size()) {
+                return search(state, position, found.offset(), step + 1);
+              }
+              return found.kind() == Kind.TRANSACTION
+                  ? waiting(state, position.partition(), found.offset())
+                  : CompletableFuture.completedFuture(found);
+            });
+  }
+
+  /** The open transaction's first record, which waits for its end as long as the group does. */
+  private CompletionStage<NextRecord> waiting(
+      ClusterState state, TopicPartition partition, long offset) {
+    return fetch(state, partition, offset, 0, false)
+        .thenApply(first -> new NextRecord(Kind.TRANSACTION, offset, first.timeMs()));
+  }
+
+  private CompletionStage<NextRecord> fetch(
+      ClusterState state, TopicPartition partition, long offset, int step, boolean committedOnly) {
+    @Nullable Topic topic = state.topics().get(partition.topic());
+    int leader = state.leaderOf(partition);
+    if (topic == null || leader == ClusterState.NONE) {
+      return CompletableFuture.completedFuture(new NextRecord(Kind.SEARCHING, offset, null));
+    }
+    return RecordFetch.read(
+            reader,
+            new RecordFetch.Source(topic.name(), topic.id(), partition.partition(), leader),
+            offset,
+            STEP_BYTES.get(step),
+            committedOnly ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED)
+        .thenCompose(
+            fetched ->
+                // A group behind the start of an open transaction reads uncommitted records.
+                committedOnly && offset > fetched.lastStableOffset()
+                    ? fetch(state, partition, offset, step, false)
+                    : CompletableFuture.completedFuture(NextRecord.of(offset, fetched)));
+  }
+}

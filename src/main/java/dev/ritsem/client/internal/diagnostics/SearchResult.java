@@ -1,0 +1,39 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * Something that was found by a part of its name.
+ *
+ * @param kind {@code topic}, {@code group} or {@code node}
+ */
+public record SearchResult(String kind, String name) {
+  /** Topics, groups and nodes whose name contains a text; those that begin with it first. */
+  public static List<SearchResult> find(
+      ClusterState state, Collection<String> groups, String text) {
+    String wanted = text.toLowerCase(Locale.ROOT);
+    return Stream.of(
+            state.topics().keySet().stream().map(name -> new SearchResult("topic", name)),
+            groups.stream().map(name -> new SearchResult("group", name)),
+            state.brokers().values().stream()
+                .map(
+                    one ->
+                        new SearchResult(
+                            "node", "%d %s:%d".formatted(one.id(), one.host(), one.port()))))
+        .flatMap(hits -> hits)
+        .filter(hit -> hit.lower().contains(wanted))
+        .sorted(
+            Comparator.comparing((SearchResult hit) -> !hit.lower().startsWith(wanted))
+                .thenComparingInt(hit -> hit.name().length())
+                .thenComparing(SearchResult::name))
+        .toList();
+  }
+
+  private String lower() {
+    return name.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.ritsem.node.internal.metrics;
+
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.metrics.Metrics;
+import dev.ritsem.broker.metrics.PrometheusText;
+import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** The paths that Prometheus scrapes: one on each node, and one on a single node. */
+public final class MetricsRoutes {
+  private MetricsRoutes() {}
+
+  /** The paths of a node that can read the whole cluster. */
+  public static List<HttpRoute> of(Metrics metrics, ClusterReader reader, Clock clock) {
+    ClusterMetrics cluster = new ClusterMetrics(reader, clock);
+    return List.of(
+        HttpRoute.get("/metrics", "Returns this node's metrics in Prometheus text format.")
+            .needs(AclOperation.DESCRIBE)
+            .answer(
+                call -> reply(PrometheusText.ofNode(metrics, new VisibleLabels(call.access())))),
+        HttpRoute.get("/metrics/cluster", "Returns cluster-wide metrics in Prometheus text format.")
+            .needs(AclOperation.DESCRIBE)
+            .answerLater(
+                call ->
+                    cluster
+                        .read()
+                        .thenApply(read -> reply(read.text(new VisibleLabels(call.access()))))));
+  }
+
+  private static HttpReply reply(PrometheusText text) {
+    return new HttpReply.LongText(PrometheusText.CONTENT_TYPE, text.parts());
+  }
+}

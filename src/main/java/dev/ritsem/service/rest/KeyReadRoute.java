@@ -1,0 +1,88 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.client.internal.diagnostics.KeyReader;
+import dev.ritsem.service.ServiceContext;
+import dev.ritsem.wire.calls.KeyRead;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * The endpoint that reads one page of a key's records, with a {@code ReadKey} call to the leader.
+ *
+ * @param pending limits the number of pages in memory
+ * @param threads decode pages, which is too slow for an event loop
+ */
+record KeyReadRoute(
+    ServiceContext node,
+    KeyReader reader,
+    UserTopics topics,
+    UserQuotas quotas,
+    UserLimit pending,
+    Executor threads) {
+  private static final int RECORDS_MAX = 1_000;
+
+  HttpRoute path(String prefix) {
+    return RequestedKey.withOptions(
+            HttpRoute.get(
+                prefix + "/topics/{topic}/keys/{key}",
+                "Returns a key's last sequence number and a page of its records."))
+        .option(
+            "from",
+            "The first sequence number to return (default 1), or last for only the last record.")
+        .option("max", "The maximum number of records, from 0 to 1000 (the default).")
+        .option("format", "If binary, returns the exact bytes of every value in valueBase64.")
+        .answerLater(this::answer);
+  }
+
+  private CompletionStage<HttpReply> answer(HttpCall call) {
+    KeyRead read = request(call);
+    KeyPageReply reply =
+        new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()));
+    return pending.during(
+        call.owner(),
+        1,
+        () ->
+            quotas
+                .mayRead(call.access())
+                .thenCompose(
+                    may ->
+                        node.retries()
+                            .run(
+                                "Reading the key",
+                                () -> reader.read(topics.existing(read.topic()), read)))
+                .thenCompose(
+                    page -> {
+                      int unused = quotas.read(call.access(), reply.storedBytes(page));
+                      return reply.of(page, threads);
+                    }));
+  }
+
+  private KeyRead request(HttpCall call) {
+    RequestedKey key = RequestedKey.of(call, topics.toRead(call.access(), call.part("topic")));
+    boolean onlyLast = call.parameter("from").filter("last"::equals).isPresent();
+    long from = onlyLast ? 1 : call.number("from", 1, Long.MAX_VALUE);
+    int max = (int) call.number("max", RECORDS_MAX, RECORDS_MAX);
+    return new KeyRead(
+        key.topic(),
+        key.partition(),
+        key.bytes(),
+        from,
+        Long.MAX_VALUE,
+        onlyLast ? Math.min(1, max) : max,
+        onlyLast);
+  }
+
+  private static boolean isBinary(HttpCall call) {
+    Optional<String> format = call.parameter("format");
+    if (format.isPresent() && !format.get().equals("binary")) {
+      throw HttpException.badRequest("format must be binary or absent, not " + format.get());
+    }
+    return format.isPresent();
+  }
+}

@@ -1,0 +1,135 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.base.ShellWords;
+import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The groups of consumers with their lag, as REST Proxy v3 has them. */
+record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
+  private static final String GROUPS = ClusterRoutes.CLUSTER + "/consumer-groups";
+  private static final int UNAVAILABLE = 503;
+
+  List<HttpRoute> below(String prefix) {
+    return List.of(
+        HttpRoute.get(prefix + GROUPS, "Lists the groups that you can describe.")
+            .answerLater(call -> groups(cluster.checked(call), prefix)),
+        HttpRoute.get(prefix + GROUPS + "/{group}", "Returns a group and its state.")
+            .answerLater(
+                call ->
+                    group(cluster.checked(call))
+                        .thenApply(
+                            found ->
+                                HttpReply.json(
+                                    describe(
+                                        call,
+                                        prefix,
+                                        found.group(),
+                                        Map.of("state", found.state()))))),
+        HttpRoute.get(prefix + GROUPS + "/{group}/lags", "Returns a group's lag per partition.")
+            .answerLater(call -> lags(cluster.checked(call), prefix)));
+  }
+
+  private PublicUrl url(HttpCall call, String prefix) {
+    return cluster.url(call, prefix).with("consumer-groups");
+  }
+
+  private static boolean mayDescribe(HttpCall call, String group) {
+    return call.access().allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, group);
+  }
+
+  private CompletionStage<HttpReply> groups(HttpCall call, String prefix) {
+    return monitor
+        .state()
+        .thenCompose(monitor::groupNames)
+        .thenApply(
+            names -> {
+              if (!names.missing().isEmpty()) {
+                throw new HttpException(
+                    UNAVAILABLE,
+                    "some groups could not be listed: " + String.join("; ", names.missing()));
+              }
+              return Entities.list(
+                  "KafkaConsumerGroup",
+                  url(call, prefix),
+                  names.known().stream()
+                      .filter(group -> mayDescribe(call, group))
+                      .map(group -> describe(call, prefix, group, Map.of()))
+                      .toList());
+            });
+  }
+
+  private CompletionStage<GroupLag> group(HttpCall call) {
+    String name = call.part("group");
+    if (!mayDescribe(call, name)) {
+      throw HttpException.missingPermission(
+          call.access(), "Describe", "group", ShellWords.option("--group", name));
+    }
+    return monitor
+        .state()
+        .thenCompose(state -> monitor.groupLag(state, name))
+        .thenApply(
+            found ->
+                found.groups().stream()
+                    .findFirst()
+                    .orElseThrow(() -> HttpException.notFound("group " + name)));
+  }
+
+  /**
+   * A group.
+   *
+   * @param more what only its coordinator knows
+   */
+  private Map<String, Object> describe(
+      HttpCall call, String prefix, String group, Map<String, String> more) {
+    PublicUrl self = url(call, prefix).with(group);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster_id", cluster.node().clusterId());
+    fields.put("consumer_group_id", group);
+    fields.putAll(more);
+    fields.put("lags", Entities.related(self.with("lags")));
+    return Entities.one("KafkaConsumerGroup", self, fields);
+  }
+
+  private CompletionStage<HttpReply> lags(HttpCall call, String prefix) {
+    PublicUrl self = url(call, prefix).with(call.part("group"), "lags");
+    return group(call)
+        .thenApply(
+            group ->
+                Entities.list(
+                    "KafkaConsumerLag",
+                    self,
+                    group.partitions().stream()
+                        .filter(
+                            one ->
+                                call.access()
+                                    .allowsQuietly(
+                                        AclOperation.DESCRIBE, ResourceType.TOPIC, one.topic()))
+                        .map(one -> describe(self, group, one))
+                        .toList()));
+  }
+
+  private Map<String, Object> describe(PublicUrl lags, GroupLag group, PartitionLag one) {
+    String topic = one.topic();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster_id", cluster.node().clusterId());
+    fields.put("consumer_group_id", group.group());
+    fields.put("topic_name", topic);
+    fields.put("partition_id", one.partition());
+    fields.put("current_offset", one.committed());
+    fields.put("log_end_offset", one.end());
+    fields.put("lag", one.lag());
+    return Entities.one(
+        "KafkaConsumerLag", lags.with(topic, Integer.toString(one.partition())), fields);
+  }
+}

@@ -1,0 +1,142 @@
+package dev.ritsem.service.rest;
+
+import akka.Done;
+import dev.ritsem.base.limit.PatternThread;
+import dev.ritsem.broker.http.BodySchemas;
+import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.client.internal.browse.GroupRequests;
+import dev.ritsem.client.internal.browse.TopicReader;
+import dev.ritsem.client.internal.diagnostics.KeyReader;
+import dev.ritsem.client.internal.transport.NodeConnector;
+import dev.ritsem.service.ServiceContext;
+import dev.ritsem.service.rest.consume.HttpConsumer;
+import dev.ritsem.service.rest.consume.HttpConsumers;
+import dev.ritsem.service.rest.consume.LocalConsumers;
+import dev.ritsem.service.rest.produce.ProducerPool;
+import dev.ritsem.service.rest.produce.SchemaEncoder;
+import dev.ritsem.service.rest.produce.TopicWriter;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** The paths of Kafka's REST APIs, for the cluster of one node. */
+final class RestRoutes {
+  /** What records that wait to be written may take, of all users and of each. */
+  private static final int WAITING_PART_OF_HEAP = 16;
+
+  private static final int WAITING_OF_USER_PART_OF_HEAP = 32;
+
+  /** The heap for the pages of reads by key. One user may take half of it. */
+  private static final int PAGES_PART_OF_HEAP = 8;
+
+  private final ProduceRoutes produce;
+  private final KeyAppendRoute appendToKey;
+  private final KeyReadRoute readKey;
+  private final ProducerPool producers;
+  private final FollowRoutes follow;
+  private final LocalConsumers consumers;
+  private final ConsumerRoutes consume;
+  private final ClusterRoutes cluster;
+  private final LagRoutes lags;
+  private final TopicReader reader;
+
+  /**
+   * @param threads make batches and responses
+   */
+  RestRoutes(ServiceContext node, Executor threads) {
+    UserTopics topics = new UserTopics(node);
+    UserQuotas quotas = new UserQuotas(node);
+    this.cluster = new ClusterRoutes(node);
+    this.lags = new LagRoutes(cluster, node.newMonitor(threads));
+    this.reader = new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata());
+    this.follow = new FollowRoutes(topics, reader, node.system(), node::schemasOf, quotas);
+    this.consumers =
+        new LocalConsumers(
+            node.system(),
+            new HttpConsumers.Parts(
+                new HttpConsumer.Parts(
+                    node.metadata(),
+                    reader,
+                    new GroupRequests(node.brokers(), node.nodeId()),
+                    node::schemasOf),
+                () -> node.nextUuid().toString(),
+                node.clock(),
+                PatternThread.start(),
+                threads));
+    this.consume = new ConsumerRoutes(node, consumers, quotas);
+    this.producers =
+        new ProducerPool(
+            new NodeConnector(node.brokers(), node.nodeId()), node.clock(), node.system());
+    this.produce =
+        new ProduceRoutes(
+            topics,
+            new TopicWriter(producers),
+            new SchemaEncoder(
+                user ->
+                    new RemoteRegistry(node.brokersOf(user, RestService.CLIENT_ID), node.nodeId()),
+                node.clock()),
+            quotas,
+            new UserLimit(
+                "bytes of pending writes",
+                partOfHeap(WAITING_PART_OF_HEAP),
+                partOfHeap(WAITING_OF_USER_PART_OF_HEAP)));
+    // A ReadKey call can occupy its connection for seconds, which must not delay the node's other
+    // calls.
+    BrokerClient keyLeaders = node.brokers().withOwnConnections();
+    this.appendToKey =
+        new KeyAppendRoute(
+            produce,
+            ProducerPool.settings(new NodeConnector(keyLeaders, node.nodeId()), node.clock()),
+            node.system());
+    int pages = partOfHeap(PAGES_PART_OF_HEAP) / KeyPageReply.PAGE_BYTES;
+    this.readKey =
+        new KeyReadRoute(
+            node,
+            new KeyReader(keyLeaders, threads),
+            topics,
+            quotas,
+            new UserLimit("reads by key", pages, pages / 2),
+            threads);
+  }
+
+  private static int partOfHeap(int part) {
+    return (int) Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / part);
+  }
+
+  LocalConsumers consumers() {
+    return consumers;
+  }
+
+  /** Ends what needs other nodes. Completes soon. */
+  CompletionStage<Done> close() {
+    producers.close();
+    return consumers.close();
+  }
+
+  /**
+   * All paths.
+   *
+   * @param prefix in front of each; may be empty
+   */
+  List<HttpRoute> below(String prefix) {
+    ConfigRoutes configs = new ConfigRoutes(cluster);
+    List<HttpRoute> routes =
+        Stream.of(
+                produce.below(prefix),
+                follow.below(prefix),
+                List.of(appendToKey.path(prefix), readKey.path(prefix)),
+                consume.below(prefix),
+                cluster.below(prefix),
+                configs.below(prefix),
+                new TopicRoutes(cluster, configs, reader).below(prefix),
+                lags.below(prefix),
+                List.of(new StreamedRecords(produce, cluster).path(prefix)))
+            .flatMap(List::stream)
+            .toList();
+    return new BodySchemas(RestRoutes.class, prefix).describe(routes);
+  }
+}

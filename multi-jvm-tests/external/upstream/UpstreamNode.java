@@ -1,10 +1,11 @@
 package upstream;
 
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.StartObserver;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.feature.Feature;
 import dev.ritsem.node.internal.feature.NodeContext;
 import java.util.ArrayList;
@@ -150,7 +151,7 @@ final class UpstreamNode implements StartObserver, Feature {
       settings.putAll(
           Map.of("log.cleaner.backoff.ms", "300", "log.retention.check.interval.ms", "300"));
     }
-    return RitsemNode.start(
+    return RunningNode.start(
             NodeSettings.of(settings), ConfigFactory.empty(), SystemResources.REAL, this)
         .toCompletableFuture()
         .thenAccept(node -> running = node);

@@ -4,7 +4,6 @@ import akka.stream.javadsl.Source;
 import ch.qos.logback.classic.Level;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerSettings;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.FormatOption;
@@ -89,8 +88,7 @@ final class EmbeddedStart extends RitsemCommand {
 
   private static CompletionStage<RitsemNode> start(Path data) {
     return RitsemNode.start(
-        NodeSettings.of(
-            Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString())));
+        Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString()));
   }
 
   private static long firstRecord(

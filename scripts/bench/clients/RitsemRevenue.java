@@ -3,7 +3,6 @@ import akka.stream.javadsl.Sink;
 import ch.qos.logback.classic.Level;
 import dev.ritsem.bench.Revenue;
 import dev.ritsem.client.state.State;
-import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.client.state.StateSettings;
 import dev.ritsem.client.state.StatefulApplication;
 import dev.ritsem.client.state.TimeWindows;
@@ -25,10 +24,10 @@ final class RitsemRevenue {
     StateSettings settings =
         StateSettings.create(id)
             .withBootstrapServers(System.getenv("BOOTSTRAP"))
-            .with(StateKeys.STATE_DIR, arguments[1].equals("heap") ? "" : arguments[2])
-            .with(StateKeys.COMMIT_INTERVAL_MS, Integer.parseInt(arguments[3]))
+            .withProperty("state.dir", arguments[1].equals("heap") ? "" : arguments[2])
+            .withProperty("commit.interval.ms", String.valueOf(Integer.parseInt(arguments[3])))
             // As in Kafka Streams, only records close windows.
-            .with(StateKeys.IDLE_TIMEOUT_MS, Duration.ofDays(1).toMillis());
+            .withProperty("idle.timeout.ms", String.valueOf(Duration.ofDays(1).toMillis()));
     StatefulApplication instance =
         StatefulApplication.start(settings, app -> define(app, id), ActorSystem.create("revenue"));
     instance

@@ -6,14 +6,13 @@ import ch.qos.logback.classic.Level;
 import dev.ritsem.bench.StreamsBench;
 import dev.ritsem.bench.StreamsClient;
 import dev.ritsem.client.CommitterSettings;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.Consumer;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerEnvelope;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.Subscriptions;
-import dev.ritsem.client.internal.transport.Connector;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.tool.cli.output.LogOutput;
 import java.util.Map;
@@ -51,14 +50,13 @@ final class RitsemStreams implements StreamsClient {
     }
     RitsemNode node =
         RitsemNode.start(
-                NodeSettings.of(
-                    Map.of(
-                        "listeners",
-                        "PLAINTEXT://" + System.getenv("BOOTSTRAP"),
-                        "log.dirs",
-                        data,
-                        "group.initial.rebalance.delay.ms",
-                        "0")))
+                Map.of(
+                    "listeners",
+                    "PLAINTEXT://" + System.getenv("BOOTSTRAP"),
+                    "log.dirs",
+                    data,
+                    "group.initial.rebalance.delay.ms",
+                    "0"))
             .toCompletableFuture()
             .get();
     StreamsBench.run(new RitsemStreams(Optional.of(node.inProcess())), arguments);

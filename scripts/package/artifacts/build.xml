@@ -26,7 +26,7 @@
   <macrodef name="artifact">
     <attribute name="id"/>
     <attribute name="module"/>
-    <attribute name="api" description="the packages in the Javadoc"/>
+    <attribute name="api" description="the folders in the Javadoc"/>
     <sequential>
       <jar destfile="${out}/@{id}.jar" modificationtime="${project.build.outputTimestamp}">
         <zipfileset src="${out}/relocated.jar">
@@ -44,7 +44,8 @@
           <patternset refid="@{id}.files"/>
         </fileset>
       </jar>
-      <javadoc destdir="${out}/@{id}-javadoc" sourcepath="${project.build.sourceDirectory}" packagenames="@{api}" encoding="UTF-8"
+      <javadoc destdir="${out}/@{id}-javadoc" sourcepath="${project.build.sourceDirectory}" packagenames="@{api}"
+               excludepackagenames="dev.ritsem.*.internal.*" encoding="UTF-8"
                executable="${java.home}/bin/javadoc" classpath="${compile.classpath}" useexternalfile="true" failonerror="true">
         <arg line="-quiet -notimestamp -Xdoclint:none -J-XX:TieredStopAtLevel=1"/>
       </javadoc>
@@ -53,8 +54,8 @@
   </macrodef>
 
   <target name="all">
-    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.client.persistence,dev.ritsem.client.projection,dev.ritsem.client.serde,dev.ritsem.client.sharding,dev.ritsem.client.state,dev.ritsem.wire.calls,dev.ritsem.client.internal.diagnostics"/>
-    <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node,dev.ritsem.testkit"/>
+    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client.*"/>
+    <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node.*,dev.ritsem.testkit.*"/>
     <copy todir="${out}" overwrite="true">
       <fileset dir="${here}" includes="ritsem*.xml"/>
       <filterchain>

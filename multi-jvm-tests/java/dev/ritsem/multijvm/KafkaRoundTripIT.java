@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.ClusterContents;
-import dev.ritsem.node.NodeSettings;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.takeover.KafkaRelease;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;

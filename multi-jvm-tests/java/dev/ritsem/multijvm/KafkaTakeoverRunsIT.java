@@ -12,8 +12,9 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.node.ClusterContents;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testing.MadeKafkaNode;
@@ -325,6 +326,6 @@ class KafkaTakeoverRunsIT {
     if (takeover.isKafkas()) {
       takeover.approve();
     }
-    return RitsemNode.start(settings).toCompletableFuture();
+    return RunningNode.start(settings).toCompletableFuture();
   }
 }

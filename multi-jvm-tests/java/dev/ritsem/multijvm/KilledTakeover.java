@@ -5,10 +5,10 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.NioDisk;
-import dev.ritsem.node.NodeSettings;
-import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.StartObserver;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.DyingDisk;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class KilledTakeover {
         new SettingsLoader(NodeSettings.catalogue()).file(Path.of(arguments[0])).load().settings();
     Disk disk = DyingDisk.after(Integer.parseInt(arguments[1]), NioDisk.INSTANCE);
     new KafkaTakeover(disk, settings).approve();
-    RitsemNode.start(
+    RunningNode.start(
             settings,
             ConfigFactory.empty(),
             new SystemResources(SystemResources.REAL.clock(), disk),

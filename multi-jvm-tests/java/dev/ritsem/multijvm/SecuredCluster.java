@@ -1,8 +1,9 @@
 package dev.ritsem.multijvm;
 
 import dev.ritsem.base.config.SettingsLoader;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,7 +87,7 @@ public final class SecuredCluster implements Reachable {
                         .map(i -> (firstId + i) + "@" + address(i, 1))
                         .collect(Collectors.joining(",")));
     settings.forEach((name, value) -> loader.assignment(name + "=" + value));
-    return RitsemNode.start(loader.load().settings()).toCompletableFuture();
+    return RunningNode.start(loader.load().settings()).toCompletableFuture();
   }
 
   private String address(int index, int use) {

@@ -5,7 +5,7 @@ import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.tier.storage.StorageContract;
 import dev.ritsem.broker.tier.storage.TierStorages;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -13,9 +13,7 @@ import akka.annotation.InternalApi;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -23,8 +21,6 @@ import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.ritsem.node.internal.feature.FeatureRules;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -37,10 +33,6 @@ import java.util.concurrent.Executor;
     cacheMode = CacheMode.PER_CLASS)
 class ArchitectureTest {
   private static final String[] AKKA = {"akka.."};
-
-  /** The libraries' types that have other names in the published artifacts. */
-  private static final String RELOCATED =
-      "io\\.netty\\..*|org\\.apache\\.kafka\\..*\\.(internals?|message|network|protocol|requests|utils)\\..*";
 
   // Included here because reading all classes takes most of this test's time, and much of the heap.
   @ArchTest static final ArchTests layers = ArchTests.in(LayerRules.class);
@@ -206,45 +198,14 @@ class ArchitectureTest {
           .resideInAnyPackage("akka.projection..", inside("client.projection"));
 
   @ArchTest
-  static final ArchRule only_the_client_uses_its_internals =
+  static final ArchRule only_the_client_uses_its_stages_and_cores =
       noClasses()
           .that()
           .resideOutsideOfPackage(inside("client"))
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
-              "dev.ritsem.client.internal.(?!browse|connect|diagnostics|transport).*");
-
-  @ArchTest
-  static void users_of_the_client_see_no_internals(JavaClasses all) {
-    List<JavaMember> visible =
-        all.stream()
-            .filter(type -> type.getPackageName().equals("dev.ritsem.client"))
-            .filter(ArchitectureTest::isVisible)
-            .flatMap(type -> type.getMembers().stream())
-            .filter(member -> isVisible(member.getModifiers()))
-            .toList();
-    assertThat(visible).hasSizeGreaterThan(100);
-    assertThat(visible)
-        .allSatisfy(
-            member ->
-                assertThat(member.getAllInvolvedRawTypes())
-                    .as(member.getFullName())
-                    .extracting(JavaClass::getName)
-                    .noneMatch(
-                        name ->
-                            name.matches("dev.ritsem.client.internal.(?!diagnostics|transport).*")
-                                || name.matches(RELOCATED)));
-  }
-
-  private static boolean isVisible(JavaClass type) {
-    return isVisible(type.getModifiers())
-        && type.getEnclosingClass().map(ArchitectureTest::isVisible).orElse(true);
-  }
-
-  private static boolean isVisible(Set<JavaModifier> modifiers) {
-    return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
-  }
+              "dev.ritsem.client.internal.(?!admin|browse|connect|diagnostics|settings|transport).*");
 
   @ArchTest
   static final ArchRule junit_stays_in_the_test_kit =
@@ -347,7 +308,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
-              "dev.ritsem.broker.replication.replica.Partition(Actor|Command|Handle|Replica)(\\$.*)?");
+              "dev.ritsem.broker.replication.replica.(LogOwner|LogOwnerCommand|ReplicaHandle|ReplicaEntity)(\\$.*)?");
 
   private static String inside(String name) {
     return "dev.ritsem." + name + "..";

@@ -69,7 +69,6 @@ class ConcurrencyRules {
           "tool/cli/connect/KeptProgram",
           "tool/cli/node/process/NodeRecord",
           "tool/cli/connection/ConnectionNotices",
-          "tool/cli/connection/ToolBrokers",
           "tool/connect/DownloadListener",
           "client/internal/diagnostics/ClusterVerification",
           "testkit/",

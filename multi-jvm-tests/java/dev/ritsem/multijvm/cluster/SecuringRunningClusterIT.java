@@ -3,8 +3,9 @@ package dev.ritsem.multijvm.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.security.TestCertificate;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.testing.Background;
 import dev.ritsem.testkit.FreePorts;
 import java.nio.file.Path;
@@ -190,7 +191,7 @@ class SecuringRunningClusterIT {
         IntStream.rangeClosed(1, NODES)
             .mapToObj(voter -> voter + "@127.0.0.1:" + port(voter, 2))
             .collect(Collectors.joining(",")));
-    return RitsemNode.start(NodeSettings.of(settings)).toCompletableFuture();
+    return RunningNode.start(NodeSettings.of(settings)).toCompletableFuture();
   }
 
   private Map<String, String> keys() throws Exception {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.ActorSystem;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.state.State;
-import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.client.state.StateSettings;
 import dev.ritsem.client.state.StatefulApplication;
 import dev.ritsem.client.state.Topic;
@@ -56,7 +55,7 @@ class LargeStateIT {
           StatefulApplication.start(
               StateSettings.create("large")
                   .withBootstrapServers(arguments[0])
-                  .with(StateKeys.STATE_DIR, arguments[1]),
+                  .withProperty("state.dir", String.valueOf(arguments[1])),
               Concatenation::define,
               ActorSystem.create(
                   "large",

@@ -3,7 +3,6 @@ package dev.ritsem.multijvm.transaction;
 import akka.actor.ActorSystem;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.state.RevenueService;
-import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.client.state.StatefulApplication;
 import dev.ritsem.client.state.TaskStatus;
 import java.io.BufferedReader;
@@ -35,7 +34,7 @@ final class RevenueInstance {
               SERVICE
                   .settings()
                   .withBootstrapServers(arguments[0])
-                  .with(StateKeys.STATE_DIR, arguments[1]),
+                  .withProperty("state.dir", String.valueOf(arguments[1])),
               SERVICE::define,
               system);
       while (input.readLine() != null) {

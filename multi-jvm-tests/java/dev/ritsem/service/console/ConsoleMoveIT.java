@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.base.config.SettingsLoader;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.tool.cli.ToolRun;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ class ConsoleMoveIT {
   private static CompletableFuture<RitsemNode> startNode(
       int id, Path directory, List<Integer> ports) {
     Path keys = directory.resolve("secure");
-    return RitsemNode.start(
+    return RunningNode.start(
             new SettingsLoader(NodeSettings.catalogue())
                 .file(keys.resolve("node.properties"))
                 .assignment("ssl.keystore.location=" + keys.resolve("node.pem"))

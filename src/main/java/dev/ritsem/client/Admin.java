@@ -2,34 +2,26 @@ package dev.ritsem.client;
 
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
+import dev.ritsem.client.admin.ClusterDescription;
+import dev.ritsem.client.admin.ElectionResult;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.LogDirsDescription;
+import dev.ritsem.client.admin.OffsetChange;
+import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.client.admin.OffsetTarget;
+import dev.ritsem.client.admin.OngoingReassignment;
+import dev.ritsem.client.admin.PartitionsRejectedException;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.ClientThreads;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.admin.ClusterCredentials;
 import dev.ritsem.client.internal.admin.ClusterGroups;
 import dev.ritsem.client.internal.admin.ClusterPermissions;
-import dev.ritsem.client.internal.admin.ClusterReplicas;
 import dev.ritsem.client.internal.admin.ClusterTopics;
 import dev.ritsem.client.internal.admin.ClusterTransactions;
 import dev.ritsem.client.internal.admin.OffsetResets;
-import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
-import dev.ritsem.client.internal.diagnostics.ClusterState;
-import dev.ritsem.client.internal.diagnostics.ClusterVerification;
-import dev.ritsem.client.internal.diagnostics.Decommission;
-import dev.ritsem.client.internal.diagnostics.Health;
-import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
-import dev.ritsem.client.internal.diagnostics.NodeDrain;
-import dev.ritsem.client.internal.diagnostics.Quorum;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Elected;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Ongoing;
-import dev.ritsem.wire.calls.AccessDecision;
-import dev.ritsem.wire.calls.BalanceReport;
-import dev.ritsem.wire.calls.BalancerCommand;
-import dev.ritsem.wire.calls.RitsemCalls;
-import dev.ritsem.wire.routing.ClusterClient;
-import dev.ritsem.wire.routing.Retries;
-import java.net.InetAddress;
+import dev.ritsem.client.internal.diagnostics.ClusterOperations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -69,19 +61,19 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client that administers a cluster: topics, configs, groups, transactions, users, ACLs, quotas,
- * replicas, health and balance. Thread-safe.
+ * replicas and health. Thread-safe.
  *
  * <p>Each returned stage completes with the result, or fails with the exception of {@code
  * org.apache.kafka.common.errors} that Kafka's admin client would throw. Retriable errors (no
  * leader, no controller, no connection) are retried until {@code default.api.timeout.ms} is over.
- * After a change another broker can return the earlier state for a moment.
+ * Changes take a moment to reach all brokers, so a read right after a change can return the old
+ * state.
  */
 public final class Admin implements AutoCloseable {
   private final AdminConnection connection;
@@ -92,7 +84,7 @@ public final class Admin implements AutoCloseable {
   private final ClusterPermissions permissions;
 
   /** Null until it is used, so that short-lived programs load none of its classes. */
-  private @Nullable ClusterReplicas replicas;
+  private @Nullable ClusterOperations operations;
 
   private Admin(AdminConnection connection) {
     this.connection = connection;
@@ -103,49 +95,31 @@ public final class Admin implements AutoCloseable {
     this.permissions = new ClusterPermissions(connection);
   }
 
-  private synchronized ClusterReplicas replicas() {
-    if (replicas == null) {
-      replicas = new ClusterReplicas(connection);
+  private synchronized ClusterOperations operations() {
+    if (operations == null) {
+      operations = new ClusterOperations(connection);
     }
-    return replicas;
+    return operations;
   }
 
   /** Creates a client with its own thread, which stops when the client is closed. */
   public static Admin create(AdminSettings settings) {
-    return new Admin(AdminConnection.withOwnThread(settings.config()));
+    return new Admin(AdminConnection.of(settings.config()));
   }
 
-  /**
-   * A client for a program that sends a few requests and exits. It starts faster, and without
-   * {@code security.protocol} it connects only to {@code bootstrap.servers}.
-   */
-  public static Admin createShortLived(AdminSettings settings) {
-    return new Admin(AdminConnection.shortLived(settings.config()));
-  }
-
-  /** A client on the network threads of the actor system's streams. */
+  /** Creates a client that shares the network threads of an actor system's streams. */
   public static Admin create(AdminSettings settings, ClassicActorSystemProvider system) {
     return new Admin(
         AdminConnection.on(ClientThreads.of(system.classicSystem()), settings.config()));
   }
 
   /**
-   * A client on the network threads of the actor system's streams.
+   * Creates a client that shares the network threads of an actor system's streams.
    *
-   * @param properties those of Kafka's admin client
+   * @param properties the settings, with the names of Kafka's admin client
    */
   public static Admin create(Map<String, String> properties, ClassicActorSystemProvider system) {
     return create(AdminSettings.create(properties), system);
-  }
-
-  /**
-   * A client over another way to the brokers, for example that of a node for one of its users.
-   *
-   * @param retries end when the client is closed
-   * @param requestTimeoutMs how long a broker may take for an operation
-   */
-  public static Admin over(ClusterClient cluster, Retries retries, int requestTimeoutMs) {
-    return new Admin(AdminConnection.over(cluster, retries, requestTimeoutMs));
   }
 
   /**
@@ -181,7 +155,7 @@ public final class Admin implements AutoCloseable {
     return topics.describe(topic);
   }
 
-  /** Several topics with one request; unknown ones are missing. */
+  /** Describes several topics with one request. Unknown topics are omitted. */
   public CompletionStage<List<TopicDescription>> describeTopics(Collection<String> topics) {
     return this.topics.describe(topics);
   }
@@ -226,7 +200,9 @@ public final class Admin implements AutoCloseable {
     return topics.describeConfig(resource);
   }
 
-  /** The configurations of several topics, by name, with one request; unknown ones are missing. */
+  /**
+   * The configurations of several topics, by name, with one request. Unknown topics are omitted.
+   */
   public CompletionStage<Map<String, Config>> describeTopicConfigs(Collection<String> topics) {
     return this.topics.describeConfigs(topics);
   }
@@ -246,7 +222,7 @@ public final class Admin implements AutoCloseable {
   /**
    * Looks up offsets in partitions.
    *
-   * @return partitions without such a record are missing
+   * @return the offset of each partition that has a matching record
    */
   public CompletionStage<Map<TopicPartition, OffsetAndTimestamp>> listOffsets(
       Map<TopicPartition, OffsetQuery> queries) {
@@ -282,8 +258,8 @@ public final class Admin implements AutoCloseable {
   }
 
   /**
-   * The same by the id of their coordinator, each list when that broker responds. So one that
-   * stands still does not hide the groups of the others.
+   * Like {@link #listGroups(Set, Set)}, with a separate stage for each broker id. A broker that
+   * does not respond delays only its own stage.
    */
   public CompletionStage<Map<Integer, CompletionStage<List<GroupListing>>>> listGroupsByBroker(
       Set<GroupState> states, Set<GroupType> types) {
@@ -300,7 +276,9 @@ public final class Admin implements AutoCloseable {
     return groups.describe(groupId);
   }
 
-  /** Several consumer groups, by name, with few requests; unknown ones are missing. */
+  /**
+   * Several consumer groups, by name, with one request per coordinator. Unknown groups are omitted.
+   */
   public CompletionStage<Map<String, ConsumerGroupDescription>> describeConsumerGroups(
       Collection<String> groupIds) {
     KafkaClients.requireCurrent("Describing groups");
@@ -314,7 +292,7 @@ public final class Admin implements AutoCloseable {
     return groups.describeStreams(groupIds);
   }
 
-  /** The committed offsets of a group: in each partition that of the next record to read. */
+  /** The committed offsets of a group. Each is the offset of the next record to read. */
   public CompletionStage<Map<TopicPartition, OffsetAndMetadata>> listConsumerGroupOffsets(
       String groupId) {
     return groups
@@ -329,8 +307,8 @@ public final class Admin implements AutoCloseable {
   }
 
   /**
-   * Finds where a group would continue after a reset, in the order of the partitions. Changes
-   * nothing: {@link #alterConsumerGroupOffsets} does.
+   * Computes the offsets that a group would have after a reset, without changing anything. Apply
+   * the result with {@link #alterConsumerGroupOffsets}.
    */
   public CompletionStage<List<OffsetChange>> planOffsetReset(
       String groupId, Collection<TopicPartition> partitions, OffsetTarget target) {
@@ -339,9 +317,9 @@ public final class Admin implements AutoCloseable {
 
   /**
    * Changes committed offsets of a group without members; creates the group if it does not exist.
-   * Fails with a {@link PartitionsRejectedException} that names the partitions that were not
-   * changed: all, with {@link org.apache.kafka.common.errors.UnknownMemberIdException}, if the
-   * group has members.
+   * Fails with a {@link PartitionsRejectedException} that names the unchanged partitions. If the
+   * group has members, every partition is rejected with {@link
+   * org.apache.kafka.common.errors.UnknownMemberIdException}.
    */
   public CompletionStage<Done> alterConsumerGroupOffsets(
       String groupId, Map<TopicPartition, OffsetAndMetadata> offsets) {
@@ -350,7 +328,7 @@ public final class Admin implements AutoCloseable {
 
   /**
    * Deletes committed offsets of a group. Fails with a {@link PartitionsRejectedException} that
-   * names the partitions that were not changed: those of subscribed topics, with {@link
+   * names the unchanged partitions. Partitions of subscribed topics are rejected with {@link
    * org.apache.kafka.common.errors.GroupSubscribedToTopicException}.
    */
   public CompletionStage<Done> deleteConsumerGroupOffsets(
@@ -367,9 +345,9 @@ public final class Admin implements AutoCloseable {
   }
 
   /**
-   * Removes a member of a consumer group that has ended without leaving; its partitions go to the
-   * others. One that still runs joins again. Fails with {@link
-   * org.apache.kafka.common.errors.UnknownMemberIdException} if the group does not have it.
+   * Removes a member from a consumer group, so that its partitions are reassigned at once. A member
+   * that is still running will rejoin. Fails with {@link
+   * org.apache.kafka.common.errors.UnknownMemberIdException} if the group has no such member.
    */
   public CompletionStage<Done> removeGroupMember(String groupId, String memberId) {
     return groups.removeMember(groupId, memberId);
@@ -386,7 +364,7 @@ public final class Admin implements AutoCloseable {
     return transactions.list(options);
   }
 
-  /** The same, each list when that broker responds. */
+  /** Like {@link #listTransactions}, with a separate stage for each broker id. */
   public CompletionStage<Map<Integer, CompletionStage<List<TransactionListing>>>>
       listTransactionsByBroker(ListTransactionsOptions options) {
     KafkaClients.requireCurrent("Listing transactions");
@@ -412,8 +390,8 @@ public final class Admin implements AutoCloseable {
   }
 
   /**
-   * Aborts a hanging transaction in one partition: one that the partition has open and its
-   * coordinator does not know.
+   * Aborts a hanging transaction, which is open in a partition but unknown to its coordinator
+   * (KIP-664).
    */
   public CompletionStage<Done> abortTransaction(AbortTransactionSpec transaction) {
     return transactions.abort(transaction);
@@ -432,7 +410,7 @@ public final class Admin implements AutoCloseable {
     return credentials.users(null);
   }
 
-  /** The SCRAM mechanisms of some users; those without a password are missing. */
+  /** The SCRAM mechanisms of some users. Users without a password are omitted. */
   public CompletionStage<SortedMap<String, Set<ScramMechanism>>> describeUsers(
       Collection<String> names) {
     return names.isEmpty()
@@ -442,21 +420,22 @@ public final class Admin implements AutoCloseable {
 
   /**
    * Creates a user or changes the password, for SCRAM-SHA-256 and SCRAM-SHA-512. The calling thread
-   * hashes the password, which takes milliseconds; only the hash is sent. Open connections stay.
+   * hashes the password, which takes milliseconds; only the hash is sent. Open connections are not
+   * closed.
    */
   public CompletionStage<Done> setPassword(String user, String password) {
     return setPassword(
         user, password, Set.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512));
   }
 
-  /** The same for some mechanisms. The user's others keep their password. */
+  /** Like {@link #setPassword(String, String)}, but changes only the given mechanisms. */
   public CompletionStage<Done> setPassword(
       String user, String password, Set<ScramMechanism> mechanisms) {
     return credentials.setPassword(user, password, mechanisms);
   }
 
   /**
-   * Deletes the passwords of a user. ACLs and quotas stay.
+   * Deletes the passwords of a user. The user's ACLs and quotas are kept.
    *
    * @return false if the user had none
    */
@@ -467,8 +446,9 @@ public final class Admin implements AutoCloseable {
   /**
    * Creates a delegation token (KIP-48).
    *
-   * @param owner as whom the token acts; null for the caller
-   * @param lifetime after which it cannot be renewed; null for the cluster's default
+   * @param owner the principal that the token authenticates as; null for the caller
+   * @param lifetime the time after which the token cannot be renewed; null for the cluster's
+   *     default
    */
   public CompletionStage<DelegationToken> createDelegationToken(
       @Nullable KafkaPrincipal owner, List<KafkaPrincipal> renewers, @Nullable Duration lifetime) {
@@ -485,7 +465,7 @@ public final class Admin implements AutoCloseable {
     return credentials.renewToken(hmac);
   }
 
-  /** Ends a delegation token at once. */
+  /** Expires a delegation token immediately. */
   public CompletionStage<Done> expireDelegationToken(byte[] hmac) {
     return credentials.expireToken(hmac);
   }
@@ -498,21 +478,7 @@ public final class Admin implements AutoCloseable {
     return permissions.acls(filter);
   }
 
-  /**
-   * Whether a user may perform an operation on a resource, and which ACL or setting decides that.
-   * Only Ritsem answers this. It needs Describe and DescribeConfigs on the cluster, and fails with
-   * {@link org.apache.kafka.common.errors.InvalidRequestException} if a plugin makes the decisions.
-   *
-   * @param user the name without {@code User:}
-   * @param client the address from which the user connects
-   * @param resource its type and name; the pattern type is not used
-   */
-  public CompletionStage<AccessDecision> explainAccess(
-      String user, InetAddress client, AclOperation operation, ResourcePattern resource) {
-    return permissions.explain(RitsemCalls.AccessRequest.of(user, client, operation, resource));
-  }
-
-  /** Creates ACLs. If one is refused, others may have been created. */
+  /** Creates ACLs. If the call fails, some of them may have been created. */
   public CompletionStage<Done> createAcls(Collection<AclBinding> acls) {
     return permissions.createAcls(acls);
   }
@@ -544,8 +510,8 @@ public final class Admin implements AutoCloseable {
   }
 
   /** The partitions whose replicas are moving between brokers (KIP-455). */
-  public CompletionStage<List<Ongoing>> listReassignments() {
-    return replicas().moves();
+  public CompletionStage<List<OngoingReassignment>> listReassignments() {
+    return operations().moves();
   }
 
   /**
@@ -553,18 +519,18 @@ public final class Admin implements AutoCloseable {
    *
    * @return the partitions that were refused, with the reason
    */
-  public CompletionStage<Map<TopicPartition, String>> reassignPartitions(List<Move> moves) {
-    return replicas().move(moves);
+  public CompletionStage<Map<TopicPartition, String>> reassignPartitions(List<Reassignment> moves) {
+    return operations().move(moves);
   }
 
   /**
-   * Stops moves; the partitions keep the replicas that they had before.
+   * Cancels reassignments. The partitions return to their original replicas.
    *
    * @return the partitions that were refused, with the reason
    */
   public CompletionStage<Map<TopicPartition, String>> cancelReassignments(
       Collection<TopicPartition> partitions) {
-    return replicas().cancel(partitions);
+    return operations().cancel(partitions);
   }
 
   /**
@@ -574,7 +540,7 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<Map<TopicPartition, String>> alterReplicaLogDirs(
       int broker, String path, Collection<TopicPartition> partitions) {
-    return replicas().moveToDirectory(broker, path, partitions);
+    return operations().moveToDirectory(broker, path, partitions);
   }
 
   /**
@@ -584,7 +550,7 @@ public final class Admin implements AutoCloseable {
    * @param bytesPerSecond per broker; 0 removes the throttle from these topics
    */
   public CompletionStage<Done> throttleReplication(Collection<String> topics, long bytesPerSecond) {
-    return replicas().throttle(topics, bytesPerSecond);
+    return operations().throttle(topics, bytesPerSecond);
   }
 
   /**
@@ -592,83 +558,24 @@ public final class Admin implements AutoCloseable {
    *
    * @param partitions null for all
    */
-  public CompletionStage<Elected> electLeaders(
+  public CompletionStage<ElectionResult> electLeaders(
       ElectionType type, @Nullable Collection<TopicPartition> partitions) {
-    return replicas().elect(type, partitions);
+    return operations().elect(type, partitions);
   }
 
   /**
-   * The log directories of all running brokers. The result names the brokers that did not tell
-   * them.
+   * The log directories of all running brokers. The result names the brokers that did not respond.
    */
-  public CompletionStage<LogDirectories> describeLogDirs() {
-    return replicas().logDirectories();
+  public CompletionStage<LogDirsDescription> describeLogDirs() {
+    return operations().logDirectories();
   }
 
-  /** The problems of the cluster, each with a next step, as {@code ritsem health} shows them. */
+  /**
+   * The problems of the cluster, each with a next step, and whether each node can be restarted. A
+   * broker that does not respond is reported as a problem, and does not fail the call.
+   */
   public CompletionStage<Health> describeHealth() {
-    return replicas().health();
-  }
-
-  /**
-   * What the balancer does and would move. Fails with {@link
-   * org.apache.kafka.common.errors.UnsupportedVersionException} on Apache Kafka.
-   *
-   * @param command whose plan is wanted, without running it; null for what the balancer does by
-   *     itself
-   */
-  public CompletionStage<BalanceReport> planBalance(@Nullable BalancerCommand command) {
-    return replicas().balance(command);
-  }
-
-  /** Starts, pauses or resumes the balancer, or has it fill or empty brokers. */
-  public CompletionStage<Done> controlBalancer(BalancerCommand command) {
-    return replicas().control(command);
-  }
-
-  /** Adds a node to the voters of the metadata quorum (KIP-853). Not retried. */
-  public CompletionStage<Done> addVoter(int node) {
-    return replicas().addVoter(node);
-  }
-
-  /** Removes a voter that {@link ClusterMonitor#quorumMembers} has listed. Not retried. */
-  public CompletionStage<Done> removeVoter(Quorum.Member voter) {
-    return replicas().removeVoter(voter);
-  }
-
-  /**
-   * Creates a monitor for lag, restart checks and other diagnostics. It uses this client's
-   * connections.
-   */
-  public ClusterMonitor newMonitor() {
-    return replicas().newMonitor();
-  }
-
-  /**
-   * Prepares to move leaderships or replicas off a node, as {@code ritsem drain} does. The steps
-   * are not retried.
-   */
-  public NodeDrain prepareDrain(int node) {
-    return replicas().drain(node);
-  }
-
-  /**
-   * Prepares to decommission a node, as {@code ritsem leave} does. Call {@link Decommission#next}
-   * and {@link Decommission#begin} until the node is gone. The steps are not retried.
-   */
-  public Decommission prepareDeparture(int node) {
-    return replicas().departure(node);
-  }
-
-  /**
-   * Prepares to verify the records of all replicas, as {@code ritsem verify} does. The first {@link
-   * ClusterVerification#poll} starts the verification.
-   *
-   * @param state from a {@linkplain #newMonitor monitor} of this client
-   * @param topic null for all
-   */
-  public ClusterVerification prepareVerification(ClusterState state, @Nullable String topic) {
-    return replicas().verification(state, topic);
+    return operations().health();
   }
 
   /** The id, brokers and controller of the cluster. */
@@ -676,7 +583,7 @@ public final class Admin implements AutoCloseable {
     return topics.describeCluster();
   }
 
-  /** Closes the connections; calls without a response fail. */
+  /** Closes the connections. Calls that are still in progress fail. */
   public CompletionStage<Done> closeAsync() {
     return connection.close();
   }

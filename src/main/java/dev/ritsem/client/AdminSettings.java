@@ -3,16 +3,17 @@ package dev.ritsem.client;
 import akka.actor.ClassicActorSystemProvider;
 import com.typesafe.config.Config;
 import dev.ritsem.base.config.Setting;
-import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.settings.AdminKeys;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The settings of an {@link Admin} client, with the names and defaults of Kafka's admin client
- * ({@link AdminKeys}). Immutable: every {@code with} method returns a changed copy.
+ * The settings of an {@link Admin} client, with the names and defaults of Kafka's admin client.
+ * Immutable: every {@code with} method returns a changed copy.
  */
 public final class AdminSettings {
   private final ClientConfig config;
@@ -29,7 +30,7 @@ public final class AdminSettings {
   /**
    * Settings from the properties of Kafka's admin client.
    *
-   * @throws SettingsException if a name is unknown or a value not allowed
+   * @throws IllegalArgumentException if a name is unknown or a value not allowed
    */
   public static AdminSettings create(Map<String, String> properties) {
     return new AdminSettings(ClientConfig.of(AdminKeys.ALL, properties));
@@ -39,7 +40,7 @@ public final class AdminSettings {
    * Settings from {@code ritsem.client} and its {@code admin} section in the actor system's
    * configuration, usually {@code application.conf}.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static AdminSettings create(ClassicActorSystemProvider system) {
     return create(ClientBlock.of(system));
@@ -49,7 +50,7 @@ public final class AdminSettings {
    * Settings from a block with the layout of {@code ritsem.client}, for example for a second
    * cluster.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static AdminSettings create(Config block) {
     return new AdminSettings(ClientConfig.of(block, "admin", AdminKeys.ALL));
@@ -61,7 +62,7 @@ public final class AdminSettings {
   }
 
   /** The value of one setting. */
-  public <T> AdminSettings with(Setting<T> setting, T value) {
+  <T> AdminSettings with(Setting<T> setting, T value) {
     return new AdminSettings(config.with(setting, value));
   }
 
@@ -71,12 +72,29 @@ public final class AdminSettings {
   }
 
   /** The clock of timeouts and retries: for tests. */
-  public AdminSettings withClock(Clock clock) {
+  AdminSettings withClock(Clock clock) {
     return new AdminSettings(config.withClock(clock));
   }
 
-  /** The value of a setting: the given one, or its default. */
-  public <T> T get(Setting<T> setting) {
+  /**
+   * The value of a setting, or its default; empty if it has neither.
+   *
+   * @throws IllegalArgumentException if the name is unknown
+   */
+  public Optional<String> getProperty(String name) {
+    return config.text(name);
+  }
+
+  /**
+   * Sets a setting by its name.
+   *
+   * @throws IllegalArgumentException if the name is unknown or the value is invalid
+   */
+  public AdminSettings withProperty(String name, String value) {
+    return new AdminSettings(config.with(name, value));
+  }
+
+  <T> T get(Setting<T> setting) {
     return config.get(setting);
   }
 

@@ -2,7 +2,6 @@ package dev.ritsem.client;
 
 import akka.actor.ClassicActorSystemProvider;
 import com.typesafe.config.Config;
-import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.internal.ClientBlock;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -63,7 +62,7 @@ public record CommitterSettings(
    * Settings from {@code ritsem.client.committer} in the actor system's configuration, usually
    * {@code application.conf}.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static CommitterSettings create(ClassicActorSystemProvider system) {
     return create(ClientBlock.of(system));
@@ -73,7 +72,7 @@ public record CommitterSettings(
    * Settings from a block with the layout of {@code ritsem.client}, for example for a second
    * cluster.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static CommitterSettings create(Config block) {
     return CommitterSection.read(block);

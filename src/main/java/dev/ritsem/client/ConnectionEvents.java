@@ -4,8 +4,7 @@ import akka.NotUsed;
 import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.SourceQueueWithComplete;
-import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.client.ConnectionEvent.Broker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,7 +21,7 @@ public final class ConnectionEvents implements Consumer<ConnectionEvent> {
   /** Events that wait for a slow subscriber; further ones replace the oldest. */
   private static final int WAITING_MAX = 256;
 
-  private final Map<BrokerAddress, ConnectionEvent> newest = new LinkedHashMap<>();
+  private final Map<Broker, ConnectionEvent> newest = new LinkedHashMap<>();
   private final Set<SourceQueueWithComplete<ConnectionEvent>> listeners = new HashSet<>();
 
   /** A listener without events. */
@@ -43,11 +42,11 @@ public final class ConnectionEvents implements Consumer<ConnectionEvent> {
   }
 
   /** The brokers with an open connection. */
-  public synchronized Set<BrokerAddress> connected() {
-    Set<BrokerAddress> connected = new HashSet<>();
+  public synchronized Set<Broker> connected() {
+    Set<Broker> connected = new HashSet<>();
     newest.forEach(
         (broker, event) -> {
-          if (event instanceof ConnectionEvent.Connected) {
+          if (event.kind() == ConnectionEvent.Kind.CONNECTED) {
             connected.add(broker);
           }
         });

@@ -14,6 +14,7 @@ import dev.ritsem.client.ConsumerMessage.Received;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.RestartingControl;
 import dev.ritsem.client.internal.consumer.PartitionEnd;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.source.ConsumerStage;
 import dev.ritsem.client.internal.source.ElementMapper;
 import dev.ritsem.client.internal.source.PartitionedStage;

@@ -7,18 +7,19 @@ import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.source.ConsumerConfig;
-import dev.ritsem.client.internal.transport.Connector;
-import dev.ritsem.wire.transport.ConnectionEvent;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.Deserializer;
 
 /**
- * The settings of a consuming stream, with the names and defaults of Kafka's consumer ({@link
- * ConsumerKeys}). Immutable: every {@code with} method returns a modified copy, or throws a {@link
- * SettingsException} if the value is invalid or conflicts with another setting.
+ * The settings of a consuming stream, with the names and defaults of Kafka's consumer. Immutable:
+ * every {@code with} method returns a modified copy, or throws an {@link IllegalArgumentException}
+ * if the value is invalid or conflicts with another setting.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -50,7 +51,7 @@ public final class ConsumerSettings<K, V> {
   /**
    * Settings from the properties of Kafka's consumer.
    *
-   * @throws SettingsException if a name is unknown, a value is invalid, or settings conflict
+   * @throws IllegalArgumentException if a name is unknown, a value is invalid, or settings conflict
    */
   public static <K, V> ConsumerSettings<K, V> create(
       Map<String, String> properties,
@@ -65,7 +66,7 @@ public final class ConsumerSettings<K, V> {
    * Settings from {@code ritsem.client} and its {@code consumer} section in the actor system's
    * configuration, usually {@code application.conf}.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static <K, V> ConsumerSettings<K, V> create(
       ClassicActorSystemProvider system,
@@ -78,7 +79,7 @@ public final class ConsumerSettings<K, V> {
    * Settings from a block with the layout of {@code ritsem.client}, for example for a second
    * cluster.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static <K, V> ConsumerSettings<K, V> create(
       Config block, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
@@ -127,7 +128,7 @@ public final class ConsumerSettings<K, V> {
   }
 
   /** Sets a typed setting. */
-  public <T> ConsumerSettings<K, V> with(Setting<T> setting, T value) {
+  <T> ConsumerSettings<K, V> with(Setting<T> setting, T value) {
     return copy(config.client().with(setting, value));
   }
 
@@ -150,12 +151,20 @@ public final class ConsumerSettings<K, V> {
   }
 
   /** The clock used for timeouts and retries. Intended for tests. */
-  public ConsumerSettings<K, V> withClock(Clock clock) {
+  ConsumerSettings<K, V> withClock(Clock clock) {
     return copy(config.client().withClock(clock));
   }
 
-  /** Returns the configured value of a setting, or its default. */
-  public <T> T get(Setting<T> setting) {
+  /**
+   * The value of a setting, or its default; empty if it has neither.
+   *
+   * @throws IllegalArgumentException if the name is unknown
+   */
+  public Optional<String> getProperty(String name) {
+    return config.client().text(name);
+  }
+
+  <T> T get(Setting<T> setting) {
     return config.client().get(setting);
   }
 

@@ -8,6 +8,7 @@ import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.ConsumerMessage.Committable;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.sink.EnvelopeFlowStage;
 import dev.ritsem.client.internal.sink.ProducerSinkStage;
 import java.util.List;

@@ -3,21 +3,21 @@ package dev.ritsem.client;
 import akka.actor.ClassicActorSystemProvider;
 import com.typesafe.config.Config;
 import dev.ritsem.base.config.Setting;
-import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.sink.ProducerConfig;
-import dev.ritsem.client.internal.transport.Connector;
-import dev.ritsem.wire.transport.ConnectionEvent;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.Serializer;
 
 /**
- * The settings of a producing stream, with the names and defaults of Kafka's producer ({@link
- * ProducerKeys}). Immutable: every {@code with} method returns a modified copy, or throws a {@link
- * SettingsException} if the value is invalid or conflicts with another setting.
+ * The settings of a producing stream, with the names and defaults of Kafka's producer. Immutable:
+ * every {@code with} method returns a modified copy, or throws an {@link IllegalArgumentException}
+ * if the value is invalid or conflicts with another setting.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -38,7 +38,7 @@ public final class ProducerSettings<K, V> {
   /**
    * Settings from the properties of Kafka's producer.
    *
-   * @throws SettingsException if a name is unknown, a value is invalid, or settings conflict
+   * @throws IllegalArgumentException if a name is unknown, a value is invalid, or settings conflict
    */
   public static <K, V> ProducerSettings<K, V> create(
       Map<String, String> properties, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
@@ -55,7 +55,7 @@ public final class ProducerSettings<K, V> {
    * Settings from {@code ritsem.client} and its {@code producer} section in the actor system's
    * configuration, usually {@code application.conf}.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static <K, V> ProducerSettings<K, V> create(
       ClassicActorSystemProvider system,
@@ -68,7 +68,7 @@ public final class ProducerSettings<K, V> {
    * Settings from a block with the layout of {@code ritsem.client}, for example for a second
    * cluster.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static <K, V> ProducerSettings<K, V> create(
       Config block, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
@@ -112,7 +112,7 @@ public final class ProducerSettings<K, V> {
   }
 
   /** Sets a typed setting. */
-  public <T> ProducerSettings<K, V> with(Setting<T> setting, T value) {
+  <T> ProducerSettings<K, V> with(Setting<T> setting, T value) {
     return copy(config.client().with(setting, value));
   }
 
@@ -140,7 +140,7 @@ public final class ProducerSettings<K, V> {
   }
 
   /** The clock used for timeouts and retries. Intended for tests. */
-  public ProducerSettings<K, V> withClock(Clock clock) {
+  ProducerSettings<K, V> withClock(Clock clock) {
     return copy(config.client().withClock(clock));
   }
 
@@ -149,8 +149,16 @@ public final class ProducerSettings<K, V> {
     return new ProducerSettings<>(config.with(policy));
   }
 
-  /** Returns the configured value of a setting, or its default. */
-  public <T> T get(Setting<T> setting) {
+  /**
+   * The value of a setting, or its default; empty if it has neither.
+   *
+   * @throws IllegalArgumentException if the name is unknown
+   */
+  public Optional<String> getProperty(String name) {
+    return config.client().text(name);
+  }
+
+  <T> T get(Setting<T> setting) {
     return config.client().get(setting);
   }
 

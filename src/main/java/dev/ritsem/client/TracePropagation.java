@@ -5,6 +5,7 @@ import akka.stream.javadsl.Flow;
 import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.ConsumerMessage.CommittablePart;
 import dev.ritsem.client.internal.TraceContext;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 

@@ -11,6 +11,7 @@ import akka.stream.javadsl.Source;
 import akka.stream.javadsl.SourceWithContext;
 import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.sink.TransactionalStage;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

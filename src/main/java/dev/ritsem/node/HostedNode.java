@@ -10,6 +10,11 @@ import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.supervision.Restarts;
+import dev.ritsem.node.internal.NodeIdentity;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.akka.NodeActorSystem;
 import dev.ritsem.node.internal.akka.NodeAkkaConfig;
 import dev.ritsem.node.internal.assembly.NodeAssembly;
@@ -70,10 +75,13 @@ public final class HostedNode implements AutoCloseable {
   /**
    * Locks the log directories for a node. Nothing runs yet.
    *
-   * @throws SettingsException if the settings make it one of a cluster, or contradict each other
+   * @param values the settings, as for {@link RitsemNode#start(Map)}
+   * @throws IllegalArgumentException if a setting is invalid, or makes the node a member of a
+   *     cluster
    * @throws NodeStartException if another process uses the directories
    */
-  public static HostedNode prepare(Settings settings) {
+  public static HostedNode prepare(Map<String, String> values) {
+    Settings settings = NodeSettings.of(values);
     if (ClusterSettings.clustered(settings, NodeIdentity.nodeId(settings))) {
       throw new SettingsException(
           ("%s makes this node a cluster member, which requires its own actor system: use"
@@ -115,7 +123,7 @@ public final class HostedNode implements AutoCloseable {
             () -> {
               try {
                 NodeRun run = assembly.runIn(system, directories, loops);
-                node.complete(RitsemNode.of(NodeIdentity.nodeId(settings), run, metrics));
+                node.complete(RunningNode.of(NodeIdentity.nodeId(settings), run, metrics));
               } catch (Throwable failure) {
                 node.completeExceptionally(failure);
               }

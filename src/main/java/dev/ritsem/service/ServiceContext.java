@@ -8,7 +8,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
-import dev.ritsem.client.Admin;
+import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.wire.calls.RecordedChange;
 import dev.ritsem.wire.calls.RitsemCall;
@@ -59,12 +59,12 @@ public interface ServiceContext {
    */
   BrokerClient brokersOf(RequestAccess user, String clientId);
 
-  /** An admin client over {@link #brokersOf}. It needs no closing. */
-  Admin adminOf(RequestAccess user, String clientId);
+  /** The connection for administration over {@link #brokersOf}. It needs no closing. */
+  AdminConnection adminOf(RequestAccess user, String clientId);
 
   /**
-   * The read-only diagnostics of {@link Admin#newMonitor}, with the permissions of this node. The
-   * service must filter the results for its user.
+   * The read-only diagnostics, with the permissions of this node. The service must filter the
+   * results for its user.
    *
    * @param threads process the responses, so that no event loop does
    */

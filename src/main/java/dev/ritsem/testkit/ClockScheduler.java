@@ -22,7 +22,7 @@ import scala.concurrent.duration.FiniteDuration;
  *
  * <p>Akka creates it by reflection, so the configuration has the number of its clock.
  */
-public final class ClockScheduler extends TicklessScheduler {
+final class ClockScheduler extends TicklessScheduler {
   private static final String CLOCK = "ritsem.testkit.clock";
   private static final Map<Long, TestClock> CLOCKS = new ConcurrentHashMap<>();
   private static final AtomicLong NUMBERS = new AtomicLong();

@@ -12,7 +12,7 @@ import java.util.List;
  * The disk of a test's node: the machine's, until the test makes it fail. A failed disk can still
  * be read and takes nothing more, as one that was mounted read-only after an error. Thread-safe.
  */
-public final class FailingDisk implements Disk {
+public final class FailingDisk {
   private final Disk disk;
   private volatile boolean failed;
   private volatile boolean full;
@@ -61,87 +61,94 @@ public final class FailingDisk implements Disk {
     return false;
   }
 
-  @Override
-  public DiskFile open(Path file) throws IOException {
-    checkTakes(file);
-    return new File(file, disk.open(file));
+  /** The disk as the node sees it. */
+  Disk view() {
+    return new View();
   }
 
-  @Override
-  public DiskFile openForReading(Path file) throws IOException {
-    return disk.openForReading(file);
-  }
+  private final class View implements Disk {
+    @Override
+    public DiskFile open(Path file) throws IOException {
+      checkTakes(file);
+      return new File(file, disk.open(file));
+    }
 
-  @Override
-  public boolean exists(Path path) throws IOException {
-    return disk.exists(path);
-  }
+    @Override
+    public DiskFile openForReading(Path file) throws IOException {
+      return disk.openForReading(file);
+    }
 
-  @Override
-  public ByteBuffer map(Path file) throws IOException {
-    return disk.map(file);
-  }
+    @Override
+    public boolean exists(Path path) throws IOException {
+      return disk.exists(path);
+    }
 
-  @Override
-  public List<Entry> list(Path directory) throws IOException {
-    return disk.list(directory);
-  }
+    @Override
+    public ByteBuffer map(Path file) throws IOException {
+      return disk.map(file);
+    }
 
-  @Override
-  public long lastModifiedMs(Path file) throws IOException {
-    return disk.lastModifiedMs(file);
-  }
+    @Override
+    public List<Entry> list(Path directory) throws IOException {
+      return disk.list(directory);
+    }
 
-  @Override
-  public void setLastModifiedMs(Path file, long ms) throws IOException {
-    checkTakes(file);
-    disk.setLastModifiedMs(file, ms);
-  }
+    @Override
+    public long lastModifiedMs(Path file) throws IOException {
+      return disk.lastModifiedMs(file);
+    }
 
-  @Override
-  public void createDirectories(Path directory) throws IOException {
-    checkTakes(directory);
-    disk.createDirectories(directory);
-  }
+    @Override
+    public void setLastModifiedMs(Path file, long ms) throws IOException {
+      checkTakes(file);
+      disk.setLastModifiedMs(file, ms);
+    }
 
-  @Override
-  public void closeToOthers(Path path) {
-    disk.closeToOthers(path);
-  }
+    @Override
+    public void createDirectories(Path directory) throws IOException {
+      checkTakes(directory);
+      disk.createDirectories(directory);
+    }
 
-  @Override
-  public void rename(Path from, Path to) throws IOException {
-    checkTakes(from);
-    disk.rename(from, to);
-  }
+    @Override
+    public void closeToOthers(Path path) {
+      disk.closeToOthers(path);
+    }
 
-  @Override
-  public void delete(Path path) throws IOException {
-    checkTakes(path);
-    disk.delete(path);
-  }
+    @Override
+    public void rename(Path from, Path to) throws IOException {
+      checkTakes(from);
+      disk.rename(from, to);
+    }
 
-  @Override
-  public void forceDirectory(Path directory) throws IOException {
-    checkTakes(directory);
-    disk.forceDirectory(directory);
-  }
+    @Override
+    public void delete(Path path) throws IOException {
+      checkTakes(path);
+      disk.delete(path);
+    }
 
-  @Override
-  public Path realPath(Path directory) throws IOException {
-    return disk.realPath(directory);
-  }
+    @Override
+    public void forceDirectory(Path directory) throws IOException {
+      checkTakes(directory);
+      disk.forceDirectory(directory);
+    }
 
-  @Override
-  public AutoCloseable lock(Path file, boolean shared, String holder) throws IOException {
-    checkTakes(file);
-    return disk.lock(file, shared, holder);
-  }
+    @Override
+    public Path realPath(Path directory) throws IOException {
+      return disk.realPath(directory);
+    }
 
-  @Override
-  public Space space(Path path) throws IOException {
-    Space space = disk.space(path);
-    return full ? new Space(space.totalBytes(), 0) : space;
+    @Override
+    public AutoCloseable lock(Path file, boolean shared, String holder) throws IOException {
+      checkTakes(file);
+      return disk.lock(file, shared, holder);
+    }
+
+    @Override
+    public Space space(Path path) throws IOException {
+      Space space = disk.space(path);
+      return full ? new Space(space.totalBytes(), 0) : space;
+    }
   }
 
   /** A file that takes nothing more once the disk has failed. */

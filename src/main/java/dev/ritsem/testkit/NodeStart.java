@@ -3,8 +3,9 @@ package dev.ritsem.testkit;
 import com.typesafe.config.Config;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.StartObserver;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.SystemResources;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,7 +17,7 @@ final class NodeStart implements StartObserver {
   private final CompletableFuture<String> console = new CompletableFuture<>();
 
   CompletionStage<RitsemNode> run(Settings settings, Config akka, SystemResources resources) {
-    return RitsemNode.start(settings, akka, resources, this)
+    return RunningNode.start(settings, akka, resources, this)
         .thenCompose(node -> console.thenApply(place -> node));
   }
 

@@ -8,9 +8,9 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.ProducerSettings;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.ClockScheduler.Registration;
 import dev.ritsem.testkit.Link.Kind;
@@ -280,7 +280,7 @@ public final class RitsemCluster implements AutoCloseable {
     List<TestNode> voters =
         nodes.values().stream().filter(node -> node.id() <= voterCount()).toList();
     Config akka = registration == null ? ConfigFactory.empty() : registration.config();
-    Clock time = clock == null ? SystemClock.INSTANCE : clock;
+    Clock time = clock == null ? SystemClock.INSTANCE : clock.view();
     List<CompletionStage<RitsemNode>> starting =
         missing.stream().map(node -> node.start(plan.settings(), voters, akka, time)).toList();
     RuntimeException failure = null;

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>After a move by more than a session timeout, the brokers of a cluster may need a moment to
  * renew their leases.
  */
-public final class TestClock implements Clock {
+public final class TestClock {
   private static final long NANOS_PER_MS = 1_000_000L;
 
   private final Clock machine;
@@ -38,14 +38,28 @@ public final class TestClock implements Clock {
     listeners.forEach(Runnable::run);
   }
 
-  @Override
+  /** The time of the nodes, in milliseconds since 1970. */
   public long nowMs() {
     return machine.nowMs() + aheadNanos.get() / NANOS_PER_MS;
   }
 
-  @Override
-  public long nanoTime() {
+  long nanoTime() {
     return machine.nanoTime() + aheadNanos.get();
+  }
+
+  /** This clock as the nodes see it. */
+  Clock view() {
+    return new Clock() {
+      @Override
+      public long nowMs() {
+        return TestClock.this.nowMs();
+      }
+
+      @Override
+      public long nanoTime() {
+        return TestClock.this.nanoTime();
+      }
+    };
   }
 
   /** Calls this after each move. */

@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.disk.NioDisk;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.testkit.Link.Kind;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -104,7 +104,7 @@ final class TestNode implements AutoCloseable {
     ports.values().forEach(ReservedPort::awaitFree);
     httpPort.awaitFree();
     lastStart = new NodeStart();
-    return lastStart.run(settings(wanted, voters), akka, new SystemResources(clock, disk));
+    return lastStart.run(settings(wanted, voters), akka, new SystemResources(clock, disk.view()));
   }
 
   void started(RitsemNode node) {

@@ -3,12 +3,10 @@ package dev.ritsem.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.client.internal.diagnostics.Health;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
-import dev.ritsem.wire.calls.BalancerCommand;
-import dev.ritsem.wire.calls.BalancerCommand.Command;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +80,7 @@ class AdminOperationsTest {
     await(admin.createTopic(new NewTopic("moved", 1, (short) 1)));
     TopicPartition partition = new TopicPartition("moved", 0);
 
-    assertThat(await(admin.reassignPartitions(List.of(new Move(partition, List.of(99))))))
+    assertThat(await(admin.reassignPartitions(List.of(new Reassignment(partition, List.of(99))))))
         .containsOnlyKeys(partition);
     assertThat(await(admin.cancelReassignments(List.of(partition)))).containsOnlyKeys(partition);
     assertThat(await(admin.listReassignments())).isEmpty();
@@ -94,7 +92,7 @@ class AdminOperationsTest {
   void aNewClientFindsTheBrokerOfALogDirectory(Admin admin, @BootstrapServers String servers) {
     await(admin.createTopic(new NewTopic("stored", 1, (short) 1)));
     TopicPartition partition = new TopicPartition("stored", 0);
-    int broker = await(admin.newMonitor().state()).controller();
+    int broker = await(admin.describeCluster()).controllerId();
 
     try (Admin fresh = Admin.create(AdminSettings.create(Map.of("bootstrap.servers", servers)))) {
       assertThat(await(fresh.alterReplicaLogDirs(broker, "/no-such-directory", List.of(partition))))
@@ -103,11 +101,8 @@ class AdminOperationsTest {
   }
 
   @Test
-  void healthDisksAndBalanceAreRead(Admin admin) {
-    await(admin.controlBalancer(new BalancerCommand(Command.RESUME, List.of())));
-
+  void healthAndDisksAreRead(Admin admin) {
     assertThat(await(admin.describeHealth()).status()).isEqualTo(Health.Status.HEALTHY);
     assertThat(await(admin.describeLogDirs()).known()).hasSize(1);
-    assertThat(await(admin.planBalance(null)).moves()).isZero();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.transport.InProcessConnector;
 import dev.ritsem.client.internal.transport.LocalBroker;
 import dev.ritsem.wire.transport.BrokerAddress;

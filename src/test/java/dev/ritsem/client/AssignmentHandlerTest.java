@@ -11,6 +11,7 @@ import akka.NotUsed;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.StreamsTestCluster.Way;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

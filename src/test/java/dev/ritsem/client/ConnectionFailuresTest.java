@@ -10,8 +10,10 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.testkit.FreePorts;
-import dev.ritsem.wire.transport.ConnectionEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -112,11 +114,13 @@ class ConnectionFailuresTest {
                         .with(ConnectionKeys.REQUEST_TIMEOUT_MS, 200)
                         .withConnectionListener(events::add)),
                 system);
-    await(() -> events.stream().anyMatch(ConnectionEvent.ConnectFailed.class::isInstance));
+    await(
+        () ->
+            events.stream().anyMatch(event -> event.kind() == ConnectionEvent.Kind.CONNECT_FAILED));
     broker.silent(false);
 
     get(sent);
-    assertThat(events).anyMatch(ConnectionEvent.Connected.class::isInstance);
+    assertThat(events).anyMatch(event -> event.kind() == ConnectionEvent.Kind.CONNECTED);
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.ritsem.client.ConsumerMessage.EndOfPartition;
 import dev.ritsem.client.ConsumerMessage.Progress;
 import dev.ritsem.client.ConsumerMessage.Received;
 import dev.ritsem.client.StreamsTestCluster.Way;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -428,7 +428,7 @@ class ConsumerControlTest {
     Collection<ConnectionEvent> heard = new ConcurrentLinkedQueue<>();
     var unused = connections.source().runForeach(heard::add, cluster.system());
 
-    await(() -> heard.stream().anyMatch(ConnectionEvent.Connected.class::isInstance));
+    await(() -> heard.stream().anyMatch(event -> event.kind() == ConnectionEvent.Kind.CONNECTED));
     await(() -> !connections.connected().isEmpty());
     get(control.shutdown());
   }

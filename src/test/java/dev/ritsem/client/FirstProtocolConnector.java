@@ -1,10 +1,10 @@
 package dev.ritsem.client;
 
 import dev.ritsem.client.internal.transport.ConnectionPurpose;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Hides the finalised features of a cluster, as if {@code transaction.version} were not raised. */
-record FirstProtocolConnector(Connector inner) implements Connector {
+record FirstProtocolConnector(TransportConnector inner) implements TransportConnector {
   @Override
   public Transport open(TransportOptions options) {
     return new Hiding(inner.open(options));
@@ -45,7 +45,7 @@ record FirstProtocolConnector(Connector inner) implements Connector {
     }
 
     @Override
-    public void listen(Consumer<ConnectionEvent> listener) {
+    public void listen(Consumer<TransportEvent> listener) {
       inner.listen(listener);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.client.internal.transport.InProcessConnector;
 import dev.ritsem.client.internal.transport.LocalBroker;
 import dev.ritsem.wire.transport.BrokerAddress;

@@ -15,6 +15,8 @@ import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.ConsumerMessage.PartitionOffset;
 import dev.ritsem.client.StreamsTestCluster.Way;
+import dev.ritsem.client.admin.PartitionsRejectedException;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

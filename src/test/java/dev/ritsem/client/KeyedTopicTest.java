@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.KeyedTopic.Entry;
 import dev.ritsem.client.KeyedTopic.Stored;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.testkit.Link;
 import dev.ritsem.testkit.RitsemCluster;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.StreamsTestCluster.Way;
+import dev.ritsem.client.admin.ClusterDescription;
+import dev.ritsem.client.admin.OffsetQuery;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -139,6 +141,6 @@ class NodeAdminTest {
   }
 
   private static int nodeId() {
-    return cluster.node().nodeId().value();
+    return cluster.node().nodeId();
   }
 }

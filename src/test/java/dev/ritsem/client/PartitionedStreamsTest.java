@@ -13,6 +13,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.StreamsTestCluster.Way;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.testing.Patience;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

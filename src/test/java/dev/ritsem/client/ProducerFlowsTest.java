@@ -10,7 +10,10 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.testkit.RitsemCluster;
@@ -384,10 +387,10 @@ class ProducerFlowsTest {
 
   // ---- The ways to the node
 
-  private Connector connector(Way way) {
+  private TransportConnector connector(Way way) {
     return way == Way.TCP
         ? dev.ritsem.client.internal.transport.TcpConnector.plaintext(cluster.bootstrapServers())
-        : cluster.inProcess();
+        : (TransportConnector) cluster.inProcess();
   }
 
   private ProducerSettings<String, String> producing(Way way) {

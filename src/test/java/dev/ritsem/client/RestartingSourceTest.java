@@ -10,6 +10,7 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.StreamsTestCluster.Way;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;

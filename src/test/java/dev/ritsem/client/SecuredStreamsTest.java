@@ -13,7 +13,6 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.internal.transport.PropertiesConnector;
 import dev.ritsem.client.internal.transport.TcpConnector;
-import dev.ritsem.wire.transport.ConnectionEvent;
 import dev.ritsem.wire.transport.ConnectionSecurity;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.testing.Background;
 import dev.ritsem.wire.protocol.ResponseEncoder;
 import java.io.DataInputStream;
@@ -109,12 +110,12 @@ class ShortLivedAdminTest {
 
   private static Admin admin(String servers, int timeoutMs) {
     String limit = Integer.toString(timeoutMs);
-    return Admin.createShortLived(
-        AdminSettings.create(
+    return AdminConnection.openShortLived(
             Map.of(
                 "bootstrap.servers", servers,
                 "request.timeout.ms", limit,
-                "default.api.timeout.ms", limit)));
+                "default.api.timeout.ms", limit))
+        .admin();
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {

@@ -3,9 +3,9 @@ package dev.ritsem.client;
 import akka.actor.ActorSystem;
 import akka.event.Logging;
 import akka.stream.javadsl.Source;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.client.internal.transport.InProcessConnector;
 import dev.ritsem.client.internal.transport.TcpConnector;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
@@ -90,12 +90,12 @@ final class StreamsTestCluster {
     return Admin.create(AdminSettings.create().withConnector(connector(way)), cluster.system());
   }
 
-  Connector connector(Way way) {
+  TransportConnector connector(Way way) {
     return switch (way) {
       case FAKE_TCP -> TcpConnector.plaintext(fake.servers());
       case FAKE_IN_PROCESS -> new InProcessConnector(fake);
       case NODE_TCP -> TcpConnector.plaintext(cluster.bootstrapServers());
-      case NODE_IN_PROCESS -> cluster.inProcess();
+      case NODE_IN_PROCESS -> (TransportConnector) cluster.inProcess();
     };
   }
 

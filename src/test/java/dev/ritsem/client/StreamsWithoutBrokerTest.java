@@ -11,10 +11,10 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.internal.transport.ConnectionPurpose;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +77,7 @@ class StreamsWithoutBrokerTest {
     }
 
     @Override
-    public void listen(java.util.function.Consumer<ConnectionEvent> listener) {}
+    public void listen(java.util.function.Consumer<TransportEvent> listener) {}
 
     @Override
     public CompletionStage<Void> close() {
@@ -89,14 +89,15 @@ class StreamsWithoutBrokerTest {
     throw new IllegalStateException("no file with keys");
   }
 
-  private static Source<ConsumerRecord<String, String>, Control> reading(Connector connector) {
+  private static Source<ConsumerRecord<String, String>, Control> reading(
+      TransportConnector connector) {
     return Consumer.plainSource(
         ConsumerSettings.create(new StringDeserializer(), new StringDeserializer())
             .withConnector(connector),
         Subscriptions.topics("t"));
   }
 
-  private static ProducerSettings<String, String> producing(Connector connector) {
+  private static ProducerSettings<String, String> producing(TransportConnector connector) {
     return ProducerSettings.create(new StringSerializer(), new StringSerializer())
         .withConnector(connector);
   }

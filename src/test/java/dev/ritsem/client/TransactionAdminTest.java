@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.StreamsTestCluster.Way;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.stream.javadsl.Sink;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.transport.TcpConnector;
 import dev.ritsem.client.serde.AvroSerde;
 import dev.ritsem.client.serde.SchemaRegistry;

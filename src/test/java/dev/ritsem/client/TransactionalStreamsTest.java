@@ -12,7 +12,8 @@ import akka.stream.javadsl.Source;
 import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.StreamsTestCluster.Way;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -403,7 +404,7 @@ class TransactionalStreamsTest {
     String to = cluster.createTopic(way, 3);
     String id = "first-" + way;
     produce(way, from, 0, 300);
-    Connector old = new FirstProtocolConnector(cluster.connector(way));
+    TransportConnector old = new FirstProtocolConnector(cluster.connector(way));
     DrainingControl<Done> control =
         Transactional.source(cluster.member(way, id), Subscriptions.topics(from))
             .map(message -> copy(message, to))

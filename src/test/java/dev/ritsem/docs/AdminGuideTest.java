@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
-import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
-import dev.ritsem.client.internal.diagnostics.ClusterState;
-import dev.ritsem.client.internal.diagnostics.RestartCheck;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import java.util.Map;
@@ -24,9 +23,8 @@ class AdminGuideTest {
     try (Admin admin = Admin.create(AdminSettings.create(Map.of("bootstrap.servers", servers)))) {
       admin.createTopic(new NewTopic("orders", 3, (short) 1)).toCompletableFuture().join();
 
-      ClusterMonitor monitor = admin.newMonitor();
-      ClusterState state = monitor.state().toCompletableFuture().join();
-      restart = monitor.canRestart(state, state.controller()).toCompletableFuture().join();
+      Health health = admin.describeHealth().toCompletableFuture().join();
+      restart = health.nodes().get(0).restart();
     }
 
     assertThat(restart.allowed()).as("the only node may restart").isFalse();

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.client.AdminKeys;
 import dev.ritsem.client.AdminSettings;
 import dev.ritsem.client.CommitterSettings;
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.ConsumerSettings;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.internal.settings.AdminKeys;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,11 +51,12 @@ class ConfigurationGuideTest {
     var admin = AdminSettings.create(system);
     var archive = AdminSettings.create(system.settings().config().getConfig("archive"));
 
-    assertThat(producer.get(ProducerKeys.COMPRESSION_TYPE)).isEqualTo("lz4");
-    assertThat(consumer.get(ConsumerKeys.GROUP_ID)).isEqualTo("billing");
+    assertThat(producer.getProperty(ProducerKeys.COMPRESSION_TYPE.name())).hasValue("lz4");
+    assertThat(consumer.getProperty(ConsumerKeys.GROUP_ID.name())).hasValue("billing");
     assertThat(committer.maxInterval()).hasSeconds(1);
-    assertThat(admin.get(AdminKeys.DEFAULT_API_TIMEOUT_MS)).isEqualTo(20_000);
-    assertThat(archive.get(ConnectionKeys.BOOTSTRAP_SERVERS)).isEqualTo("archive:9092");
-    assertThat(archive.get(ConnectionKeys.CLIENT_ID)).isEqualTo("shop");
+    assertThat(admin.getProperty(AdminKeys.DEFAULT_API_TIMEOUT_MS.name())).hasValue("20000");
+    assertThat(archive.getProperty(ConnectionKeys.BOOTSTRAP_SERVERS.name()))
+        .hasValue("archive:9092");
+    assertThat(archive.getProperty(ConnectionKeys.CLIENT_ID.name())).hasValue("shop");
   }
 }

@@ -6,12 +6,10 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.base.config.Settings;
 import dev.ritsem.client.ProducerResult;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SendProducer;
 import dev.ritsem.node.HostedNode;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,9 +27,8 @@ class EmbeddingGuideTest {
 
   @Test
   void aNodeWithItsOwnActorSystem() throws Exception {
-    Settings settings =
-        NodeSettings.of(
-            Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString()));
+    Map<String, String> settings =
+        Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString());
     RitsemNode node = RitsemNode.start(settings).toCompletableFuture().get(60, TimeUnit.SECONDS);
     String servers = node.bootstrapServers();
 
@@ -41,9 +38,8 @@ class EmbeddingGuideTest {
 
   @Test
   void aNodeInTheProgramsSystem() throws Exception {
-    Settings settings =
-        NodeSettings.of(
-            Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString()));
+    Map<String, String> settings =
+        Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString());
     HostedNode hosted = HostedNode.prepare(settings);
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "shop", hosted.setup(ConfigFactory.load()));

@@ -35,7 +35,6 @@ import dev.ritsem.client.persistence.RitsemPersistence;
 import dev.ritsem.client.persistence.RitsemReadJournal;
 import dev.ritsem.docs.ProjectionGuideTest.OrderSession;
 import dev.ritsem.node.HostedNode;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -114,8 +113,7 @@ class EventSourcingGuideTest {
   static void start(@TempDir Path data) throws Exception {
     HostedNode hosted =
         HostedNode.prepare(
-            NodeSettings.of(
-                Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString())));
+            Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString()));
     system =
         ActorSystem.create(
             Behaviors.empty(),

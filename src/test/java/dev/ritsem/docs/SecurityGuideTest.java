@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.ProducerResult;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SecuredNode;
 import dev.ritsem.client.SendProducer;
-import dev.ritsem.client.internal.transport.TcpConnector;
-import dev.ritsem.wire.transport.ConnectionSecurity;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,11 +74,9 @@ class SecurityGuideTest {
     SSLContext sslContext = node.trusting();
     String password = SecuredNode.PASSWORD;
 
-    ConnectionSecurity security =
-        ConnectionSecurity.ssl(sslContext).withSaslPlain("billing", password);
     ProducerSettings<String, String> producerSettings =
         ProducerSettings.create(new StringSerializer(), new StringSerializer())
-            .withConnector(TcpConnector.secured(servers, security));
+            .withConnector(Connector.tls(servers, sslContext, "billing", password));
 
     assertWrites(producerSettings, "reminders");
   }

@@ -12,7 +12,7 @@ import dev.ritsem.broker.coordinator.group.type.GroupConfig;
 import dev.ritsem.broker.log.config.TopicSetting;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.config.DynamicBrokerSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,6 @@ import dev.ritsem.client.DeadLetters;
 import dev.ritsem.client.DrainingControl;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerEnvelope;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.ProducerMessage;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.RejectionPolicy;
@@ -154,7 +153,9 @@ class TracingGuideTest {
   void sendProducer(boolean enabled) {
     try (var sender =
         SendProducer.create(
-            producer.with(ProducerKeys.TRACE_PROPAGATION_ENABLE, enabled), system)) {
+            producer.withProperty(
+                "ritsem.client.trace.propagation.enable", String.valueOf(enabled)),
+            system)) {
       join(
           records(input)
               .mapAsync(
@@ -176,7 +177,7 @@ class TracingGuideTest {
 
   @Test
   void disabled() {
-    producer = producer.with(ProducerKeys.TRACE_PROPAGATION_ENABLE, false);
+    producer = producer.withProperty("ritsem.client.trace.propagation.enable", "false");
     send(records(input), record(output, List.of()));
     assertThat(outputs()).allMatch(List::isEmpty);
   }

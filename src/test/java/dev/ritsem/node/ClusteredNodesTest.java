@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Background;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.Patience;
@@ -84,7 +85,7 @@ class ClusteredNodesTest {
     clusterPorts = free.subList(0, 4);
     ports = free.subList(4, 8);
     StartedNode.together(List.of(settings(3), settings(1), settings(2)))
-        .forEach(node -> running.put(node.node().nodeId().value(), node));
+        .forEach(node -> running.put(node.node().nodeId(), node));
   }
 
   @AfterEach
@@ -176,7 +177,7 @@ class ClusteredNodesTest {
                   .filter(id -> id != controller)
                   .mapToObj(this::settings)
                   .toList())
-          .forEach(node -> running.put(node.node().nodeId().value(), node));
+          .forEach(node -> running.put(node.node().nodeId(), node));
     }
     createTopic("after a start without a first voter");
   }

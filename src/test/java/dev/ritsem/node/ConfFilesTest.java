@@ -8,6 +8,8 @@ import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.base.config.SettingsReference;
+import dev.ritsem.node.internal.NodeIdentity;
+import dev.ritsem.node.internal.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.node.internal.NodeIdentity;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;

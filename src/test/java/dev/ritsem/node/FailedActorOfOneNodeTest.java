@@ -7,7 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
-import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.admin.Health;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.RunningActors;
 import java.io.File;
@@ -92,7 +92,7 @@ class FailedActorOfOneNodeTest {
   void aHostedNodeStopsAndLeavesTheApplicationRunning() throws Exception {
     Map<String, String> settings =
         Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString());
-    try (HostedNode hosted = HostedNode.prepare(NodeSettings.of(settings))) {
+    try (HostedNode hosted = HostedNode.prepare(settings)) {
       ActorSystem<Void> system =
           ActorSystem.create(Behaviors.empty(), "shop", hosted.setup(ConfigFactory.load()));
       try {
@@ -104,7 +104,7 @@ class FailedActorOfOneNodeTest {
 
         node.stopped().toCompletableFuture().get();
         assertThat(system.getWhenTerminated().toCompletableFuture()).isNotDone();
-        HostedNode.prepare(NodeSettings.of(settings)).close();
+        HostedNode.prepare(settings).close();
       } finally {
         system.terminate();
         system.getWhenTerminated().toCompletableFuture().get();

@@ -81,7 +81,7 @@ class HostedNodeTest {
 
   @Test
   void theNodeAndTheProgramsActorsShareASystem() throws Exception {
-    HostedNode hosted = HostedNode.prepare(settings(Map.of()));
+    HostedNode hosted = HostedNode.prepare(values(Map.of()));
     ActorSystem<Greet> mine = begin(hosted);
 
     RitsemNode node = get(hosted.start(mine));
@@ -94,7 +94,7 @@ class HostedNodeTest {
   void theSystemContinuesWhenTheNodeHasStopped() throws Exception {
     int port = FreePorts.next();
     HostedNode hosted =
-        HostedNode.prepare(settings(Map.of("listeners", "PLAINTEXT://127.0.0.1:" + port)));
+        HostedNode.prepare(values(Map.of("listeners", "PLAINTEXT://127.0.0.1:" + port)));
     ActorSystem<Greet> mine = begin(hosted);
     RitsemNode node = get(hosted.start(mine));
     writeAndRead(node, mine, "one");
@@ -105,14 +105,14 @@ class HostedNodeTest {
     assertThat(data.resolve(".kafka_cleanshutdown")).exists();
     new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
     // The directories are free: another node takes them over.
-    RitsemNode next = get(RitsemNode.start(settings(Map.of())));
+    RitsemNode next = get(RitsemNode.start(values(Map.of())));
     assertThat(writeAndRead(next, mine, "two")).containsExactly("one", "two");
     get(next.stop());
   }
 
   @Test
   void aStoppedNodeLeavesNoThreadAndNoOpenFile() throws Exception {
-    HostedNode hosted = HostedNode.prepare(settings(Map.of()));
+    HostedNode hosted = HostedNode.prepare(values(Map.of()));
     ActorSystem<Greet> mine = begin(hosted);
     RitsemNode node = get(hosted.start(mine));
     writeAndRead(node, mine, "one");
@@ -147,7 +147,7 @@ class HostedNodeTest {
 
   @Test
   void aSystemThatEndsStopsTheNodeFirst() throws Exception {
-    HostedNode hosted = HostedNode.prepare(settings(Map.of()));
+    HostedNode hosted = HostedNode.prepare(values(Map.of()));
     ActorSystem<Greet> mine = begin(hosted);
     RitsemNode node = get(hosted.start(mine));
     writeAndRead(node, mine, "one");
@@ -164,7 +164,7 @@ class HostedNodeTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       HostedNode hosted =
           HostedNode.prepare(
-              settings(Map.of("listeners", "PLAINTEXT://127.0.0.1:" + taken.getLocalPort())));
+              values(Map.of("listeners", "PLAINTEXT://127.0.0.1:" + taken.getLocalPort())));
       ActorSystem<Greet> mine = begin(hosted);
 
       assertThatThrownBy(() -> get(hosted.start(mine)))
@@ -172,15 +172,15 @@ class HostedNodeTest {
           .hasRootCauseInstanceOf(java.net.BindException.class);
 
       assertThat(greeting(mine)).isEqualTo("hello");
-      get(get(RitsemNode.start(settings(Map.of()))).stop());
+      get(get(RitsemNode.start(values(Map.of()))).stop());
     }
   }
 
   @Test
   void aPreparedNodeThatNeverStartedIsReleased() throws Exception {
-    HostedNode.prepare(settings(Map.of())).close();
+    HostedNode.prepare(values(Map.of())).close();
 
-    get(get(RitsemNode.start(settings(Map.of()))).stop());
+    get(get(RitsemNode.start(values(Map.of()))).stop());
   }
 
   @Test
@@ -188,7 +188,7 @@ class HostedNodeTest {
     assertThatThrownBy(
             () ->
                 HostedNode.prepare(
-                    settings(
+                    values(
                         Map.of("controller.quorum.voters", "1@127.0.0.1:20001,2@127.0.0.1:20002"))))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("controller.quorum.voters");
@@ -230,10 +230,6 @@ class HostedNodeTest {
     all.put("log.dirs", data.toString());
     all.putAll(more);
     return all;
-  }
-
-  private dev.ritsem.base.config.Settings settings(Map<String, String> more) {
-    return NodeSettings.of(values(more));
   }
 
   private static List<String> writeAndRead(RitsemNode node, ActorSystem<?> system, String value)

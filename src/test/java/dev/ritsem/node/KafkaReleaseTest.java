@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.log.directory.LogDirectoryException;
 import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.takeover.KafkaRelease;
 import dev.ritsem.node.internal.takeover.KafkaRelease.Released;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
@@ -166,7 +168,7 @@ class KafkaReleaseTest {
         SystemResources.REAL,
         NodeSettings.of(
             Map.of(
-                "node.id", node.nodeId().toString(),
+                "node.id", Integer.toString(node.nodeId()),
                 "log.dirs", node.logDirectories().get(0).toString(),
                 "controller.quorum.voters", "1@127.0.0.1:1,2@127.0.0.1:2,3@127.0.0.1:3")));
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;

@@ -14,6 +14,7 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testing.MadeKafkaNode;

@@ -3,7 +3,7 @@ package dev.ritsem.node;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.nio.file.Files;

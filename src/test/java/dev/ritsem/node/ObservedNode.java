@@ -5,6 +5,10 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.SupervisionTree;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.feature.Feature;
 import dev.ritsem.node.internal.feature.NodeContext;
 import dev.ritsem.testing.Patience;
@@ -42,7 +46,7 @@ final class ObservedNode implements StartObserver, Feature {
     settings.put("ritsem.rest.port", "0");
     settings.put("ritsem.registry.port", "0");
     this.node =
-        RitsemNode.start(
+        RunningNode.start(
                 NodeSettings.of(settings), ConfigFactory.empty(), SystemResources.REAL, this)
             .toCompletableFuture();
   }

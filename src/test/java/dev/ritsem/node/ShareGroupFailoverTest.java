@@ -66,7 +66,7 @@ class ShareGroupFailoverTest {
       cluster.startNode(killed);
       for (int i = 0; i < 3; i++) {
         // One of them coordinates the group, another one has its state.
-        int next = cluster.runningNodes().get(i).nodeId().value();
+        int next = cluster.runningNodes().get(i).nodeId();
         cluster.stopNode(next);
         cluster.startNode(next);
       }

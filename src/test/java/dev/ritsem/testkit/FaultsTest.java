@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.testkit.Link.Kind;
 import java.io.IOException;
 import java.net.URI;

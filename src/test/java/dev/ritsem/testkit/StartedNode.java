@@ -6,9 +6,10 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.BoundEndpoint;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.SystemResources;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -87,12 +88,12 @@ public final class StartedNode implements AutoCloseable {
 
   /** Starts a node with these settings only. */
   public static StartedNode of(Settings settings) {
-    return new StartedNode(RitsemNode.start(settings));
+    return new StartedNode(RunningNode.start(settings));
   }
 
   /** Starts the nodes of a cluster, which wait for each other, with these settings only. */
   public static List<StartedNode> together(List<Settings> settings) {
-    return settings.stream().map(RitsemNode::start).toList().stream()
+    return settings.stream().map(RunningNode::start).toList().stream()
         .map(StartedNode::new)
         .toList();
   }

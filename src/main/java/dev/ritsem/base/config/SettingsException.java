@@ -1,7 +1,7 @@
 package dev.ritsem.base.config;
 
 /** An invalid setting. The message has the key, the value, its source and the valid range. */
-public final class SettingsException extends RuntimeException {
+public final class SettingsException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
   public SettingsException(String message) {

@@ -6,17 +6,20 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
-import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.ConnectionEvent;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.internal.cluster.MetadataLimits;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
 import dev.ritsem.client.internal.transport.PropertiesConnector;
 import dev.ritsem.client.internal.transport.Transport;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.wire.transport.EventLoops;
+import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -105,7 +108,30 @@ public final class ClientConfig {
   }
 
   public ClientConfig withConnector(Connector other) {
-    return new ClientConfig(declared, given, checked, other, connectionListener, clock);
+    Clock required =
+        other instanceof TransportConnector known ? known.clock().orElse(clock) : clock;
+    return new ClientConfig(declared, given, checked, other, connectionListener, required);
+  }
+
+  public @Nullable Connector connector() {
+    return connector;
+  }
+
+  /**
+   * The value of a setting as it is written in properties: the given one, or its default.
+   *
+   * @throws SettingsException if there is no such setting
+   */
+  public Optional<String> text(String name) {
+    return declared.stream()
+        .filter(setting -> setting.name().equals(name))
+        .findFirst()
+        .map(this::text)
+        .orElseThrow(() -> new SettingsException("Unknown setting " + name));
+  }
+
+  private <T> Optional<String> text(Setting<T> setting) {
+    return checked.optional(setting).map(setting::write);
   }
 
   public ClientConfig withConnectionListener(Consumer<ConnectionEvent> other) {
@@ -185,8 +211,11 @@ public final class ClientConfig {
         connector != null
             ? connector
             : new PropertiesConnector(get(ConnectionKeys.BOOTSTRAP_SERVERS), security());
+    if (!(chosen instanceof TransportConnector opener)) {
+      throw new SettingsException("The connector was not created by Ritsem: " + chosen);
+    }
     Transport transport =
-        chosen.open(
+        opener.open(
             new TransportOptions(
                 get(ConnectionKeys.CLIENT_ID),
                 get(ConnectionKeys.REQUEST_TIMEOUT_MS),
@@ -199,7 +228,18 @@ public final class ClientConfig {
                 eventLoops,
                 clock,
                 new SplittableRandom()));
-    transport.listen(connectionListener);
+    transport.listen(event -> connectionListener.accept(forApplications(event)));
     return transport;
+  }
+
+  private static ConnectionEvent forApplications(TransportEvent event) {
+    ConnectionEvent.Broker broker =
+        new ConnectionEvent.Broker(event.broker().brokerId(), event.broker().hostAndPort());
+    if (event instanceof TransportEvent.Disconnected end) {
+      return new ConnectionEvent(ConnectionEvent.Kind.DISCONNECTED, broker, end.reason());
+    }
+    return event instanceof TransportEvent.ConnectFailed failure
+        ? new ConnectionEvent(ConnectionEvent.Kind.CONNECT_FAILED, broker, failure.reason())
+        : new ConnectionEvent(ConnectionEvent.Kind.CONNECTED, broker, "");
   }
 }

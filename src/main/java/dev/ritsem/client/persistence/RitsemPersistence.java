@@ -1,8 +1,8 @@
 package dev.ritsem.client.persistence;
 
 import akka.actor.ClassicActorSystemProvider;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.internal.persistence.JournalConnections;
-import dev.ritsem.client.internal.transport.Connector;
 
 /** Programmatic setup of the persistence plugins, for applications that embed a node. */
 public final class RitsemPersistence {

@@ -4,11 +4,11 @@ import akka.NotUsed;
 import akka.projection.javadsl.SourceProvider;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.Consumer;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.Subscription;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -33,7 +33,9 @@ public final class PartitionSourceProvider<K, V>
 
   private PartitionSourceProvider(ConsumerSettings<K, V> settings, TopicPartition partition) {
     this.settings =
-        settings.with(ConsumerKeys.ISOLATION_LEVEL, "read_committed").withAutoOffsetReset("none");
+        settings
+            .withProperty(ConsumerKeys.ISOLATION_LEVEL.name(), "read_committed")
+            .withAutoOffsetReset("none");
     this.subscription = Subscriptions.assignment(partition);
   }
 

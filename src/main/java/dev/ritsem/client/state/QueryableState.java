@@ -1,5 +1,6 @@
 package dev.ritsem.client.state;
 
+import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.Blueprint;
 import dev.ritsem.client.internal.state.Blueprint.Kind;
 import dev.ritsem.client.internal.state.StateQuery;

@@ -3,17 +3,18 @@ package dev.ritsem.client.state;
 import akka.actor.ClassicActorSystemProvider;
 import com.typesafe.config.Config;
 import dev.ritsem.base.config.Setting;
-import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.StateKeys;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The settings of a {@link StatefulApplication} ({@link StateKeys}). Immutable: every {@code with}
- * method returns a changed copy.
+ * The settings of a {@link StatefulApplication}. Immutable: every {@code with} method returns a
+ * changed copy.
  */
 public final class StateSettings {
   private final String applicationId;
@@ -38,7 +39,7 @@ public final class StateSettings {
   /**
    * Settings from properties.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static StateSettings create(String applicationId, Map<String, String> properties) {
     return new StateSettings(applicationId, ClientConfig.of(StateKeys.ALL, properties));
@@ -48,7 +49,7 @@ public final class StateSettings {
    * Settings from {@code ritsem.client} and its {@code stateful} section in the actor system's
    * configuration, usually {@code application.conf}.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static StateSettings create(String applicationId, ClassicActorSystemProvider system) {
     return create(applicationId, ClientBlock.of(system));
@@ -57,7 +58,7 @@ public final class StateSettings {
   /**
    * Settings from a block with the layout of {@code ritsem.client}.
    *
-   * @throws SettingsException if a name is unknown or a value is invalid
+   * @throws IllegalArgumentException if a name is unknown or a value is invalid
    */
   public static StateSettings create(String applicationId, Config block) {
     return new StateSettings(applicationId, ClientConfig.of(block, "stateful", StateKeys.ALL));
@@ -69,7 +70,7 @@ public final class StateSettings {
   }
 
   /** Sets one value. */
-  public <T> StateSettings with(Setting<T> setting, T value) {
+  <T> StateSettings with(Setting<T> setting, T value) {
     return new StateSettings(applicationId, config.with(setting, value));
   }
 
@@ -82,7 +83,7 @@ public final class StateSettings {
   }
 
   /** Replaces the clock of timeouts and idle time, for tests. */
-  public StateSettings withClock(Clock clock) {
+  StateSettings withClock(Clock clock) {
     return new StateSettings(applicationId, config.withClock(clock));
   }
 
@@ -91,8 +92,25 @@ public final class StateSettings {
     return applicationId;
   }
 
-  /** Returns the value of a setting, or its default. */
-  public <T> T get(Setting<T> setting) {
+  /**
+   * The value of a setting, or its default; empty if it has neither.
+   *
+   * @throws IllegalArgumentException if the name is unknown
+   */
+  public Optional<String> getProperty(String name) {
+    return config.text(name);
+  }
+
+  /**
+   * Sets a setting by its name.
+   *
+   * @throws IllegalArgumentException if the name is unknown or the value is invalid
+   */
+  public StateSettings withProperty(String name, String value) {
+    return new StateSettings(applicationId, config.with(name, value));
+  }
+
+  <T> T get(Setting<T> setting) {
     return config.get(setting);
   }
 

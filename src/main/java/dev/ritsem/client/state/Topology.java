@@ -6,6 +6,7 @@ import akka.stream.javadsl.RunnableGraph;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.DeadLetters;
+import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.Blueprint;
 import dev.ritsem.client.internal.state.Blueprint.Kind;
 import dev.ritsem.client.internal.state.JoinSide;

@@ -1,10 +1,11 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.client.admin.Health;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
-import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.internal.diagnostics.HealthRules;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.TopicRates;
 import dev.ritsem.service.console.GroupViews.GroupRow;
@@ -48,12 +49,12 @@ final class HealthPage {
       List<GroupRow> behind) {
     private HealthView with(BalanceReport balancer) {
       return new HealthView(
-          clusterId, health.with(balancer), disks, silent, recordsPerSecond, behind);
+          clusterId, HealthRules.with(health, balancer), disks, silent, recordsPerSecond, behind);
     }
 
     private HealthView with(Connectors connectors) {
       return new HealthView(
-          clusterId, health.with(connectors), disks, silent, recordsPerSecond, behind);
+          clusterId, HealthRules.with(health, connectors), disks, silent, recordsPerSecond, behind);
     }
   }
 
@@ -84,7 +85,7 @@ final class HealthPage {
   private HealthView health(ClusterState known, LogDirectories disks, GroupLags lags) {
     return new HealthView(
         known.clusterId(),
-        Health.of(known, disks, lags),
+        HealthRules.of(known, disks, lags),
         disks.known().stream()
             .map(
                 one ->

@@ -158,7 +158,7 @@ record ClusterRoutes(ServiceContext node) {
   }
 
   Admin admin(HttpCall call) {
-    return node.adminOf(call.access(), RestService.CLIENT_ID);
+    return node.adminOf(call.access(), RestService.CLIENT_ID).admin();
   }
 
   /** The topic in the path. */

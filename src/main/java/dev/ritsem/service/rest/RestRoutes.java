@@ -70,7 +70,7 @@ final class RestRoutes {
     this.consume = new ConsumerRoutes(node, consumers, quotas);
     this.producers =
         new ProducerPool(
-            new NodeConnector(node.brokers(), node.nodeId()), node.clock(), node.system());
+            new NodeConnector(node.brokers(), node.nodeId(), node.clock()), node.system());
     this.produce =
         new ProduceRoutes(
             topics,
@@ -90,7 +90,7 @@ final class RestRoutes {
     this.appendToKey =
         new KeyAppendRoute(
             produce,
-            ProducerPool.settings(new NodeConnector(keyLeaders, node.nodeId()), node.clock()),
+            ProducerPool.settings(new NodeConnector(keyLeaders, node.nodeId(), node.clock())),
             node.system());
     int pages = partOfHeap(PAGES_PART_OF_HEAP) / KeyPageReply.PAGE_BYTES;
     this.readKey =

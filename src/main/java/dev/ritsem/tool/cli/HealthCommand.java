@@ -1,19 +1,20 @@
 package dev.ritsem.tool.cli;
 
 import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.Health.Node;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.client.internal.diagnostics.ClusterChecks.Finding;
 import dev.ritsem.client.internal.diagnostics.ClusterChecks.Level;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
-import dev.ritsem.client.internal.diagnostics.Health;
-import dev.ritsem.client.internal.diagnostics.Health.Node;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
+import dev.ritsem.client.internal.diagnostics.HealthRules;
 import dev.ritsem.tool.cli.cluster.Diagnosis;
 import dev.ritsem.tool.cli.cluster.HealthReport;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.node.process.LocalNodes;
 import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.TextTable;
@@ -115,10 +116,10 @@ final class HealthCommand extends RitsemCommand {
     }
     if (watch) {
       new HealthWatch(connection, SystemClock.INSTANCE, this::print)
-          .runUntil(health -> exitWhenHealthy && health.isServing());
+          .runUntil(health -> exitWhenHealthy && HealthRules.isServing(health));
       return true;
     }
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
       if (name != null) {
         new Diagnosis(name, output, out()).explain(cluster);
         return true;
@@ -127,7 +128,7 @@ final class HealthCommand extends RitsemCommand {
     }
   }
 
-  private boolean reportChecks(ToolCluster cluster) {
+  private boolean reportChecks(ClusterSession cluster) {
     List<Finding> findings = cluster.await(cluster.monitor().inspect());
     if (output.isTable()) {
       findings.forEach(one -> out().printf("%-8s %-9s %s%n", one.level(), one.area(), one.text()));
@@ -137,7 +138,7 @@ final class HealthCommand extends RitsemCommand {
     return findings.stream().noneMatch(one -> one.level() == Level.ERROR);
   }
 
-  private boolean reportCluster(ToolCluster cluster) {
+  private boolean reportCluster(ClusterSession cluster) {
     Health health = cluster.await(cluster.monitor().health(cluster.state()));
     print(health);
     return health.status() == Status.HEALTHY;

@@ -1,11 +1,11 @@
 package dev.ritsem.tool.cli;
 
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.admin.Health;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -36,7 +36,7 @@ final class HealthWatch {
   /** Returns once the health matches, and fails if an outage outlasts the command's timeout. */
   void runUntil(Predicate<Health> done) {
     while (true) {
-      try (ToolCluster cluster = ToolCluster.open(connection)) {
+      try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
         Health last = poll(cluster, null);
         while (!done.test(last)) {
           AnnouncedWait.pause(INTERVAL);
@@ -53,7 +53,7 @@ final class HealthWatch {
     }
   }
 
-  private Health poll(ToolCluster cluster, @Nullable Health last) {
+  private Health poll(ClusterSession cluster, @Nullable Health last) {
     Health health = cluster.await(cluster.monitor().health(cluster.state()));
     respondedNanos = clock.nanoTime();
     outageReported = false;

@@ -1,6 +1,6 @@
 package dev.ritsem.tool.cli;
 
-import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
 import dev.ritsem.tool.cli.command.Failures;
 import dev.ritsem.tool.cli.node.process.NodeProcess;
 import dev.ritsem.tool.cli.node.process.StartRequest;

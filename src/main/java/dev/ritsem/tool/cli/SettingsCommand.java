@@ -3,7 +3,7 @@ package dev.ritsem.tool.cli;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.config.SettingsReference;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.output.JsonObject;

@@ -3,8 +3,8 @@ package dev.ritsem.tool.plan;
 import static dev.ritsem.tool.plan.AdminAnswers.get;
 
 import dev.ritsem.client.Admin;
-import dev.ritsem.client.OffsetQuery;
-import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
+import dev.ritsem.client.admin.LogDirsDescription;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.tool.plan.Change.Step;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +58,7 @@ public final class DeletedTopics {
             .max()
             .orElse(-1);
     Set<String> groups = groups(partitions);
-    LogDirectories disks = get(admin.describeLogDirs());
+    LogDirsDescription disks = get(admin.describeLogDirs());
     return "up to %,d records and %s bytes will be lost%s%s"
         .formatted(
             records,

@@ -5,7 +5,7 @@ import static dev.ritsem.tool.plan.AdminAnswers.get;
 import dev.ritsem.base.placement.PlacedPartition;
 import dev.ritsem.base.placement.Placement;
 import dev.ritsem.client.Admin;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover;
+import dev.ritsem.client.admin.Reassignment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -110,7 +110,7 @@ public final class KafkaClusterWriter implements ClusterWriter {
               new TopicPartition(topic, partition.partition()), ids(partition.replicas()));
       placed.put(partition, placement.add(ids));
     }
-    List<ReplicaMover.Move> after = new ArrayList<>();
+    List<Reassignment> after = new ArrayList<>();
     placed.forEach(
         (partition, planned) -> {
           if (planned.size() != replicas) {
@@ -121,8 +121,7 @@ public final class KafkaClusterWriter implements ClusterWriter {
                       .formatted(replicas, nodes.size()));
             }
             after.add(
-                new ReplicaMover.Move(
-                    new TopicPartition(topic, partition.partition()), planned.ids()));
+                new Reassignment(new TopicPartition(topic, partition.partition()), planned.ids()));
           }
         });
     return checking

@@ -63,9 +63,12 @@ public record BrokerAddress(int brokerId, String host, int port) {
     return brokerId == UNKNOWN_ID;
   }
 
+  public String hostAndPort() {
+    return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
+  }
+
   @Override
   public String toString() {
-    String place = host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
-    return isBootstrap() ? place : place + " (id " + brokerId + ")";
+    return isBootstrap() ? hostAndPort() : hostAndPort() + " (id " + brokerId + ")";
   }
 }

@@ -53,7 +53,7 @@ public final class BrokerConnection {
   private final BrokerConnector dialler;
   private final TransportOptions options;
   private final EventLoop loop;
-  private final Consumer<ConnectionEvent> events;
+  private final Consumer<TransportEvent> events;
   private final PendingCalls calls;
   private final ReconnectPause pause;
 
@@ -73,7 +73,7 @@ public final class BrokerConnection {
       BrokerAddress address,
       BrokerConnector dialler,
       TransportOptions options,
-      Consumer<ConnectionEvent> events) {
+      Consumer<TransportEvent> events) {
     this.address = address;
     this.dialler = dialler;
     this.options = options;
@@ -248,7 +248,7 @@ public final class BrokerConnection {
     }
     versions = new AgreedVersions(offered);
     pause.onSuccess();
-    events.accept(new ConnectionEvent.Connected(address));
+    events.accept(new TransportEvent.Connected(address));
     ready();
   }
 
@@ -293,7 +293,7 @@ public final class BrokerConnection {
   private void disconnected(String reason, KafkaException failure) {
     state = State.IDLE;
     socket = null;
-    events.accept(new ConnectionEvent.Disconnected(address, reason));
+    events.accept(new TransportEvent.Disconnected(address, reason));
     calls.failAll(failure);
   }
 
@@ -304,7 +304,7 @@ public final class BrokerConnection {
     pause.onFailure("no connection to " + address + ": " + reason);
     state = State.IDLE;
     closeSocket();
-    events.accept(new ConnectionEvent.ConnectFailed(address, reason));
+    events.accept(new TransportEvent.ConnectFailed(address, reason));
     calls.failAll(connectFailure());
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.node.NodeIdentity;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeIdentity;
+import dev.ritsem.node.internal.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.security.ClientProof;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.SystemClock;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Seeds;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

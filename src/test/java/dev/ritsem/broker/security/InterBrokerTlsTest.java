@@ -7,7 +7,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.broker.replication.fetch.PeerHandshake;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import dev.ritsem.wire.protocol.RequestEncoder;

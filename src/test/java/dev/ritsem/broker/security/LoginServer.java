@@ -14,7 +14,7 @@ import dev.ritsem.broker.server.handler.access.SaslAuthenticateHandler;
 import dev.ritsem.broker.server.handler.access.SaslHandshakeHandler;
 import dev.ritsem.broker.server.quota.ClientQuotas;
 import dev.ritsem.broker.server.quota.QuotaSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.wire.transport.EventLoops;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.ritsem.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Level;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.SystemClock;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.ConnectionSecurity;

@@ -9,7 +9,7 @@ import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Background;
 import dev.ritsem.wire.protocol.RequestEncoder;
 import dev.ritsem.wire.transport.BrokerAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.config.SettingsException;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package dev.ritsem.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

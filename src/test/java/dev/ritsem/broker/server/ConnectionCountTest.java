@@ -3,7 +3,7 @@ package dev.ritsem.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.ritsem.broker.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.server.handler.access.SaslAuthenticateHandler;
 import dev.ritsem.broker.server.handler.access.SaslHandshakeHandler;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.MemoryRecordsSlice;

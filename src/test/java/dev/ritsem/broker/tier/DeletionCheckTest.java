@@ -10,7 +10,7 @@ import dev.ritsem.broker.log.RemoteStart;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.tier.config.TierSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.file.Path;
 import java.time.Duration;

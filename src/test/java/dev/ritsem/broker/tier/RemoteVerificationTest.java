@@ -8,7 +8,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.read.RemoteLog.Verification;
 import dev.ritsem.broker.replication.Role;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

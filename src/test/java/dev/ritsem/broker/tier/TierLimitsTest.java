@@ -8,7 +8,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
 import dev.ritsem.broker.tier.config.TierSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -17,7 +17,7 @@ import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.tier.config.TierSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.record.BatchBuilder;

@@ -10,7 +10,7 @@ import dev.ritsem.client.internal.transport.ConnectionPurpose;
 import dev.ritsem.client.internal.transport.Transport;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +93,7 @@ class CorePumpTest {
     }
 
     @Override
-    public void listen(Consumer<ConnectionEvent> listener) {}
+    public void listen(Consumer<TransportEvent> listener) {}
 
     @Override
     public CompletionStage<Void> close() {

@@ -13,7 +13,7 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.RecordsSlice;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -120,7 +120,7 @@ class LateFetchAnswerTest {
     }
 
     @Override
-    public void listen(Consumer<ConnectionEvent> listener) {}
+    public void listen(Consumer<TransportEvent> listener) {}
 
     @Override
     public CompletionStage<Void> close() {

@@ -11,15 +11,15 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
 import dev.ritsem.client.internal.transport.ConnectionPurpose;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.client.internal.transport.PropertiesConnector;
 import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.testkit.Link;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,10 +162,11 @@ class SplitEntityTest {
 
     Side(String name, RitsemCluster cluster) {
       kit = ActorTestKit.create(name, Diary.config(cluster, CONFIG));
-      Connector tcp = new PropertiesConnector(cluster.bootstrapServers(), Map.of());
+      TransportConnector tcp = new PropertiesConnector(cluster.bootstrapServers(), Map.of());
       RitsemPersistence.useConnector(
           kit.system(),
-          options -> new PartialNetwork(tcp.open(options), broker -> reaches.test(broker)));
+          (TransportConnector)
+              options -> new PartialNetwork(tcp.open(options), broker -> reaches.test(broker)));
       writer =
           CompletableFuture.runAsync(() -> write(name), task -> new Thread(task, name).start());
     }
@@ -229,7 +230,7 @@ class SplitEntityTest {
     }
 
     @Override
-    public void listen(Consumer<ConnectionEvent> listener) {
+    public void listen(Consumer<TransportEvent> listener) {
       whole.listen(listener);
     }
 

@@ -1,12 +1,12 @@
 package dev.ritsem.client.state;
 
 import dev.ritsem.client.internal.transport.ConnectionPurpose;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.client.internal.transport.TcpConnector;
 import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The TCP connections of one instance, with faults that strike at chosen messages. Thread-safe. */
-final class FaultyConnector implements Connector {
+final class FaultyConnector implements TransportConnector {
   enum Fault {
     /** The message is lost, and the client sees a disconnect. */
     LOSE,
@@ -51,7 +51,7 @@ final class FaultyConnector implements Connector {
 
   private record Held(ApiKeys api, Runnable retry) {}
 
-  private final Connector tcp;
+  private final TransportConnector tcp;
   private final BooleanSupplier randomLoss;
   private final Set<Transport> open = new HashSet<>();
   private final List<Trap> traps = new ArrayList<>();
@@ -236,7 +236,7 @@ final class FaultyConnector implements Connector {
     }
 
     @Override
-    public void listen(Consumer<ConnectionEvent> listener) {
+    public void listen(Consumer<TransportEvent> listener) {
       inner.listen(listener);
     }
 

@@ -15,7 +15,6 @@ import akka.stream.AbruptStageTerminationException;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
-import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.state.FaultyConnector.Fault;
 import dev.ritsem.client.state.FaultyConnector.Point;
 import dev.ritsem.testkit.RitsemCluster;
@@ -88,7 +87,7 @@ class InstanceLifecycleTest {
   void aQueryTimesOutWhileItsTaskIsRestoring() {
     network.pauseOnly(api -> api == ApiKeys.INIT_PRODUCER_ID);
     StatefulApplication instance =
-        test.start(settings.with(StateKeys.QUERY_TIMEOUT_MS, 700), test::sums);
+        test.start(settings.withProperty("query.timeout.ms", "700"), test::sums);
 
     assertThatThrownBy(() -> get(instance.state().get(SUMS, "a")))
         .hasCauseInstanceOf(TimeoutException.class)
@@ -115,7 +114,7 @@ class InstanceLifecycleTest {
   void waitingQueriesAreBoundedAndFailAtShutdown() {
     network.pauseOnly(api -> true);
     StatefulApplication instance =
-        test.start(settings.with(StateKeys.QUERY_TIMEOUT_MS, 600_000), test::sums);
+        test.start(settings.withProperty("query.timeout.ms", "600000"), test::sums);
     var queries = Stream.generate(() -> instance.state().get(SUMS, "a")).limit(10_001).toList();
     assertThatThrownBy(() -> get(queries.get(10_000)))
         .hasCauseInstanceOf(RejectedExecutionException.class);
@@ -143,7 +142,7 @@ class InstanceLifecycleTest {
   @Test
   void abruptTerminationFailsTheInstanceAndReleasesItsStore(@TempDir Path directory) {
     ActorSystem system = system(false);
-    StateSettings onDisk = settings.with(StateKeys.STATE_DIR, directory.toString());
+    StateSettings onDisk = settings.withProperty("state.dir", directory.toString());
     StatefulApplication instance = StatefulApplication.start(onDisk, test::sums, system);
     pauseInTransaction(instance);
 
@@ -155,7 +154,7 @@ class InstanceLifecycleTest {
     assertThatThrownBy(() -> get(instance.state().get(SUMS, "a")))
         .hasMessageContaining("has stopped");
     StatefulApplication next =
-        test.start(test.settings.with(StateKeys.STATE_DIR, directory.toString()), test::sums);
+        test.start(test.settings.withProperty("state.dir", directory.toString()), test::sums);
     test.send("a", 100);
     assertThat(test.results(3)).containsExactly("a=1", "a=11", "a=111");
     get(next.shutdown());
@@ -194,7 +193,8 @@ class InstanceLifecycleTest {
   @Test
   void aLongOutageFailsTheInstance() {
     StatefulApplication instance =
-        test.start(settings.with(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS, 1_000L), test::sums);
+        test.start(
+            settings.withProperty("ritsem.client.broker.unavailable.max.ms", "1000"), test::sums);
     awaitTasks(instance, RUNNING, RUNNING);
 
     outage.set(true);
@@ -209,7 +209,7 @@ class InstanceLifecycleTest {
     Topic<String, Long> global = test.topic(2);
     StatefulApplication instance =
         test.start(
-            settings.with(StateKeys.HEARTBEAT_INTERVAL_MS, 500),
+            settings.withProperty("heartbeat.interval.ms", "500"),
             app ->
                 app.add(
                     app.source(test.in)

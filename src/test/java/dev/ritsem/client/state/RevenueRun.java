@@ -304,8 +304,8 @@ final class RevenueRun implements AutoCloseable {
         service
             .settings()
             .withConnector(network)
-            .with(StateKeys.STATE_DIR, stateDir)
-            .with(StateKeys.BATCH_INITIAL_RECORDS, pick(List.of(5, 500)));
+            .withProperty("state.dir", String.valueOf(stateDir))
+            .withProperty("batch.initial.records", String.valueOf(pick(List.of(5, 500))));
     Instance instance =
         new Instance(
             StatefulApplication.start(settings, service::define, cluster.system()),

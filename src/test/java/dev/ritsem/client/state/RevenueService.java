@@ -3,7 +3,6 @@ package dev.ritsem.client.state;
 import akka.NotUsed;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ritsem.client.ConnectionKeys;
 import java.time.Duration;
 import java.util.List;
 
@@ -56,10 +55,10 @@ public record RevenueService(String id, boolean rekeyed) {
   /** Settings for quick failovers, with which only orders close windows. */
   public StateSettings settings() {
     return StateSettings.create(id)
-        .with(StateKeys.HEARTBEAT_INTERVAL_MS, 200)
-        .with(StateKeys.IDLE_TIMEOUT_MS, Duration.ofDays(1).toMillis())
-        .with(StateKeys.DISK_CACHE_BYTES, 4L << 20)
-        .with(ConnectionKeys.RETRY_BACKOFF_MS, 20L);
+        .withProperty("heartbeat.interval.ms", "200")
+        .withProperty("idle.timeout.ms", String.valueOf(Duration.ofDays(1).toMillis()))
+        .withProperty("state.cache.bytes", String.valueOf(4L << 20))
+        .withProperty("retry.backoff.ms", "20");
   }
 
   public void define(Topology app) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.Subscriptions;
@@ -38,8 +37,8 @@ final class StateTestApplication implements AutoCloseable {
     this.settings =
         StateSettings.create("app-" + in.name())
             .withBootstrapServers(cluster.bootstrapServers())
-            .with(StateKeys.HEARTBEAT_INTERVAL_MS, 100)
-            .with(StateKeys.COMMIT_INTERVAL_MS, 10);
+            .withProperty("heartbeat.interval.ms", "100")
+            .withProperty("commit.interval.ms", "10");
   }
 
   Topic<String, Long> topic(int partitions) {
@@ -89,7 +88,7 @@ final class StateTestApplication implements AutoCloseable {
         dev.ritsem.client.Consumer.plainSource(
                 cluster
                     .consumerSettings(out.keys().deserializer(), out.values().deserializer())
-                    .with(ConsumerKeys.ISOLATION_LEVEL, "read_committed"),
+                    .withProperty("isolation.level", "read_committed"),
                 Subscriptions.topics(out.name()).startingAt(StartAt.earliest()))
             .take(count)
             .map(record -> record.key() + "=" + record.value())

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.ClientMetrics;
-import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.internal.store.RocksStores;
 import dev.ritsem.client.internal.task.TaskStores;
 import dev.ritsem.testkit.RitsemCluster;
@@ -106,7 +105,7 @@ class StatefulApplicationTest {
 
   @Test
   void aStaleCopyOnDiskCatchesUp(@TempDir Path directory) {
-    StateSettings onDisk = test.settings.with(StateKeys.STATE_DIR, directory.toString());
+    StateSettings onDisk = test.settings.withProperty("state.dir", directory.toString());
     assertThat(runOnce(onDisk, 1)).isEqualTo("a=1");
     assertThat(runOnce(test.settings, 2)).isEqualTo("a=2");
     assertThat(runOnce(onDisk, 3)).isEqualTo("a=3");
@@ -114,7 +113,7 @@ class StatefulApplicationTest {
 
   @Test
   void aCopyOnDiskThatMissedATombstoneIsRebuilt(@TempDir Path directory) {
-    StateSettings onDisk = test.settings.with(StateKeys.STATE_DIR, directory.toString());
+    StateSettings onDisk = test.settings.withProperty("state.dir", directory.toString());
     runOnce(onDisk, 1);
     try (RocksStores stores = new RocksStores(directory.resolve(onDisk.applicationId()), 1 << 20)) {
       // The store and its checksum agree with each other, but not with the changelog.
@@ -138,7 +137,7 @@ class StatefulApplicationTest {
     test.send("d", 2);
     TimeWindows windows = TimeWindows.tumbling(Duration.ofMillis(10), Duration.ZERO);
     test.start(
-        test.settings.with(StateKeys.IDLE_TIMEOUT_MS, 2_000L),
+        test.settings.withProperty("idle.timeout.ms", "2000"),
         app ->
             app.add(
                 app.source(test.in)
@@ -169,7 +168,7 @@ class StatefulApplicationTest {
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
     ClientMetrics.register(cluster.system(), meters);
     StatefulApplication instance =
-        test.start(test.settings.with(ConnectionKeys.CLIENT_ID, "sums"), test::sums);
+        test.start(test.settings.withProperty("client.id", "sums"), test::sums);
     test.send("a", 1);
     test.results(1);
 
@@ -340,7 +339,7 @@ class StatefulApplicationTest {
 
     assertFails(
         test.start(
-            test.settings.with(StateKeys.BATCH_TIMEOUT_MS, 200),
+            test.settings.withProperty("batch.timeout.ms", "200"),
             app ->
                 app.add(
                     app.source(test.in)

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class TopologyTest {
   private static final ActorSystem SYSTEM = ActorSystem.create();
   static final StateSettings SETTINGS =
-      StateSettings.create("test").with(StateKeys.IDLE_TIMEOUT_MS, 1L);
+      StateSettings.create("test").withProperty("idle.timeout.ms", "1");
   static final Instant NOW = Instant.ofEpochSecond(1_000);
   static final Topic<String, Long> IN = numbers("in");
   private static final Topic<String, Long> LATE = numbers("late");

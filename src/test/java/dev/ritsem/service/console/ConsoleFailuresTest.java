@@ -14,7 +14,7 @@ import dev.ritsem.broker.http.HttpSites;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testkit.internal.ProxyDirection;
 import dev.ritsem.testkit.internal.TcpProxy;
 import java.lang.reflect.Proxy;

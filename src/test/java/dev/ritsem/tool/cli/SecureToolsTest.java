@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.broker.security.TlsKeys;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Background;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.StartedNode;

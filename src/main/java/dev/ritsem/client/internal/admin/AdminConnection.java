@@ -3,18 +3,23 @@ package dev.ritsem.client.internal.admin;
 import akka.Done;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.time.Backoff;
-import dev.ritsem.client.AdminKeys;
-import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.Admin;
+import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.internal.settings.AdminKeys;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
 import dev.ritsem.client.internal.transport.ConnectedBrokers;
 import dev.ritsem.client.internal.transport.SocketTransport;
 import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.Retries;
 import dev.ritsem.wire.transport.BlockingBrokerConnection;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.EventLoops;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +30,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What an admin client sends its requests with: a transport with suitable threads, and retries. */
-public final class AdminConnection {
+/**
+ * The connections and the retry policy of administration. As a {@link Connector} it lends them to
+ * an {@link Admin}, for commands and services that also run diagnostics.
+ */
+public final class AdminConnection implements Connector {
   private static final Duration SHUTDOWN = Duration.ofSeconds(1);
 
   /** Brokers that a short-lived client waits for at the same time. */
@@ -80,7 +88,17 @@ public final class AdminConnection {
         settings, settings.open(eventLoops), eventLoops.timers(), AdminConnection::done);
   }
 
-  public static AdminConnection withOwnThread(ClientConfig settings) {
+  /** The connection that the settings lend, or else a new one with a thread of its own. */
+  public static AdminConnection of(ClientConfig settings) {
+    return settings.connector() instanceof AdminConnection lent ? lent : withOwnThread(settings);
+  }
+
+  /** A connection with a thread of its own, from the properties of an admin client. */
+  public static AdminConnection open(Map<String, String> properties) {
+    return withOwnThread(ClientConfig.of(AdminKeys.ALL, properties));
+  }
+
+  private static AdminConnection withOwnThread(ClientConfig settings) {
     EventLoops own = EventLoops.ofClients(1);
     return new AdminConnection(
         settings,
@@ -93,7 +111,12 @@ public final class AdminConnection {
     return CompletableFuture.completedFuture(Done.getInstance());
   }
 
-  public static AdminConnection shortLived(ClientConfig settings) {
+  /**
+   * A connection for a program that sends a few requests and exits. Without TLS it uses blocking
+   * sockets, which start faster, but send each broker one request at a time.
+   */
+  public static AdminConnection openShortLived(Map<String, String> properties) {
+    ClientConfig settings = ClientConfig.of(AdminKeys.ALL, properties);
     if (settings.isSecured()) {
       return withOwnThread(settings);
     }
@@ -126,11 +149,27 @@ public final class AdminConnection {
     return retries.run(what, () -> cluster.atAny(api, request, response).thenApply(read));
   }
 
-  ClusterClient cluster() {
+  /** An admin client on this connection. Closing it closes the connection. */
+  public Admin admin() {
+    return Admin.create(AdminSettings.create().withConnector(this));
+  }
+
+  /** Finds a broker that responds, for the requests that any broker can answer. */
+  public CompletionStage<Void> findRespondingBroker() {
+    return cluster.brokers() instanceof ConnectedBrokers connected
+        ? connected.findResponding()
+        : CompletableFuture.completedFuture(null);
+  }
+
+  public ClusterClient cluster() {
     return cluster;
   }
 
-  Retries retries() {
+  public BrokerClient brokers() {
+    return cluster.brokers();
+  }
+
+  public Retries retries() {
     return retries;
   }
 

@@ -2,7 +2,7 @@ package dev.ritsem.client.internal.admin;
 
 import akka.Done;
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.client.PartitionsRejectedException;
+import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.Retries;
 import java.util.Collection;

@@ -1,8 +1,6 @@
 package dev.ritsem.client.internal.admin;
 
 import akka.Done;
-import dev.ritsem.wire.calls.AccessDecision;
-import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +24,6 @@ import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -149,14 +146,5 @@ public final class ClusterPermissions {
                       ClusterClient.throwIfFailed(one.errorCode(), "quotas", one.errorMessage()));
           return Done.getInstance();
         });
-  }
-
-  public CompletionStage<AccessDecision> explain(RitsemCalls.AccessRequest request) {
-    return connection.atAny(
-        "Explaining access",
-        ApiKeys.ENVELOPE,
-        RitsemCalls.EXPLAIN_ACCESS.request(request),
-        EnvelopeResponseData.class,
-        RitsemCalls.EXPLAIN_ACCESS::result);
   }
 }

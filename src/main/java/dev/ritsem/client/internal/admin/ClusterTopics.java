@@ -2,8 +2,8 @@ package dev.ritsem.client.internal.admin;
 
 import akka.Done;
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.client.ClusterDescription;
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.ClusterDescription;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.wire.protocol.WireConfigSource;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ConfigRequests;

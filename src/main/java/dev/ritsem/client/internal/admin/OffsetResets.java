@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.admin;
 
-import dev.ritsem.client.OffsetChange;
-import dev.ritsem.client.OffsetQuery;
-import dev.ritsem.client.OffsetTarget;
+import dev.ritsem.client.admin.OffsetChange;
+import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.client.admin.OffsetTarget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,8 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.client.internal.diagnostics.ClientTraffic.BrokerClients;
 import dev.ritsem.client.internal.diagnostics.ClusterChecks.Finding;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
@@ -15,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read-only diagnostics of a cluster, from {@code Admin.newMonitor()}. Read a {@link #state}
+ * The read-only diagnostics of a cluster, for the commands and the console. Read a {@link #state}
  * first and pass it to the other methods, so that all results describe the same brokers and topics.
  *
  * <p>Diagnostics matter most while a cluster is failing, so nothing is retried, and a method that
@@ -43,9 +45,9 @@ public final class ClusterMonitor {
   /** The problems of the cluster, each with a next step. A broker that does not respond is one. */
   public CompletionStage<Health> health(ClusterState state) {
     return logDirectories(state)
-        .thenCombine(groupLags(state), (disks, lags) -> Health.of(state, disks, lags))
-        .thenCombine(connectors(state), Health::with)
-        .thenCombine(balancerStatus(state), Health::with);
+        .thenCombine(groupLags(state), (disks, lags) -> HealthRules.of(state, disks, lags))
+        .thenCombine(connectors(state), HealthRules::with)
+        .thenCombine(balancerStatus(state), HealthRules::with);
   }
 
   /**
@@ -58,7 +60,7 @@ public final class ClusterMonitor {
 
   /** Whether a node can be restarted without interrupting clients. */
   public CompletionStage<RestartCheck> canRestart(ClusterState state, int node) {
-    return logDirectories(state).thenApply(disks -> RestartCheck.of(state, disks, node));
+    return logDirectories(state).thenApply(disks -> RestartRules.check(state, disks, node));
   }
 
   /**

@@ -231,7 +231,7 @@ public final class ClusterVerification {
     if (status.omitted() > 0) {
       unverified.add(
           "node %d: the results for %s did not fit in the response; verify one topic at a time"
-              .formatted(node, Health.count(status.omitted(), "more log")));
+              .formatted(node, HealthRules.count(status.omitted(), "more log")));
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.OffsetRange;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.wire.calls.IntegrityReport;
@@ -113,10 +113,10 @@ final class DamageProblems {
           });
       if (!examples.isEmpty()) {
         problems.add(
-            Health.problem(
+            HealthRules.problem(
                 kind.severity,
                 kind.id,
-                Health.count(examples.size(), "partition") + " " + kind.text,
+                HealthRules.count(examples.size(), "partition") + " " + kind.text,
                 examples,
                 kind.next));
       }
@@ -188,10 +188,10 @@ final class DamageProblems {
                 .flatMap(one -> one.details().integrity().unreadableRemote().stream()));
     if (!ranges.isEmpty()) {
       problems.add(
-          Health.problem(
+          HealthRules.problem(
               Status.FAILING,
               UNREADABLE_REMOTE,
-              Health.count(ranges.size(), "offset range is", "offset ranges are")
+              HealthRules.count(ranges.size(), "offset range is", "offset ranges are")
                   + " damaged in remote storage, and the leader has no local copy: consumers"
                   + " cannot read past the damage",
               ranges,
@@ -209,10 +209,10 @@ final class DamageProblems {
         .forEach(one -> reasons.put(one.topic() + "-" + one.partition(), one.reason()));
     if (!reasons.isEmpty()) {
       problems.add(
-          Health.problem(
+          HealthRules.problem(
               Status.UNKNOWN,
               UNCOMPARED,
-              Health.count(reasons.size(), "partition")
+              HealthRules.count(reasons.size(), "partition")
                   + " whose replicas could not be compared: they may differ unnoticed",
               reasons.entrySet().stream().map(one -> one.getKey() + ": " + one.getValue()).toList(),
               "Run 'ritsem verify TOPIC', and check the server logs of the replicas. The nodes keep"
@@ -229,7 +229,7 @@ final class DamageProblems {
     }
     if (!repairs.isEmpty()) {
       problems.add(
-          Health.problem(
+          HealthRules.problem(
               Status.HEALTHY,
               "recent-repairs",
               "Node %d has repaired damaged records in the last %d hours"

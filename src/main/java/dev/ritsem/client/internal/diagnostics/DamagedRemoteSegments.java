@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.OffsetRange;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.wire.calls.RemoteCopy;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +30,8 @@ final class DamagedRemoteSegments {
     }
     String text =
         "%s records that are damaged or missing in remote storage"
-            .formatted(Health.count(partitions.size(), "partition has", "partitions have"));
-    return List.of(Health.problem(Status.DEGRADED, KIND, text, partitions, NEXT));
+            .formatted(HealthRules.count(partitions.size(), "partition has", "partitions have"));
+    return List.of(HealthRules.problem(Status.DEGRADED, KIND, text, partitions, NEXT));
   }
 
   /** Sentences to append to the description of a partition's copy; empty without damage. */
@@ -43,6 +43,6 @@ final class DamagedRemoteSegments {
   }
 
   private static String offsets(RemoteCopy copy) {
-    return Health.list(copy.damaged().stream().map(OffsetRange::toString).toList());
+    return HealthRules.list(copy.damaged().stream().map(OffsetRange::toString).toList());
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.client.admin.OngoingReassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep.AddVoter;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep.Cordon;
@@ -12,7 +13,6 @@ import dev.ritsem.client.internal.diagnostics.DecommissionStep.Stop;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep.View;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.Quorum.Member;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Ongoing;
 import dev.ritsem.wire.calls.BalancerCommand;
 import dev.ritsem.wire.calls.BalancerCommand.Command;
 import dev.ritsem.wire.routing.ConfigRequests;
@@ -158,7 +158,7 @@ public final class Decommission {
                 mover.cancel(
                     moves.stream()
                         .filter(move -> move.before().contains(node))
-                        .map(Ongoing::partition)
+                        .map(OngoingReassignment::partition)
                         .toList()))
         .thenCompose(refused -> cordon(false))
         .thenCompose(done -> balance(Command.FILL));

@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.Quorum.Member;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,7 @@ public sealed interface DecommissionStep {
   record Cordon() implements DecommissionStep {}
 
   /** Give replicas to other nodes. */
-  record MoveReplicas(List<Move> moves) implements DecommissionStep {}
+  record MoveReplicas(List<Reassignment> moves) implements DecommissionStep {}
 
   /**
    * Wait until this many replicas are copied.
@@ -101,7 +101,7 @@ public sealed interface DecommissionStep {
       return new Cordon();
     }
     if (!left.isEmpty()) {
-      List<Move> moves = plan.replicasAway(view.moving(), view.cordoned());
+      List<Reassignment> moves = plan.replicasAway(view.moving(), view.cordoned());
       if (!moves.isEmpty()) {
         return new MoveReplicas(moves);
       }
@@ -118,7 +118,7 @@ public sealed interface DecommissionStep {
     List<TopicPartition> stuck = new ArrayList<>(plan.replicas());
     stuck.removeAll(
         plan.replicasAway(Set.of(), view.cordoned()).stream()
-            .map(Move::partition)
+            .map(Reassignment::partition)
             .collect(Collectors.toSet()));
     if (!stuck.isEmpty()) {
       return new Stuck(stuck.size(), stuck.get(0));

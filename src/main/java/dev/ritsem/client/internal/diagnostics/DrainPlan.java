@@ -3,9 +3,9 @@ package dev.ritsem.client.internal.diagnostics;
 import dev.ritsem.base.placement.PlacedBroker;
 import dev.ritsem.base.placement.PlacedPartition;
 import dev.ritsem.base.placement.Placement;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ public final class DrainPlan {
    * Assigns each partition that the node leads, or should lead, to the in-sync replica with the
    * fewest leaderships. Partitions without such a replica stay.
    */
-  public List<Move> leadershipsAway() {
+  public List<Reassignment> leadershipsAway() {
     Placement placement = state.placement(broker -> broker != node);
     return moves(state, placement, (now, planned) -> demote(now.partition(), planned, placement));
   }
@@ -64,7 +64,7 @@ public final class DrainPlan {
   }
 
   /** Gives the node partitions of those that lead most, until it has its share. */
-  public List<Move> leadershipsBack() {
+  public List<Reassignment> leadershipsBack() {
     Placement placement = state.placement(broker -> true);
     PlacedBroker own = placement.broker(node);
     int share =
@@ -92,7 +92,7 @@ public final class DrainPlan {
    * @param moving partitions that are being reassigned, and left alone
    * @param cordoned brokers that get no new replicas, such as those that were emptied before
    */
-  public List<Move> replicasAway(Set<TopicPartition> moving, Set<Integer> cordoned) {
+  public List<Reassignment> replicasAway(Set<TopicPartition> moving, Set<Integer> cordoned) {
     Placement placement = state.placement(broker -> !cordoned.contains(broker));
     PlacedBroker own = placement.broker(node);
     return moves(
@@ -114,14 +114,14 @@ public final class DrainPlan {
    *
    * @param plan changes a partition, and says whether it has
    */
-  private static List<Move> moves(
+  private static List<Reassignment> moves(
       ClusterState state, Placement placement, BiPredicate<Located, PlacedPartition> plan) {
     Map<TopicPartition, PlacedPartition> placed = state.addTo(placement);
-    List<Move> moves = new ArrayList<>();
+    List<Reassignment> moves = new ArrayList<>();
     for (Located now : state.partitions().toList()) {
       PlacedPartition planned = Objects.requireNonNull(placed.get(now.id()));
       if (plan.test(now, planned)) {
-        moves.add(new Move(now.id(), planned.ids()));
+        moves.add(new Reassignment(now.id(), planned.ids()));
       }
     }
     return moves;

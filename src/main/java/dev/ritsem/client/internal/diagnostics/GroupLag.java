@@ -183,7 +183,8 @@ public record GroupLag(
     if (!untouched.isEmpty()) {
       behind +=
           ", including all %s in %s without a committed offset"
-              .formatted(records(knownSum(untouched)), Health.count(untouched.size(), "partition"));
+              .formatted(
+                  records(knownSum(untouched)), HealthRules.count(untouched.size(), "partition"));
     }
     String members = isEmpty() ? ". The group has no active members. Start its consumers" : "";
     if (heldBy != null) {
@@ -209,7 +210,7 @@ public record GroupLag(
   }
 
   private static String records(long number) {
-    return Health.count((int) Math.min(number, Integer.MAX_VALUE), "record");
+    return HealthRules.count((int) Math.min(number, Integer.MAX_VALUE), "record");
   }
 
   private boolean isShare() {

@@ -177,7 +177,7 @@ public final class GroupReader {
         null,
         partitions,
         null,
-        !isKnown ? own.unknown() : unknown.isEmpty() ? null : Health.list(unknown));
+        !isKnown ? own.unknown() : unknown.isEmpty() ? null : HealthRules.list(unknown));
   }
 
   private static PartitionLag lag(

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.wire.calls.RemoteCopy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,11 +47,11 @@ final class LateCopies {
             .distinct()
             .sorted()
             .toList();
-    return Health.problem(
+    return HealthRules.problem(
         Status.DEGRADED,
         "no-remote-storage",
         "%s tiered, but %s: the partitions that it leads can neither read nor upload remote segments"
-            .formatted(Health.count(topics.size(), "topic is", "topics are"), ofNode.reason()),
+            .formatted(HealthRules.count(topics.size(), "topic is", "topics are"), ofNode.reason()),
         topics,
         ofNode.next());
   }
@@ -61,12 +61,12 @@ final class LateCopies {
         late.keySet().stream().map(TopicPartition::topic).distinct().sorted().toList();
     RemoteCopy worst =
         late.values().stream().max(Comparator.comparingLong(RemoteCopy::delayS)).orElseThrow();
-    return Health.problem(
+    return HealthRules.problem(
         Status.DEGRADED,
         KIND,
         "%s not been uploaded to remote storage for %s, because %s"
             .formatted(
-                Health.count(topics.size(), "topic has", "topics have"),
+                HealthRules.count(topics.size(), "topic has", "topics have"),
                 Quantities.duration(worst.delayS()),
                 worst.reason()),
         topics,

@@ -83,7 +83,7 @@ final class ListedGroups {
         ? List.of()
         : List.of(
             "%s without a leader, where some groups store their offsets"
-                .formatted(Health.list(partitions)));
+                .formatted(HealthRules.list(partitions)));
   }
 
   private static Listing listing(int broker, ListGroupsResponseData response) {

@@ -3,9 +3,9 @@ package dev.ritsem.client.internal.diagnostics;
 import dev.ritsem.base.placement.PlacedBroker;
 import dev.ritsem.base.placement.PlacedPartition;
 import dev.ritsem.base.placement.Placement;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class MovePlan {
    * @throws IllegalArgumentException if a node does not run, or a partition has more replicas than
    *     nodes are given
    */
-  public static List<Move> to(
+  public static List<Reassignment> to(
       ClusterState state, Collection<TopicPartition> partitions, List<Integer> nodes) {
     for (int node : nodes) {
       if (!state.isUp(node)) {
@@ -53,7 +53,7 @@ public final class MovePlan {
     plan.balance();
     plan.balanceLeaders();
     return plan.planned.entrySet().stream()
-        .map(one -> new Move(one.getKey(), takesAll ? plan.nodes : one.getValue().ids()))
+        .map(one -> new Reassignment(one.getKey(), takesAll ? plan.nodes : one.getValue().ids()))
         .filter(move -> !move.replicas().equals(before.get(move.partition())))
         .toList();
   }

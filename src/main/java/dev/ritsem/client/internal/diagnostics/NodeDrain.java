@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
+import dev.ritsem.client.admin.Reassignment;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +39,7 @@ public final class NodeDrain {
 
   private CompletionStage<RemainingReplicas> moveReplicas(
       DrainPlan plan, Set<TopicPartition> moving, Set<Integer> cordoned) {
-    List<Move> moves = plan.replicasAway(moving, cordoned);
+    List<Reassignment> moves = plan.replicasAway(moving, cordoned);
     List<TopicPartition> left = plan.replicas();
     int alreadyMoving = (int) left.stream().filter(moving::contains).count();
     return mover
@@ -57,13 +57,13 @@ public final class NodeDrain {
     return reorder(state, new DrainPlan(state, node).leadershipsBack());
   }
 
-  private CompletionStage<Integer> reorder(ClusterState state, List<Move> planned) {
+  private CompletionStage<Integer> reorder(ClusterState state, List<Reassignment> planned) {
     return mover
         .movingSince(state)
         .thenCompose(
             moving -> {
               // Reordering a partition during its reassignment would keep the outgoing replicas.
-              List<Move> moves =
+              List<Reassignment> moves =
                   planned.stream().filter(move -> !moving.contains(move.partition())).toList();
               return mover.move(moves).thenApply(done -> moves.size());
             });

@@ -1,9 +1,9 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,11 +25,11 @@ final class Redundancy {
         state.voters().stream().map(voter -> Integer.toString(voter.id())).toList();
     if (!voters.isEmpty() && voters.size() < NODES) {
       problems.add(
-          Health.problem(
+          HealthRules.problem(
               Status.DEGRADED,
               FEW_VOTERS,
               "The metadata quorum has only %s: a single failure leaves the cluster without a controller"
-                  .formatted(Health.count(voters.size(), "voter")),
+                  .formatted(HealthRules.count(voters.size(), "voter")),
               voters,
               "The controller adds voters once three nodes have the controller role in"
                   + " process.roles. Run 'ritsem voters' to list them"));
@@ -41,12 +41,13 @@ final class Redundancy {
             .toList();
     if (!topics.isEmpty()) {
       problems.add(
-          Health.problem(
+          HealthRules.problem(
               Status.DEGRADED,
               UNREPLICATED,
               "%s a single replica: if its node fails, groups, transactions or schemas become unavailable"
                   .formatted(
-                      Health.count(topics.size(), "internal topic has", "internal topics have")),
+                      HealthRules.count(
+                          topics.size(), "internal topic has", "internal topics have")),
               topics,
               "The controller adds replicas once there are three voters, unless a setting such as offsets.topic.replication.factor asks for fewer"));
     }

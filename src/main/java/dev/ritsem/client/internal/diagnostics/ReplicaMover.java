@@ -1,6 +1,9 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.client.admin.ElectionResult;
+import dev.ritsem.client.admin.OngoingReassignment;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import java.util.ArrayList;
@@ -47,34 +50,6 @@ public final class ReplicaMover {
     this.cluster = cluster;
   }
 
-  /** The new replicas of a partition, or the new order of those that it has. */
-  public record Move(TopicPartition partition, List<Integer> replicas) {
-    public Move {
-      replicas = List.copyOf(replicas);
-    }
-  }
-
-  /**
-   * A partition whose replicas move between brokers.
-   *
-   * @param before its replicas before the move
-   * @param after its replicas when the move is complete
-   */
-  public record Ongoing(TopicPartition partition, List<Integer> before, List<Integer> after) {
-    /** The brokers that copy it now. */
-    public List<Integer> adding() {
-      return after.stream().filter(broker -> !before.contains(broker)).toList();
-    }
-  }
-
-  /**
-   * The result of an election.
-   *
-   * @param elected partitions with another leader
-   * @param refused why others have none
-   */
-  public record Elected(Set<TopicPartition> elected, Map<TopicPartition, String> refused) {}
-
   /**
    * The partitions whose replicas move between brokers, or have moved since the cluster was looked
    * at. Their replicas are no base for a plan: during a move a partition has those of before and
@@ -87,8 +62,9 @@ public final class ReplicaMover {
   }
 
   static Set<TopicPartition> movingSince(
-      ClusterState before, List<Ongoing> moves, ClusterState now) {
-    Set<TopicPartition> moving = moves.stream().map(Ongoing::partition).collect(Collectors.toSet());
+      ClusterState before, List<OngoingReassignment> moves, ClusterState now) {
+    Set<TopicPartition> moving =
+        moves.stream().map(OngoingReassignment::partition).collect(Collectors.toSet());
     now.partitions()
         .filter(one -> !one.partition().replicas().equals(replicasIn(before, one.id())))
         .forEach(one -> moving.add(one.id()));
@@ -102,7 +78,7 @@ public final class ReplicaMover {
   }
 
   /** The moves between brokers that are under way, by partition. */
-  public CompletionStage<List<Ongoing>> ongoing() {
+  public CompletionStage<List<OngoingReassignment>> ongoing() {
     return cluster
         .askAny(
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
@@ -111,14 +87,14 @@ public final class ReplicaMover {
         .thenApply(
             response -> {
               ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              List<Ongoing> moves = new ArrayList<>();
+              List<OngoingReassignment> moves = new ArrayList<>();
               for (OngoingTopicReassignment topic : response.topics()) {
                 topic
                     .partitions()
                     .forEach(
                         one ->
                             moves.add(
-                                new Ongoing(
+                                new OngoingReassignment(
                                     new TopicPartition(topic.name(), one.partitionIndex()),
                                     without(one.replicas(), one.addingReplicas()),
                                     without(one.replicas(), one.removingReplicas()))));
@@ -132,13 +108,14 @@ public final class ReplicaMover {
   }
 
   /** Changes replicas or their order, and has the first ones elected. */
-  public CompletionStage<Void> move(List<Move> moves) {
+  public CompletionStage<Void> move(List<Reassignment> moves) {
     if (moves.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     return assign(moves)
         .thenCompose(
-            refused -> elect(ElectionType.PREFERRED, moves.stream().map(Move::partition).toList()))
+            refused ->
+                elect(ElectionType.PREFERRED, moves.stream().map(Reassignment::partition).toList()))
         .thenApply(elected -> null);
   }
 
@@ -147,7 +124,7 @@ public final class ReplicaMover {
    *
    * @return why some partitions keep theirs
    */
-  public CompletionStage<Map<TopicPartition, String>> assign(List<Move> moves) {
+  public CompletionStage<Map<TopicPartition, String>> assign(List<Reassignment> moves) {
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
     moves.forEach(move -> replicas.put(move.partition(), move.replicas()));
     return reassign(replicas.keySet(), replicas::get);
@@ -210,7 +187,7 @@ public final class ReplicaMover {
    *
    * @param partitions null for all
    */
-  public CompletionStage<Elected> elect(
+  public CompletionStage<ElectionResult> elect(
       ElectionType type, @Nullable Collection<TopicPartition> partitions) {
     TopicPartitionsCollection wanted = null;
     if (partitions != null) {
@@ -245,7 +222,7 @@ public final class ReplicaMover {
                   }
                 }
               }
-              return new Elected(elected, refused);
+              return new ElectionResult(elected, refused);
             });
   }
 

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.wire.calls.Restart;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ final class RestartProblems {
             .stream()
             .anyMatch(count -> count >= REPEATED_MIN);
     return List.of(
-        Health.problem(
+        HealthRules.problem(
             isRepeated ? Status.DEGRADED : Status.HEALTHY,
             isRepeated ? REPEATED : "recent-restarts",
             isRepeated
@@ -36,7 +36,7 @@ final class RestartProblems {
                 : "Node %d has recovered from failed actors in the last %d hours"
                     .formatted(node, Restart.RECENT.toHours()),
             counts(restarts).entrySet().stream()
-                .map(one -> one.getKey() + " " + Health.count(one.getValue(), "time"))
+                .map(one -> one.getKey() + " " + HealthRules.count(one.getValue(), "time"))
                 .toList(),
             "This is a bug. Please report it, with the errors in the node's log"));
   }

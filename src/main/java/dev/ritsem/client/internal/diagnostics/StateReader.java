@@ -87,7 +87,7 @@ final class StateReader {
     if (!withoutMinIsr.isEmpty()) {
       unknown.add(
           "min.insync.replicas of %s: requires the DescribeConfigs permission on the topic"
-              .formatted(Health.list(withoutMinIsr)));
+              .formatted(HealthRules.list(withoutMinIsr)));
     }
     SortedMap<Integer, Broker> brokers = new TreeMap<>();
     for (var one : described.brokers()) {

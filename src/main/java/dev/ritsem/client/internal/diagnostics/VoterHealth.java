@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -62,7 +62,7 @@ final class VoterHealth {
       return List.of();
     }
     return List.of(
-        Health.problem(
+        HealthRules.problem(
             Status.DEGRADED,
             "lagging-voters",
             "The metadata journal of %s %s is catching up, damaged or not responding"

@@ -7,7 +7,7 @@
  * node and from outside. Classes that check have neither threads nor I/O.
  *
  * <p>Start reading at {@link dev.ritsem.client.internal.diagnostics.ClusterMonitor} and {@link
- * dev.ritsem.client.internal.diagnostics.Health}.
+ * dev.ritsem.client.admin.Health}.
  */
 @NullMarked
 package dev.ritsem.client.internal.diagnostics;

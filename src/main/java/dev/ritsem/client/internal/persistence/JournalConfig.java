@@ -6,13 +6,13 @@ import com.typesafe.config.ConfigValue;
 import dev.ritsem.base.config.NearestName;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.AdminSettings;
-import dev.ritsem.client.ConsumerKeys;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.ConsumerSettings;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -54,10 +54,10 @@ record JournalConfig(JournalTopics topics, Config client, Optional<Connector> co
     ProducerSettings<String, byte[]> settings =
         ProducerSettings.create(client, new StringSerializer(), new ByteArraySerializer())
             .withAcks("all")
-            .with(ProducerKeys.ALLOW_AUTO_CREATE_TOPICS, false)
-            .with(ProducerKeys.RETRIES, Integer.MAX_VALUE)
-            .with(ProducerKeys.MAX_IN_FLIGHT, 5)
-            .with(ProducerKeys.ENABLE_IDEMPOTENCE, true);
+            .withProperty(ProducerKeys.ALLOW_AUTO_CREATE_TOPICS.name(), "false")
+            .withProperty(ProducerKeys.RETRIES.name(), String.valueOf(Integer.MAX_VALUE))
+            .withProperty(ProducerKeys.MAX_IN_FLIGHT.name(), "5")
+            .withProperty(ProducerKeys.ENABLE_IDEMPOTENCE.name(), "true");
     return connector.map(settings::withConnector).orElse(settings);
   }
 
@@ -72,7 +72,7 @@ record JournalConfig(JournalTopics topics, Config client, Optional<Connector> co
         ConsumerSettings.create(client, new StringDeserializer(), new ByteArrayDeserializer())
             .withGroupId("")
             .withAutoOffsetReset("none")
-            .with(ConsumerKeys.ALLOW_AUTO_CREATE_TOPICS, false);
+            .withProperty(ConsumerKeys.ALLOW_AUTO_CREATE_TOPICS.name(), "false");
     return connector.map(settings::withConnector).orElse(settings);
   }
 

@@ -6,7 +6,7 @@ import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import dev.ritsem.base.config.SettingsException;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.Connector;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

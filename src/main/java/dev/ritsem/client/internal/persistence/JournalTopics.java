@@ -9,7 +9,7 @@ import akka.pattern.Patterns;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.Admin;
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.wire.calls.KeySequences;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package dev.ritsem.client.internal.sink;
 
 import dev.ritsem.base.config.SettingsException;
-import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.Partitioner;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.RejectionPolicy;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.producer.ProducerLimits;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.transaction.TransactionLimits;
 import dev.ritsem.wire.record.Compression;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.ritsem.client.internal.sink;
 
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.RejectedRecord;
 import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.ProducerCore;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;

@@ -1,7 +1,5 @@
 package dev.ritsem.client.internal.source;
 
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscription;
@@ -9,6 +7,8 @@ import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.group.GroupConsumerLimits;
 import dev.ritsem.client.internal.group.GroupSubscriptionMode;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,6 @@
 package dev.ritsem.client.internal.source;
 
 import com.google.re2j.Pattern;
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscription;
@@ -10,6 +8,8 @@ import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.consumer.FetchLimits;
 import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.consumer.ReadPlan;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

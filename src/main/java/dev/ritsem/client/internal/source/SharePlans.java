@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.source;
 
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscription;
 import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.share.ShareConsumerLimits;
 import java.util.Optional;
 

@@ -2,10 +2,10 @@ package dev.ritsem.client.internal.task;
 
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.BatchResult;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.StoreChanges;
-import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.wire.record.LogRecord;
 import java.util.HashMap;
 import java.util.List;

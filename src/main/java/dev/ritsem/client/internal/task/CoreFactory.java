@@ -1,8 +1,6 @@
 package dev.ritsem.client.internal.task;
 
 import dev.ritsem.base.time.Backoff;
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchLimits;
@@ -10,6 +8,8 @@ import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.consumer.ReadPlan;
 import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.internal.producer.ProducerLimits;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.state.ApplicationTopics;
 import dev.ritsem.client.internal.transaction.TransactionLimits;
 import dev.ritsem.client.internal.transaction.TransactionalProducerCore;

@@ -8,7 +8,7 @@ import dev.ritsem.wire.transport.TransportOptions;
  * TCP.
  */
 public record InProcessConnector(LocalBroker broker, ConnectionSecurity security)
-    implements Connector {
+    implements TransportConnector {
   public InProcessConnector(LocalBroker broker) {
     this(broker, ConnectionSecurity.PLAINTEXT);
   }

@@ -3,8 +3,8 @@ package dev.ritsem.client.internal.transport;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
 import dev.ritsem.wire.transport.ConnectionSecurity;
+import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -41,7 +41,7 @@ final class InProcessTransport implements Transport {
 
   private final AtomicBoolean watching = new AtomicBoolean();
   private final AtomicBoolean connected = new AtomicBoolean();
-  private final List<Consumer<ConnectionEvent>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<TransportEvent>> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
   private static final class Call {
@@ -90,7 +90,7 @@ final class InProcessTransport implements Transport {
   private void answer(Call call, ApiMessage answer) {
     out.remove(call);
     if (!connected.get() && connected.compareAndSet(false, true)) {
-      tell(new ConnectionEvent.Connected(local.address()));
+      tell(new TransportEvent.Connected(local.address()));
     }
     if (!call.answer.complete(answer)) {
       WireRecords.releaseAll(answer);
@@ -101,11 +101,11 @@ final class InProcessTransport implements Transport {
     String reason = String.valueOf(message);
     tell(
         connected.compareAndSet(true, false)
-            ? new ConnectionEvent.Disconnected(local.address(), reason)
-            : new ConnectionEvent.ConnectFailed(local.address(), reason));
+            ? new TransportEvent.Disconnected(local.address(), reason)
+            : new TransportEvent.ConnectFailed(local.address(), reason));
   }
 
-  private void tell(ConnectionEvent event) {
+  private void tell(TransportEvent event) {
     listeners.forEach(listener -> listener.accept(event));
   }
 
@@ -170,7 +170,7 @@ final class InProcessTransport implements Transport {
   }
 
   @Override
-  public void listen(Consumer<ConnectionEvent> listener) {
+  public void listen(Consumer<TransportEvent> listener) {
     listeners.add(listener);
     others.listen(listener);
   }

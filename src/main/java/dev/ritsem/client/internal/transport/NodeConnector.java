@@ -2,11 +2,13 @@ package dev.ritsem.client.internal.transport;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -20,7 +22,13 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Reaches a cluster from inside one of its nodes, over the node's own connections and with its
  * permissions. So it never has a topic created automatically.
  */
-public record NodeConnector(BrokerClient brokers, BrokerId self) implements Connector {
+public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock)
+    implements TransportConnector {
+  @Override
+  public Optional<Clock> clock() {
+    return Optional.of(nodeClock);
+  }
+
   @Override
   public Transport open(TransportOptions options) {
     return new NodeTransport(brokers, self);
@@ -60,7 +68,7 @@ public record NodeConnector(BrokerClient brokers, BrokerId self) implements Conn
 
     /** Reports no events: the connections are the node's. */
     @Override
-    public void listen(Consumer<ConnectionEvent> listener) {}
+    public void listen(Consumer<TransportEvent> listener) {}
 
     @Override
     public CompletionStage<Void> close() {

@@ -33,7 +33,7 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
  * @param properties the given ones; {@link #SETTINGS} has all
  */
 public record PropertiesConnector(String servers, Map<String, String> properties)
-    implements Connector {
+    implements TransportConnector {
   private static final ConfigDef DEFINITIONS =
       new ConfigDef()
           .define(

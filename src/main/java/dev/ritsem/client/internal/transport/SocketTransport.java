@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.transport;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.BlockingBrokerConnection;
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +76,7 @@ public final class SocketTransport implements Transport {
 
   /** Reports no events: a connection is used for a few requests only. */
   @Override
-  public void listen(Consumer<ConnectionEvent> listener) {}
+  public void listen(Consumer<TransportEvent> listener) {}
 
   @Override
   public CompletionStage<Void> close() {

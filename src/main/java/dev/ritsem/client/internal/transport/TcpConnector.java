@@ -11,7 +11,7 @@ import java.util.List;
  * @param bootstrap brokers to ask first
  */
 public record TcpConnector(List<BrokerAddress> bootstrap, ConnectionSecurity security)
-    implements Connector {
+    implements TransportConnector {
   public TcpConnector {
     bootstrap = List.copyOf(bootstrap);
     if (bootstrap.isEmpty()) {

@@ -3,8 +3,8 @@ package dev.ritsem.client.internal.transport;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.BrokerConnection;
 import dev.ritsem.wire.transport.BrokerConnector;
-import dev.ritsem.wire.transport.ConnectionEvent;
 import dev.ritsem.wire.transport.ConnectionSecurity;
+import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class TcpTransport implements Transport {
   private final TransportOptions options;
   private final List<Runnable> afterClose;
   private final Map<Key, BrokerConnection> connections = new ConcurrentHashMap<>();
-  private final List<Consumer<ConnectionEvent>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<TransportEvent>> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
   private record Key(String host, int port, ConnectionPurpose purpose) {}
@@ -71,11 +71,11 @@ final class TcpTransport implements Transport {
   }
 
   @Override
-  public void listen(Consumer<ConnectionEvent> listener) {
+  public void listen(Consumer<TransportEvent> listener) {
     listeners.add(listener);
   }
 
-  private void tell(ConnectionEvent event) {
+  private void tell(TransportEvent event) {
     listeners.forEach(listener -> listener.accept(event));
   }
 

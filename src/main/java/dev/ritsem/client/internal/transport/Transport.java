@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.transport;
 
 import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.wire.transport.TransportEvent;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -46,7 +46,7 @@ public interface Transport {
   /**
    * Calls the listener for each later event, on a thread of the transport. Listeners must be quick.
    */
-  void listen(Consumer<ConnectionEvent> listener);
+  void listen(Consumer<TransportEvent> listener);
 
   /**
    * Closes all connections; requests that are still out fail. The stage completes when all is given

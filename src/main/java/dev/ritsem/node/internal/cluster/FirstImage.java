@@ -6,7 +6,7 @@ import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImageArrivals;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.node.StartObserver;
+import dev.ritsem.node.internal.StartObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

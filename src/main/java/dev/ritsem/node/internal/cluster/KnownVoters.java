@@ -6,7 +6,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.Disk;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings.VoterAddress;
 import java.io.IOException;
 import java.nio.file.Path;

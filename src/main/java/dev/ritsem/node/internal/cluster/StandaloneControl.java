@@ -37,7 +37,7 @@ import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.broker.tier.config.TierSettings;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.ArrayList;
 import java.util.List;

@@ -22,7 +22,7 @@ import dev.ritsem.broker.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.broker.server.handler.topic.ListPartitionReassignmentsHandler;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.broker.tier.config.TierSettings;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.Map;

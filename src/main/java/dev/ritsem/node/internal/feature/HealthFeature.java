@@ -7,7 +7,7 @@ import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.SupervisionTree;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.service.NodeProbes;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.security.SaslSettings;
 import dev.ritsem.broker.security.StoredScramCredentials;
 import dev.ritsem.broker.security.TokenPasswords;
-import dev.ritsem.node.StartObserver;
+import dev.ritsem.node.internal.StartObserver;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.URI;

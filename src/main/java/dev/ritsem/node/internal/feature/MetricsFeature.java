@@ -13,7 +13,7 @@ import dev.ritsem.broker.replication.DiskSpaceMetrics;
 import dev.ritsem.broker.replication.ReplicaMetrics;
 import dev.ritsem.broker.server.MetricsReporters;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.node.internal.metrics.MetricsRoutes;
 import java.lang.management.ManagementFactory;

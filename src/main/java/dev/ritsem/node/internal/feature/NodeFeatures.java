@@ -1,6 +1,6 @@
 package dev.ritsem.node.internal.feature;
 
-import dev.ritsem.node.StartObserver;
+import dev.ritsem.node.internal.StartObserver;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.connect.ConnectService;
 import dev.ritsem.service.console.ConsoleService;

@@ -19,7 +19,7 @@ import dev.ritsem.broker.server.forwarding.UserBrokers;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
 import dev.ritsem.broker.server.quota.ClientQuotas;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
-import dev.ritsem.client.Admin;
+import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.service.NodeProbes;
@@ -145,8 +145,8 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
-  public Admin adminOf(RequestAccess user, String clientId) {
-    return Admin.over(
+  public AdminConnection adminOf(RequestAccess user, String clientId) {
+    return AdminConnection.over(
         new ClusterClient(brokersOf(user, clientId), nodeId()), retries, REQUEST_MS_MAX);
   }
 

@@ -8,7 +8,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.broker.tier.storage.TierStorages;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import java.io.IOException;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
-import dev.ritsem.client.PartitionsRejectedException;
+import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;

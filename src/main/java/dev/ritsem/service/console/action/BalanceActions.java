@@ -45,7 +45,7 @@ final class BalanceActions {
           default -> "Balancer resumed.";
         };
     return cluster
-        .admin()
+        .operations()
         .controlBalancer(new BalancerCommand(command, List.of()))
         .thenApply(sent -> Outcome.recorded(done, "balancer", "cluster", name));
   }

@@ -4,7 +4,7 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpRoute;
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.diagnostics.RetentionChanges;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.ArrayList;

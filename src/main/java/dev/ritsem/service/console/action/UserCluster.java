@@ -4,6 +4,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.internal.browse.RecordResender;
 import dev.ritsem.client.internal.browse.RecordWriter;
+import dev.ritsem.client.internal.diagnostics.ClusterOperations;
 import dev.ritsem.service.console.action.ConsoleActions.Parts;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.ValueEncoder;
@@ -31,7 +32,11 @@ record UserCluster(RequestAccess user, Parts parts) {
   }
 
   Admin admin() {
-    return parts.node().adminOf(user, CLIENT_ID);
+    return parts.node().adminOf(user, CLIENT_ID).admin();
+  }
+
+  ClusterOperations operations() {
+    return new ClusterOperations(parts.node().adminOf(user, CLIENT_ID));
   }
 
   /** The schema registry of the cluster. */

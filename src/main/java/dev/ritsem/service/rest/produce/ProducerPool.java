@@ -1,12 +1,11 @@
 package dev.ritsem.service.rest.produce;
 
 import akka.actor.typed.ActorSystem;
-import dev.ritsem.base.time.Clock;
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ProducerKeys;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SendProducer;
-import dev.ritsem.client.internal.transport.Connector;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.BlockingDeque;
@@ -42,23 +41,21 @@ public final class ProducerPool {
   private final BlockingDeque<SendProducer<ByteBuffer, ByteBuffer>> free =
       new LinkedBlockingDeque<>(FREE_MAX);
 
-  public ProducerPool(Connector connector, Clock clock, ActorSystem<?> system) {
-    this.producers = () -> SendProducer.create(settings(connector, clock), system);
+  public ProducerPool(Connector connector, ActorSystem<?> system) {
+    this.producers = () -> SendProducer.create(settings(connector), system);
   }
 
-  public static ProducerSettings<ByteBuffer, ByteBuffer> settings(
-      Connector connector, Clock clock) {
+  public static ProducerSettings<ByteBuffer, ByteBuffer> settings(Connector connector) {
     Serializer<ByteBuffer> bytes = (topic, buffer) -> Utils.toNullableArray(buffer);
     return ProducerSettings.create(bytes, bytes)
         .withConnector(connector)
-        .withClock(clock)
         .withLingerMs(0)
-        .with(ConnectionKeys.REQUEST_TIMEOUT_MS, REQUEST_MS)
+        .withProperty(ConnectionKeys.REQUEST_TIMEOUT_MS.name(), String.valueOf(REQUEST_MS))
         .withBatchSize(BATCH_BYTES)
         .withBufferMemory(2L * REQUEST_BYTES_MAX)
-        .with(ProducerKeys.MAX_REQUEST_SIZE, REQUEST_BYTES_MAX)
-        .with(ProducerKeys.MAX_BLOCK_MS, DELIVERY_MS)
-        .with(ProducerKeys.DELIVERY_TIMEOUT_MS, DELIVERY_MS);
+        .withProperty(ProducerKeys.MAX_REQUEST_SIZE.name(), String.valueOf(REQUEST_BYTES_MAX))
+        .withProperty(ProducerKeys.MAX_BLOCK_MS.name(), String.valueOf(DELIVERY_MS))
+        .withProperty(ProducerKeys.DELIVERY_TIMEOUT_MS.name(), String.valueOf(DELIVERY_MS));
   }
 
   /** Lends a producer until the work ends. One whose work has failed is not used again. */

@@ -6,7 +6,7 @@ import dev.ritsem.client.internal.diagnostics.BalanceView.NodeLoad;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.Quantities;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.TextTable;
 import dev.ritsem.wire.calls.BalancePlan.Obstacle;
 import dev.ritsem.wire.calls.BalancerCommand;
@@ -71,11 +71,12 @@ public final class BalanceCommand extends DiagnosticCommand {
   }
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     Choice chosen = choice;
     Optional<Command> command = chosen == null ? Optional.empty() : chosen.command();
     if (command.isPresent()) {
-      cluster.await(cluster.admin().controlBalancer(new BalancerCommand(command.get(), List.of())));
+      cluster.await(
+          cluster.operations().controlBalancer(new BalancerCommand(command.get(), List.of())));
       return confirm(command.get());
     }
     boolean plans = chosen != null && chosen.plan;

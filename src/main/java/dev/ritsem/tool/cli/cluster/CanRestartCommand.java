@@ -1,8 +1,8 @@
 package dev.ritsem.tool.cli.cluster;
 
-import dev.ritsem.client.internal.diagnostics.RestartCheck;
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,7 +32,7 @@ public final class CanRestartCommand extends DiagnosticCommand {
   private boolean acceptsOutage;
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     RestartCheck check = cluster.await(cluster.monitor().canRestart(cluster.state(), node));
     if (acceptsOutage && check.isOutageInevitable()) {
       check = new RestartCheck(true, true, "you accept that " + check.reason());

@@ -5,8 +5,8 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.CommonSettings;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +38,7 @@ public record ClusterNodes(
    * @throws ToolException if its only node has no address for others
    */
   public static ClusterNodes read(ConnectionOptions connection) {
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
       ClusterState state = cluster.state();
       List<String> voters = cluster.await(cluster.monitor().voterAddresses());
       if (voters.isEmpty()) {

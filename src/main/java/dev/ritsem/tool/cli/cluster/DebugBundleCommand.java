@@ -4,7 +4,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonOutput;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -52,7 +52,7 @@ public final class DebugBundleCommand extends DiagnosticCommand {
   record Written(String file, List<String> entries) {}
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     return write((zip, entries) -> addCluster(zip, entries, cluster));
   }
 
@@ -63,7 +63,7 @@ public final class DebugBundleCommand extends DiagnosticCommand {
     throw reason;
   }
 
-  private static void addCluster(ZipOutputStream zip, List<String> entries, ToolCluster cluster)
+  private static void addCluster(ZipOutputStream zip, List<String> entries, ClusterSession cluster)
       throws IOException {
     ClusterMonitor monitor = cluster.monitor();
     ClusterState state = cluster.state();
@@ -105,7 +105,7 @@ public final class DebugBundleCommand extends DiagnosticCommand {
       ZipOutputStream zip,
       List<String> entries,
       String name,
-      ToolCluster cluster,
+      ClusterSession cluster,
       Supplier<? extends CompletionStage<?>> value)
       throws IOException {
     add(zip, entries, name, () -> cluster.await(value.get()));

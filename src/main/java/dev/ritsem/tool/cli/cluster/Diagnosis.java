@@ -9,7 +9,7 @@ import dev.ritsem.client.internal.diagnostics.PartitionReport.Replica;
 import dev.ritsem.client.internal.diagnostics.Quantities;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.TextTable;
@@ -37,7 +37,7 @@ public final class Diagnosis {
   }
 
   /** Prints the explanation; fails if nothing has this name. */
-  public void explain(ToolCluster cluster) {
+  public void explain(ClusterSession cluster) {
     ClusterState state = cluster.state();
     List<PartitionReport> reports = cluster.await(cluster.monitor().explainPartitions(state, name));
     if (!reports.isEmpty()) {
@@ -60,7 +60,7 @@ public final class Diagnosis {
     show(group);
   }
 
-  private GroupLag group(ToolCluster cluster, ClusterState state) {
+  private GroupLag group(ClusterSession cluster, ClusterState state) {
     GroupLags found = cluster.await(cluster.monitor().groupLag(state, name));
     if (found.groups().isEmpty()) {
       throw new ToolException(

@@ -3,8 +3,8 @@ package dev.ritsem.tool.cli.cluster;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.output.OutputOption;
 import picocli.CommandLine.Mixin;
 
@@ -16,20 +16,20 @@ public abstract class DiagnosticCommand extends RitsemCommand {
   @Mixin private OutputOption output = new OutputOption();
 
   /** Runs the command; returns one of {@link ExitCode}. */
-  protected abstract int run(ToolCluster cluster);
+  protected abstract int run(ClusterSession cluster);
 
   @Override
   public final Integer call() {
-    ToolCluster opened;
+    ClusterSession opened;
     try {
-      opened = ToolCluster.open(connection);
+      opened = ClusterSession.openForDiagnostics(connection);
     } catch (ToolException e) {
       if (e.exitCode() != ExitCode.UNREACHABLE) {
         throw e;
       }
       return runWithoutCluster(e);
     }
-    try (ToolCluster cluster = opened) {
+    try (ClusterSession cluster = opened) {
       return run(cluster);
     }
   }

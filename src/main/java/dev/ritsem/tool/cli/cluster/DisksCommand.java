@@ -6,7 +6,7 @@ import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.client.internal.diagnostics.Quantities;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.TextTable;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class DisksCommand extends DiagnosticCommand {
   }
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     LogDirectories found = cluster.await(cluster.monitor().logDirectories(cluster.state()));
     SortedMap<Integer, String> missing = new TreeMap<>(found.missing());
     missing.keySet().removeIf(node -> !isWanted(node));

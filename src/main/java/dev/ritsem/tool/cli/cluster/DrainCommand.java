@@ -1,13 +1,13 @@
 package dev.ritsem.tool.cli.cluster;
 
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.DrainPlan;
 import dev.ritsem.client.internal.diagnostics.NodeDrain;
 import dev.ritsem.client.internal.diagnostics.NodeDrain.RemainingReplicas;
-import dev.ritsem.client.internal.diagnostics.RestartCheck;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.Plural;
 import java.time.Duration;
@@ -51,17 +51,16 @@ public final class DrainCommand extends DiagnosticCommand {
   record Result(int node, int moved, int leads, RestartCheck restart) {}
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     if (replicas && undo) {
       throw new ToolException(ExitCode.USAGE, "--replicas cannot be undone");
     }
     return replicas ? empty(cluster) : moveLeaderships(cluster);
   }
 
-  private int empty(ToolCluster cluster) {
+  private int empty(ClusterSession cluster) {
     ClusterState state = cluster.state();
-    RemainingReplicas result =
-        cluster.await(cluster.admin().prepareDrain(node).moveReplicas(state));
+    RemainingReplicas result = cluster.await(cluster.operations().drain(node).moveReplicas(state));
     if (result.replicas() == 0 && !state.brokers().containsKey(node)) {
       throw new ToolException(ExitCode.FAILED, "there is no node " + node);
     }
@@ -76,9 +75,9 @@ public final class DrainCommand extends DiagnosticCommand {
     return result.moving() == result.replicas() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private int moveLeaderships(ToolCluster cluster) {
+  private int moveLeaderships(ClusterSession cluster) {
     ClusterState state = cluster.state();
-    NodeDrain drain = cluster.admin().prepareDrain(node);
+    NodeDrain drain = cluster.operations().drain(node);
     int moved =
         cluster.await(undo ? drain.restoreLeaderships(state) : drain.moveLeaderships(state));
     int expected = undo ? new DrainPlan(state, node).led() + moved : 0;

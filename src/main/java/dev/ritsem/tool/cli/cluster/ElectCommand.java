@@ -1,11 +1,11 @@
 package dev.ritsem.tool.cli.cluster;
 
+import dev.ritsem.client.admin.ElectionResult;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover;
 import dev.ritsem.client.internal.diagnostics.SuspectLogs;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Plural;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,13 +71,13 @@ public final class ElectCommand extends DiagnosticCommand {
       List<String> elected, Map<String, List<String>> accepted, Map<String, String> refused) {}
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     checkOptions();
     ClusterState state = cluster.state();
     Set<TopicPartition> partitions = names.isEmpty() ? null : PartitionNames.find(state, names);
     Map<TopicPartition, SuspectLogs> suspects =
         lossAccepted ? cluster.await(cluster.monitor().suspectLogs(state)) : Map.of();
-    ReplicaMover.Elected elected =
+    ElectionResult elected =
         cluster.await(
             cluster
                 .admin()

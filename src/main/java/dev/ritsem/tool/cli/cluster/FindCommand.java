@@ -4,7 +4,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.GroupReader;
 import dev.ritsem.client.internal.diagnostics.SearchResult;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,7 +37,7 @@ public final class FindCommand extends DiagnosticCommand {
   private boolean names;
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     ClusterState state = cluster.state();
     GroupReader.Names groups =
         kind == null || kind.equals("group")

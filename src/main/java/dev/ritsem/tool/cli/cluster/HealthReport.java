@@ -1,9 +1,9 @@
 package dev.ritsem.tool.cli.cluster;
 
-import dev.ritsem.client.internal.diagnostics.Health;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import java.io.PrintWriter;
 import java.util.Set;
 
@@ -20,7 +20,7 @@ public final class HealthReport {
    * @throws RuntimeException if no node responds
    */
   public static Health read(ConnectionOptions connection) {
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
       return cluster.await(cluster.monitor().health(cluster.state()));
     }
   }

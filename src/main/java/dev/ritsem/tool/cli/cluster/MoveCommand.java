@@ -1,15 +1,15 @@
 package dev.ritsem.tool.cli.cluster;
 
+import dev.ritsem.client.admin.OngoingReassignment;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.client.internal.diagnostics.MovePlan;
 import dev.ritsem.client.internal.diagnostics.Quantities;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Ongoing;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.TextTable;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ public final class MoveCommand extends DiagnosticCommand {
       @Nullable String error) {}
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     int ways = (nodes.isEmpty() ? 0 : 1) + (disk == null ? 0 : 1) + (cancel ? 1 : 0);
     boolean asksNothing = ways == 0 && throttle == null;
     if (ways > 1 || names.isEmpty() != asksNothing || (throttle != null && throttle < 0)) {
@@ -130,7 +130,7 @@ public final class MoveCommand extends DiagnosticCommand {
   /**
    * Applies {@code --throttle}; called when the move is known to be valid, and before it begins.
    */
-  private void limit(ToolCluster cluster, Set<TopicPartition> partitions) {
+  private void limit(ClusterSession cluster, Set<TopicPartition> partitions) {
     if (throttle == null || dryRun) {
       return;
     }
@@ -151,7 +151,7 @@ public final class MoveCommand extends DiagnosticCommand {
     }
   }
 
-  private List<Moving> underWay(ToolCluster cluster, ClusterState state) {
+  private List<Moving> underWay(ClusterSession cluster, ClusterState state) {
     List<LogDirectory> directories = cluster.await(cluster.monitor().logDirectories(state)).known();
     return cluster.await(cluster.admin().listReassignments()).stream()
         .map(
@@ -167,7 +167,7 @@ public final class MoveCommand extends DiagnosticCommand {
 
   /** The slowest new replica counts. */
   private static @Nullable Long copied(
-      ClusterState state, Ongoing one, List<LogDirectory> directories) {
+      ClusterState state, OngoingReassignment one, List<LogDirectory> directories) {
     long whole = bytes(one.partition(), state.leaderOf(one.partition()), directories);
     return whole == 0
         ? null
@@ -185,9 +185,9 @@ public final class MoveCommand extends DiagnosticCommand {
         .sum();
   }
 
-  private int toNodes(ToolCluster cluster, ClusterState state, Set<TopicPartition> partitions) {
+  private int toNodes(ClusterSession cluster, ClusterState state, Set<TopicPartition> partitions) {
     requireSteady(partitions, cluster.await(cluster.monitor().reassignedSince(state)));
-    List<Move> moves;
+    List<Reassignment> moves;
     try {
       moves = MovePlan.to(state, partitions, nodes);
     } catch (IllegalArgumentException e) {
@@ -227,8 +227,8 @@ public final class MoveCommand extends DiagnosticCommand {
     }
   }
 
-  private int cancel(ToolCluster cluster, Set<TopicPartition> partitions) {
-    List<Ongoing> ended =
+  private int cancel(ClusterSession cluster, Set<TopicPartition> partitions) {
+    List<OngoingReassignment> ended =
         cluster.await(cluster.admin().listReassignments()).stream()
             .filter(one -> partitions.contains(one.partition()))
             .toList();
@@ -238,7 +238,8 @@ public final class MoveCommand extends DiagnosticCommand {
             : cluster.await(
                 cluster
                     .admin()
-                    .cancelReassignments(ended.stream().map(Ongoing::partition).toList()));
+                    .cancelReassignments(
+                        ended.stream().map(OngoingReassignment::partition).toList()));
     return show(
         ended.stream()
             .map(
@@ -254,7 +255,7 @@ public final class MoveCommand extends DiagnosticCommand {
   }
 
   private int toDisk(
-      ToolCluster cluster, ClusterState state, Set<TopicPartition> partitions, String target) {
+      ClusterSession cluster, ClusterState state, Set<TopicPartition> partitions, String target) {
     int colon = target.indexOf(':');
     if (colon < 1 || !target.substring(0, colon).chars().allMatch(Character::isDigit)) {
       throw new ToolException(ExitCode.USAGE, "--disk must have the form 2:/disk-2, not " + target);

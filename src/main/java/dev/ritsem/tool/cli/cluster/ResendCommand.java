@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.browse.RecordResender;
 import dev.ritsem.client.internal.browse.RecordResender.Resent;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +57,7 @@ public final class ResendCommand extends DiagnosticCommand {
   private Set<String> origins = new HashSet<>();
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     if (to != null && !origins.isEmpty()) {
       throw new ToolException(ExitCode.USAGE, "use either --to or --origin");
     }

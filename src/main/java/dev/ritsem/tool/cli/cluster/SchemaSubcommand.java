@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ abstract class SchemaSubcommand extends DiagnosticCommand {
 
   /** Calls the registry; what it rejects ends the command with its reason. */
   static JsonNode call(
-      ToolCluster cluster,
+      ClusterSession cluster,
       String operation,
       Map<String, String> values,
       Map<String, String> parameters,
@@ -39,12 +39,12 @@ abstract class SchemaSubcommand extends DiagnosticCommand {
     }
   }
 
-  static JsonNode get(ToolCluster cluster, String path, Map<String, String> values) {
+  static JsonNode get(ClusterSession cluster, String path, Map<String, String> values) {
     return call(cluster, "GET " + path, values, Map.of(), NullNode.instance);
   }
 
   /** A version with its text. */
-  static JsonNode version(ToolCluster cluster, String subject, String version) {
+  static JsonNode version(ClusterSession cluster, String subject, String version) {
     return get(
         cluster,
         "/subjects/{subject}/versions/{version}",

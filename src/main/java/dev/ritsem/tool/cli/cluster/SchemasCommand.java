@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.TextTable;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class SchemasCommand extends RitsemCommand {
     private String prefix = "";
 
     @Override
-    protected int run(ToolCluster cluster) {
+    protected int run(ClusterSession cluster) {
       JsonNode schemas =
           call(
               cluster,
@@ -90,7 +90,7 @@ public final class SchemasCommand extends RitsemCommand {
     private String version = LATEST;
 
     @Override
-    protected int run(ToolCluster cluster) {
+    protected int run(ClusterSession cluster) {
       JsonNode schema = version(cluster, subject(), version);
       if (printsTable()) {
         out().println(lines(schema));
@@ -117,7 +117,7 @@ public final class SchemasCommand extends RitsemCommand {
     private @Nullable Integer to;
 
     @Override
-    protected int run(ToolCluster cluster) {
+    protected int run(ClusterSession cluster) {
       JsonNode newer = version(cluster, subject(), to == null ? LATEST : to.toString());
       int older = from == null ? before(cluster, newer.path("version").asInt()) : from;
       List<String> differences =
@@ -132,7 +132,7 @@ public final class SchemasCommand extends RitsemCommand {
       return ExitCode.OK;
     }
 
-    private int before(ToolCluster cluster, int version) {
+    private int before(ClusterSession cluster, int version) {
       int before = 0;
       for (JsonNode one :
           get(cluster, "/subjects/{subject}/versions", Map.of("subject", subject()))) {
@@ -152,7 +152,7 @@ public final class SchemasCommand extends RitsemCommand {
       footer = {"", "Exit codes: 0 compatible; 1 incompatible."})
   static final class Check extends SchemaSubcommand.WithFile {
     @Override
-    protected int run(ToolCluster cluster) {
+    protected int run(ClusterSession cluster) {
       JsonNode result =
           call(
               cluster,
@@ -179,7 +179,7 @@ public final class SchemasCommand extends RitsemCommand {
       description = "Register a schema under a subject, unless it is already registered.")
   static final class Register extends SchemaSubcommand.WithFile {
     @Override
-    protected int run(ToolCluster cluster) {
+    protected int run(ClusterSession cluster) {
       JsonNode result =
           call(
               cluster,
@@ -221,7 +221,7 @@ public final class SchemasCommand extends RitsemCommand {
     private boolean permanent;
 
     @Override
-    protected int run(ToolCluster cluster) {
+    protected int run(ClusterSession cluster) {
       Map<String, String> parameters = Map.of("permanent", Boolean.toString(permanent));
       JsonNode deleted =
           version == null

@@ -9,7 +9,7 @@ import dev.ritsem.client.internal.browse.RecordSearch;
 import dev.ritsem.client.internal.browse.RecordSearch.Step;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.record.SchemaOption;
 import java.time.Duration;
@@ -82,7 +82,7 @@ public final class TailCommand extends DiagnosticCommand {
   @Mixin private SchemaOption schemas = new SchemaOption();
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     RecordSearch search =
         cluster
             .records()

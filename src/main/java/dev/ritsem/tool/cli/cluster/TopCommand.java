@@ -8,12 +8,12 @@ import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
-import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.internal.diagnostics.HealthRules;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.Quantities;
 import dev.ritsem.client.internal.diagnostics.TopicRates;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.SafeWriter;
 import dev.ritsem.tool.cli.output.TextTable;
@@ -75,7 +75,7 @@ public final class TopCommand extends DiagnosticCommand {
       SortedMap<Integer, String> missing) {}
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     ClusterMonitor monitor = cluster.monitor();
     ClusterState state = cluster.state();
     CompletionStage<Map<Integer, BrokerClients>> before = monitor.clients(state);
@@ -92,7 +92,7 @@ public final class TopCommand extends DiagnosticCommand {
       GroupLags lags = cluster.await(monitor.groupLags(state, rates.ends()));
       View view =
           new View(
-              Health.of(state, cluster.await(disks), lags).summary(),
+              HealthRules.of(state, cluster.await(disks), lags).summary(),
               rates.perSecond().entrySet().stream()
                   .filter(entry -> !SystemTopics.isInternal(entry.getKey()))
                   .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
@@ -113,7 +113,7 @@ public final class TopCommand extends DiagnosticCommand {
     return ExitCode.OK;
   }
 
-  private static TopicRates rates(ToolCluster cluster, ClusterState state, TopicRates before) {
+  private static TopicRates rates(ClusterSession cluster, ClusterState state, TopicRates before) {
     return before.next(
         state, cluster.await(cluster.monitor().endOffsets(state)), SystemClock.INSTANCE);
   }

@@ -9,7 +9,7 @@ import dev.ritsem.client.internal.diagnostics.SuspectLogs;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.Progress;
 import dev.ritsem.wire.calls.VerificationStatus;
@@ -49,14 +49,14 @@ public final class VerifyCommand extends DiagnosticCommand {
   private int repairWaitS = 10;
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     ClusterState state = cluster.state();
     if (topic != null && !state.topics().containsKey(topic)) {
       throw new ToolException(
           ExitCode.FAILED,
           "there is no topic named '%s', or you are not authorized to see it".formatted(topic));
     }
-    ClusterVerification verification = cluster.admin().prepareVerification(state, topic);
+    ClusterVerification verification = cluster.operations().verification(state, topic);
     follow(verification);
     Result result = result(cluster, verification);
     for (long polls = Duration.ofSeconds(repairWaitS).dividedBy(ClusterVerification.INTERVAL);
@@ -99,7 +99,7 @@ public final class VerifyCommand extends DiagnosticCommand {
     }
   }
 
-  private static Result result(ToolCluster cluster, ClusterVerification verification) {
+  private static Result result(ClusterSession cluster, ClusterVerification verification) {
     ClusterState state = cluster.state();
     return verification.result(state, cluster.await(cluster.monitor().suspectLogs(state)).keySet());
   }

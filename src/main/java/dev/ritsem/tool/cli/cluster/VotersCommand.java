@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.Quorum.Member;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.TextTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +40,12 @@ public final class VotersCommand extends DiagnosticCommand {
   private @Nullable Integer removed;
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     if (added != null && removed != null) {
       throw new ToolException(ExitCode.USAGE, "change one voter at a time");
     }
     if (added != null) {
-      cluster.await(cluster.admin().addVoter(added));
+      cluster.await(cluster.operations().addVoter(added));
     } else if (removed != null) {
       int id = removed;
       Member voter =
@@ -54,13 +54,13 @@ public final class VotersCommand extends DiagnosticCommand {
               .findFirst()
               .orElseThrow(
                   () -> new ToolException(ExitCode.FAILED, "node %d is not a voter".formatted(id)));
-      cluster.await(cluster.admin().removeVoter(voter));
+      cluster.await(cluster.operations().removeVoter(voter));
     }
     print(cluster, cluster.await(cluster.monitor().quorumMembers()));
     return ExitCode.OK;
   }
 
-  private void print(ToolCluster cluster, List<Member> members) {
+  private void print(ClusterSession cluster, List<Member> members) {
     if (!printsTable()) {
       print(members);
       return;

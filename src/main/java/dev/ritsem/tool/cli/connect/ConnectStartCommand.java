@@ -8,8 +8,8 @@ import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.BootstrapCheck;
 import dev.ritsem.tool.cli.connection.ClientSettingsFile;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.ToolLog;
@@ -117,7 +117,7 @@ final class ConnectStartCommand extends ActionCommand {
           settings.putAll(own);
           return settings;
         };
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
       WorkerUser user = new WorkerUser(cluster, place, out());
       WorkerCredentials credentials = user.credentials(given);
       Map<String, String> settings =

@@ -5,8 +5,8 @@ import dev.ritsem.client.internal.connect.WorkerCredentials;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.SecureFiles;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.connect.ClientLogin;
 import dev.ritsem.tool.connect.ConnectDirectory;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 final class WorkerUser {
 
-  private final ToolCluster cluster;
+  private final ClusterSession cluster;
   private final Admin admin;
   private final ConnectDirectory directory;
   private final PrintWriter out;
@@ -42,7 +42,7 @@ final class WorkerUser {
   /**
    * @param cluster has the login of the command
    */
-  WorkerUser(ToolCluster cluster, ConnectDirectory directory, PrintWriter out) {
+  WorkerUser(ClusterSession cluster, ConnectDirectory directory, PrintWriter out) {
     this.cluster = cluster;
     this.admin = cluster.admin();
     this.directory = directory;

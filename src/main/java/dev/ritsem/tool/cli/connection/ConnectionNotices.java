@@ -1,7 +1,7 @@
 package dev.ritsem.tool.cli.connection;
 
-import dev.ritsem.wire.transport.BrokerAddress;
-import dev.ritsem.wire.transport.ConnectionEvent;
+import dev.ritsem.client.ConnectionEvent;
+import dev.ritsem.client.ConnectionEvent.Broker;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class ConnectionNotices implements Consumer<ConnectionEvent> {
   private final PrintWriter err;
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
-  private final Set<BrokerAddress> lost = new HashSet<>();
+  private final Set<Broker> lost = new HashSet<>();
 
   ConnectionNotices(PrintWriter err) {
     this.err = err;
@@ -28,21 +28,13 @@ final class ConnectionNotices implements Consumer<ConnectionEvent> {
 
   @Override
   public synchronized void accept(ConnectionEvent event) {
-    if (event instanceof ConnectionEvent.Connected) {
+    if (event.kind() == ConnectionEvent.Kind.CONNECTED) {
       connected.complete(null);
       if (lost.remove(event.broker())) {
         tell("reconnected to %s".formatted(event.broker()));
       }
-    } else if (event instanceof ConnectionEvent.Disconnected end) {
-      tellLoss(end.broker(), end.reason());
-    } else if (event instanceof ConnectionEvent.ConnectFailed failure) {
-      tellLoss(failure.broker(), failure.reason());
-    }
-  }
-
-  private void tellLoss(BrokerAddress broker, String reason) {
-    if (lost.add(broker)) {
-      tell("no connection to %s (%s); retrying".formatted(broker, reason));
+    } else if (lost.add(event.broker())) {
+      tell("no connection to %s (%s); retrying".formatted(event.broker(), event.reason()));
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.ritsem.tool.cli.connection;
 
-import dev.ritsem.client.AdminKeys;
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.internal.settings.AdminKeys;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.output.SafeWriter;
@@ -162,8 +162,13 @@ public final class ConnectionOptions {
     }
     long timeoutMs = timeout().toMillis();
     return settings
-        .with(ProducerKeys.MAX_BLOCK_MS, timeoutMs)
-        .with(ProducerKeys.DELIVERY_TIMEOUT_MS, timeoutMs + settings.get(ProducerKeys.LINGER_MS));
+        .withProperty(ProducerKeys.MAX_BLOCK_MS.name(), String.valueOf(timeoutMs))
+        .withProperty(
+            ProducerKeys.DELIVERY_TIMEOUT_MS.name(),
+            String.valueOf(
+                timeoutMs
+                    + Long.parseLong(
+                        settings.getProperty(ProducerKeys.LINGER_MS.name()).orElseThrow())));
   }
 
   private Map<String, String> file() {

@@ -1,8 +1,8 @@
 package dev.ritsem.tool.cli.group;
 
 import dev.ritsem.client.Admin;
-import dev.ritsem.client.OffsetQuery;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.TextTable;
 import dev.ritsem.tool.cli.topic.PartialResponses;
@@ -64,7 +64,7 @@ record GroupReport(
    * @return by id; empty for groups that do not exist. Those without a response are missing
    */
   static SortedMap<String, Optional<GroupReport>> of(
-      ClientSession session,
+      ClusterSession session,
       PartialResponses responses,
       Map<String, List<String>> parts,
       boolean offsets) {
@@ -101,7 +101,7 @@ record GroupReport(
 
   /** Topics that were deleted have none; the offsets of groups there stay until they expire. */
   private static Logs readLogs(
-      ClientSession session, PartialResponses responses, Collection<Part> parts) {
+      ClusterSession session, PartialResponses responses, Collection<Part> parts) {
     Set<TopicPartition> partitions = new HashSet<>();
     for (Part part : parts) {
       part.committed().values().forEach(own -> partitions.addAll(own.keySet()));

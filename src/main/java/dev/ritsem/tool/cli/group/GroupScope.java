@@ -3,7 +3,7 @@ package dev.ritsem.tool.cli.group;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.topic.PartialResponses;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,7 +49,7 @@ public final class GroupScope {
   }
 
   /** The groups that are meant, by name. */
-  Collection<String> groups(ClientSession session) {
+  Collection<String> groups(ClusterSession session) {
     if (allGroups == !groups.isEmpty()) {
       throw new ToolException(ExitCode.USAGE, "specify --group or --all-groups");
     }
@@ -67,7 +67,7 @@ public final class GroupScope {
    *
    * @param responses names the coordinators that do not respond
    */
-  Map<String, List<String>> parts(ClientSession session, PartialResponses responses) {
+  Map<String, List<String>> parts(ClusterSession session, PartialResponses responses) {
     Map<String, List<String>> parts = new LinkedHashMap<>();
     if (allGroups && groups.isEmpty()) {
       parts.put(
@@ -84,7 +84,7 @@ public final class GroupScope {
 
   /** The groups of all coordinators that respond, by name. */
   static List<GroupListing> list(
-      ClientSession session,
+      ClusterSession session,
       PartialResponses responses,
       Set<GroupState> states,
       Set<GroupType> types) {
@@ -122,7 +122,7 @@ public final class GroupScope {
    *
    * @param committed those in which the group has offsets
    */
-  Set<TopicPartition> partitions(ClientSession session, Collection<TopicPartition> committed) {
+  Set<TopicPartition> partitions(ClusterSession session, Collection<TopicPartition> committed) {
     if (allTopics == !topics.isEmpty()) {
       throw new ToolException(ExitCode.USAGE, "specify --topic or --all-topics");
     }
@@ -132,14 +132,14 @@ public final class GroupScope {
   }
 
   /** The partitions that are named. */
-  Set<TopicPartition> namedPartitions(ClientSession session) {
+  Set<TopicPartition> namedPartitions(ClusterSession session) {
     if (topics.isEmpty()) {
       throw new ToolException(ExitCode.USAGE, "--topic is required");
     }
     return lookUp(session, topics);
   }
 
-  private static Set<TopicPartition> lookUp(ClientSession session, List<String> names) {
+  private static Set<TopicPartition> lookUp(ClusterSession session, List<String> names) {
     Set<TopicPartition> partitions = new TreeSet<>(BY_NAME);
     for (String name : names) {
       int colon = name.indexOf(':');
@@ -158,14 +158,14 @@ public final class GroupScope {
   }
 
   /** Fails with the first topic of these partitions that does not exist. */
-  static void requireTopics(ClientSession session, Collection<TopicPartition> partitions) {
+  static void requireTopics(ClusterSession session, Collection<TopicPartition> partitions) {
     partitions.stream()
         .map(TopicPartition::topic)
         .distinct()
         .forEach(topic -> describe(session, topic));
   }
 
-  private static TopicDescription describe(ClientSession session, String topic) {
+  private static TopicDescription describe(ClusterSession session, String topic) {
     List<TopicDescription> found = session.request(admin -> admin.describeTopics(List.of(topic)));
     if (found.isEmpty()) {
       throw new ToolException(

@@ -1,11 +1,11 @@
 package dev.ritsem.tool.cli.group;
 
 import dev.ritsem.base.ShellWords;
-import dev.ritsem.client.PartitionsRejectedException;
+import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.output.JsonObject;
@@ -135,7 +135,7 @@ public final class GroupsCommand extends RitsemCommand {
           ExitCode.USAGE, "--export prints CSV and cannot be combined with --output");
     }
     checkOptions();
-    try (ClientSession session = ClientSession.open(connection)) {
+    try (ClusterSession session = ClusterSession.open(connection)) {
       if (action.list) {
         return list(session);
       }
@@ -169,7 +169,7 @@ public final class GroupsCommand extends RitsemCommand {
     }
   }
 
-  private int list(ClientSession session) {
+  private int list(ClusterSession session) {
     PartialResponses responses = new PartialResponses(session, err());
     List<GroupListing> found = GroupScope.list(session, responses, states(), types());
     if (!output.isTable()) {
@@ -249,7 +249,7 @@ public final class GroupsCommand extends RitsemCommand {
         .collect(Collectors.joining(", "));
   }
 
-  private int describe(ClientSession session) {
+  private int describe(ClusterSession session) {
     GroupReport.View view = view();
     PartialResponses responses = new PartialResponses(session, err());
     SortedMap<String, Optional<GroupReport>> found =
@@ -301,7 +301,7 @@ public final class GroupsCommand extends RitsemCommand {
   }
 
   /** Share groups are in the list, so they do exist. */
-  private void tellMissing(ClientSession session, PartialResponses responses, Set<String> groups) {
+  private void tellMissing(ClusterSession session, PartialResponses responses, Set<String> groups) {
     Map<String, GroupType> types = new HashMap<>();
     GroupScope.list(session, responses, Set.of(), Set.of())
         .forEach(group -> group.type().ifPresent(type -> types.put(group.groupId(), type)));
@@ -318,7 +318,7 @@ public final class GroupsCommand extends RitsemCommand {
     err().printf("Error: Consumer group '%s' does not exist.%n", group);
   }
 
-  private int deleteOffsets(ClientSession session) {
+  private int deleteOffsets(ClusterSession session) {
     String group = scope.onlyGroup();
     Set<TopicPartition> partitions = scope.namedPartitions(session);
     Map<TopicPartition, String> failures = new HashMap<>();
@@ -344,7 +344,7 @@ public final class GroupsCommand extends RitsemCommand {
     return failures.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private int removeMember(ClientSession session, String member) {
+  private int removeMember(ClusterSession session, String member) {
     String group = scope.onlyGroup();
     session.request(admin -> admin.removeGroupMember(group, member));
     output.report(
@@ -354,7 +354,7 @@ public final class GroupsCommand extends RitsemCommand {
     return ExitCode.OK;
   }
 
-  private int delete(ClientSession session) {
+  private int delete(ClusterSession session) {
     List<String> deleted = new ArrayList<>();
     boolean refused = false;
     for (String group : scope.groups(session)) {

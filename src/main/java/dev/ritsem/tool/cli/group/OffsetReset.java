@@ -1,7 +1,7 @@
 package dev.ritsem.tool.cli.group;
 
-import dev.ritsem.client.OffsetQuery;
-import dev.ritsem.client.OffsetTarget;
+import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.client.admin.OffsetTarget;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.ritsem.tool.cli.group;
 
 import dev.ritsem.base.ShellWords;
-import dev.ritsem.client.OffsetChange;
-import dev.ritsem.client.OffsetTarget;
+import dev.ritsem.client.admin.OffsetChange;
+import dev.ritsem.client.admin.OffsetTarget;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.output.OutputOption;
 import java.io.PrintWriter;
@@ -34,14 +34,14 @@ final class OffsetResetting {
           .with("PARTITION", "partition", one -> one.partition().partition())
           .with("NEW-OFFSET", "newOffset", NewOffset::offset);
 
-  private final ClientSession session;
+  private final ClusterSession session;
   private final GroupScope scope;
   private final OutputOption output;
   private final PrintWriter out;
   private final PrintWriter err;
 
   OffsetResetting(
-      ClientSession session,
+      ClusterSession session,
       GroupScope scope,
       OutputOption output,
       PrintWriter out,

@@ -4,8 +4,8 @@ import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connect.WorkerOption;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.Plural;
 import dev.ritsem.tool.plan.ClusterServices;
@@ -56,7 +56,7 @@ public final class ExportCommand extends RitsemCommand {
       checkEmpty(directory);
     }
     Documents documents;
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
       SchemaSubjects schemas = new SchemaSubjects(cluster.registry());
       ClusterServices services =
           new ClusterServices(cluster.admin(), schemas, new ConnectCluster(worker.rest()));

@@ -4,8 +4,8 @@ import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connect.WorkerOption;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.Console;
 import dev.ritsem.tool.cli.output.JsonObject;
@@ -95,7 +95,7 @@ abstract class FilesCommand extends RitsemCommand {
       throw new ToolException(ExitCode.USAGE, "--file and --owner must not be empty");
     }
     WantedCluster wanted = ClusterFiles.read(files, console.in());
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    try (ClusterSession cluster = ClusterSession.openForDiagnostics(connection)) {
       try {
         return run(
             new ClusterServices(

@@ -6,20 +6,19 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.Consumer;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.Control;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscription;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
 import dev.ritsem.tool.cli.connection.ClientSettingsFile;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolBrokers;
 import dev.ritsem.tool.cli.output.Console;
 import dev.ritsem.tool.cli.output.OutputOption;
 import java.io.IOException;
@@ -177,18 +176,18 @@ public final class ConsumeCommand extends RitsemCommand {
       properties.put(RecordFormat.VALUE_DESERIALIZER, valueDeserializer);
     }
     OutputStream out = console.out();
-    ToolBrokers brokers = new ToolBrokers(connection);
+    ClusterSession session = ClusterSession.prepare(connection);
     RecordOutput records =
         new RecordOutput(
             new RecordFormat(
                 properties,
                 outputOption.format(),
-                schemas.decoder(connection, properties, brokers.registry()),
+                schemas.decoder(connection, properties, session.registry()),
                 err()),
             out,
             maxMessages == null && !untilEnd);
-    try (brokers;
-        ClientSession session = ClientSession.open(connection)) {
+    try (session) {
+      session.requireBroker();
       boolean exists = ifMissing() == IfMissing.CREATE || session.hasTopic(topic, partition);
       if (!exists && !awaitTopic(session)) {
         err().println("Processed a total of 0 messages");
@@ -214,11 +213,11 @@ public final class ConsumeCommand extends RitsemCommand {
   }
 
   /** That of --group, or of the consumer's settings if no option says where to read. */
-  private @Nullable String group(ClientSession session) {
+  private @Nullable String group(ClusterSession session) {
     if (group != null || hasPlace()) {
       return group;
     }
-    String configured = settings(session).get(ConsumerKeys.GROUP_ID);
+    String configured = settings(session).getProperty(ConsumerKeys.GROUP_ID.name()).orElse("");
     return configured.isEmpty() ? null : configured;
   }
 
@@ -231,7 +230,7 @@ public final class ConsumeCommand extends RitsemCommand {
   }
 
   /** Gives false if --timeout-ms is over before there is a topic. */
-  private boolean awaitTopic(ClientSession session) {
+  private boolean awaitTopic(ClusterSession session) {
     String missing = "there is no topic '%s'%s".formatted(topic, session.suggestion(topic));
     if (ifMissing() == IfMissing.FAIL) {
       throw new ToolException(ExitCode.FAILED, missing);
@@ -245,7 +244,7 @@ public final class ConsumeCommand extends RitsemCommand {
   }
 
   private void readAsMember(
-      ClientSession session, String name, boolean exists, RecordOutput target) {
+      ClusterSession session, String name, boolean exists, RecordOutput target) {
     if (hasPlace()) {
       throw new ToolException(
           ExitCode.USAGE,
@@ -267,7 +266,7 @@ public final class ConsumeCommand extends RitsemCommand {
     return Boolean.parseBoolean(consumerProperties.getOrDefault(AUTO_COMMIT, inFile));
   }
 
-  private void readAlone(ClientSession session, boolean exists, RecordOutput target) {
+  private void readAlone(ClusterSession session, boolean exists, RecordOutput target) {
     Source<ConsumerRecord<byte[], byte[]>, Control> source =
         Consumer.plainSource(settings(session), subscription(exists));
     if (maxMessages != null) {
@@ -284,7 +283,7 @@ public final class ConsumeCommand extends RitsemCommand {
     session.awaitStream(done);
   }
 
-  private ConsumerSettings<byte[], byte[]> settings(ClientSession session) {
+  private ConsumerSettings<byte[], byte[]> settings(ClusterSession session) {
     // The record whose output fails is never committed, so a closed pipe costs this wait.
     Map<String, String> values = new LinkedHashMap<>();
     values.put(ConsumerKeys.DRAIN_TIMEOUT_MS.name(), LAST_COMMIT_TIMEOUT_MS);

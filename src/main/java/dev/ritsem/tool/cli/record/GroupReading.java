@@ -6,14 +6,14 @@ import akka.stream.javadsl.Source;
 import dev.ritsem.client.Committer;
 import dev.ritsem.client.CommitterSettings;
 import dev.ritsem.client.Consumer;
-import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.ConsumerMessage.CommittableMessage;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.Control;
 import dev.ritsem.client.DrainingControl;
 import dev.ritsem.client.Subscriptions;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +52,7 @@ final class GroupReading {
   }
 
   /** Reads the requested records, and leaves the group. */
-  void run(ClientSession session, RecordOutput target) {
+  void run(ClusterSession session, RecordOutput target) {
     if (commits) {
       target.flushEach();
     }
@@ -94,7 +94,7 @@ final class GroupReading {
     return messages;
   }
 
-  private static void leave(ClientSession session, DrainingControl<Done> control) {
+  private static void leave(ClusterSession session, DrainingControl<Done> control) {
     try {
       control
           .drainAndShutdown(session.system().executionContext())
@@ -119,6 +119,8 @@ final class GroupReading {
   static ConsumerSettings<byte[], byte[]> member(
       ConsumerSettings<byte[], byte[]> settings, String group, boolean fromBeginning) {
     ConsumerSettings<byte[], byte[]> member = settings.withGroupId(group);
-    return fromBeginning ? member.with(ConsumerKeys.AUTO_OFFSET_RESET, "earliest") : member;
+    return fromBeginning
+        ? member.withProperty(ConsumerKeys.AUTO_OFFSET_RESET.name(), "earliest")
+        : member;
   }
 }

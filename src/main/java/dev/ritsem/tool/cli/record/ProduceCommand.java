@@ -6,16 +6,15 @@ import akka.stream.javadsl.Source;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.Producer;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.ProducerMessage;
 import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.tool.cli.command.ActionCommand;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
 import dev.ritsem.tool.cli.connection.ClientSettingsFile;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolBrokers;
 import dev.ritsem.tool.cli.output.Console;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.Progress;
@@ -126,7 +125,7 @@ public final class ProduceCommand extends ActionCommand {
   public Integer call() throws IOException {
     LineFormat format = LineFormat.of(properties);
     try (InputStream input = file == null ? console.in() : Files.newInputStream(file);
-        ClientSession session = ClientSession.open(connection);
+        ClusterSession session = ClusterSession.open(connection);
         Progress progress = progress()) {
       Optional<ValueEncoder> schema = withSchema ? Optional.of(schema()) : Optional.empty();
       if (!session.hasTopic(topic, partition)) {
@@ -157,7 +156,11 @@ public final class ProduceCommand extends ActionCommand {
       new StreamNotice(session, topic, partition)
           .ofProducer(
               records::hasWaited,
-              Duration.ofMillis(settings.get(ProducerKeys.DELIVERY_TIMEOUT_MS)));
+              Duration.ofMillis(
+                  Long.parseLong(
+                      settings
+                          .getProperty(ProducerKeys.DELIVERY_TIMEOUT_MS.name())
+                          .orElseThrow())));
       CompletionStage<Done> done =
           source
               .via(Producer.<byte[], byte[], NotUsed>flow(settings))
@@ -169,7 +172,7 @@ public final class ProduceCommand extends ActionCommand {
     return ExitCode.OK;
   }
 
-  private void await(ClientSession session, CompletionStage<Done> done) {
+  private void await(ClusterSession session, CompletionStage<Done> done) {
     try {
       session.awaitStream(done);
     } catch (ClusterAuthorizationException | TopicAuthorizationException e) {
@@ -183,8 +186,8 @@ public final class ProduceCommand extends ActionCommand {
   }
 
   private ValueEncoder schema() {
-    try (ToolBrokers brokers = new ToolBrokers(connection)) {
-      return ValueEncoder.ofValues(topic, brokers.registry(), ForkJoinPool.commonPool())
+    try (ClusterSession session = ClusterSession.prepare(connection)) {
+      return ValueEncoder.ofValues(topic, session.registry(), ForkJoinPool.commonPool())
           .toCompletableFuture()
           .get(connection.timeout().toMillis(), TimeUnit.MILLISECONDS)
           .orElseThrow(
@@ -219,7 +222,7 @@ public final class ProduceCommand extends ActionCommand {
     return file == null || quiet ? Progress.silent() : Progress.of(err(), "sent", Files.size(file));
   }
 
-  private ProducerSettings<byte[], byte[]> settings(ClientSession session) {
+  private ProducerSettings<byte[], byte[]> settings(ClusterSession session) {
     Map<String, String> values =
         ClientSettingsFile.known(ProducerKeys.ALL, connection.properties());
     if (acks != null) {

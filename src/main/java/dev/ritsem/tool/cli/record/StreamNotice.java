@@ -1,6 +1,6 @@
 package dev.ritsem.tool.cli.record;
 
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.topic.TopicReport;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ final class StreamNotice {
   /** A consumer may need a few seconds to connect and find its offsets. */
   private static final int SILENT_CHECKS_MAX = 5;
 
-  private final ClientSession session;
+  private final ClusterSession session;
   private final String topic;
   private final @Nullable Integer partition;
 
@@ -35,7 +35,7 @@ final class StreamNotice {
    *
    * @param partition the only one that is used; null for all
    */
-  StreamNotice(ClientSession session, String topic, @Nullable Integer partition) {
+  StreamNotice(ClusterSession session, String topic, @Nullable Integer partition) {
     this.session = session;
     this.topic = topic;
     this.partition = partition;

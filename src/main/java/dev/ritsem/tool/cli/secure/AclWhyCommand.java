@@ -6,6 +6,7 @@ import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.wire.calls.AccessDecision;
 import dev.ritsem.wire.calls.AclText;
+import dev.ritsem.wire.calls.RitsemCalls;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.apache.kafka.common.acl.AclOperation;
@@ -75,7 +76,11 @@ final class AclWhyCommand extends SecuritySubcommand {
   void run(Admin admin) {
     ResourcePattern pattern = resource.pattern();
     AclOperation wanted = AclSelection.operation(operation);
-    AccessDecision decision = get(admin.explainAccess(user, address(), wanted, pattern));
+    AccessDecision decision =
+        get(
+            cluster()
+                .operations()
+                .explainAccess(RitsemCalls.AccessRequest.of(user, address(), wanted, pattern)));
     String sentence =
         "User:%s %s %s %s: %s"
             .formatted(

@@ -3,8 +3,8 @@ package dev.ritsem.tool.cli.secure;
 import dev.ritsem.client.Admin;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
-import dev.ritsem.tool.cli.connection.ToolCluster;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.output.OutputOption;
 import java.util.List;
@@ -20,13 +20,13 @@ abstract class SecuritySubcommand extends RitsemCommand {
 
   @Mixin private OutputOption output = new OutputOption();
 
-  private @Nullable ToolCluster cluster;
+  private @Nullable ClusterSession cluster;
 
   abstract void run(Admin admin);
 
   @Override
   public final Integer call() {
-    try (ToolCluster opened = ToolCluster.open(connection)) {
+    try (ClusterSession opened = ClusterSession.openForDiagnostics(connection)) {
       cluster = opened;
       run(opened.admin());
     }
@@ -34,7 +34,7 @@ abstract class SecuritySubcommand extends RitsemCommand {
   }
 
   /** The connections; only while the command runs. */
-  final ToolCluster cluster() {
+  final ClusterSession cluster() {
     return Objects.requireNonNull(cluster);
   }
 

@@ -3,7 +3,7 @@ package dev.ritsem.tool.cli.topic;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.OutputOption;
@@ -135,7 +135,7 @@ public final class ConfigsCommand extends RitsemCommand {
   @Override
   public Integer call() {
     ConfigResource resource = resource();
-    try (ClientSession session = ClientSession.open(connection)) {
+    try (ClusterSession session = ClusterSession.open(connection)) {
       if (action.alter) {
         alter(session, resource);
       } else if (action.describe) {
@@ -199,7 +199,7 @@ public final class ConfigsCommand extends RitsemCommand {
         : resource.type().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + resource.name();
   }
 
-  private void alter(ClientSession session, ConfigResource resource) {
+  private void alter(ClusterSession session, ConfigResource resource) {
     List<AlterConfigOp> operations = new ArrayList<>();
     additions.forEach(
         (key, value) ->
@@ -228,7 +228,7 @@ public final class ConfigsCommand extends RitsemCommand {
         : value;
   }
 
-  private void describe(ClientSession session, ConfigResource resource) {
+  private void describe(ClusterSession session, ConfigResource resource) {
     Config config = session.request(admin -> admin.describeConfig(resource));
     List<ConfigEntry> entries =
         config.entries().stream()

@@ -1,9 +1,9 @@
 package dev.ritsem.tool.cli.topic;
 
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Plural;
 import java.io.PrintWriter;
 import java.util.Collection;
@@ -35,7 +35,7 @@ public final class PartialResponses {
 
   private static final String SILENT = "it does not respond (see 'ritsem health --checks')";
 
-  private final ClientSession session;
+  private final ClusterSession session;
   private final PrintWriter err;
 
   /** The keys of responses that have not come, so that no later request waits for them again. */
@@ -47,7 +47,7 @@ public final class PartialResponses {
   /** What is missing, as it was printed. */
   private final Set<String> missing = new HashSet<>();
 
-  public PartialResponses(ClientSession session, PrintWriter err) {
+  public PartialResponses(ClusterSession session, PrintWriter err) {
     this.session = session;
     this.err = err;
   }
@@ -68,7 +68,7 @@ public final class PartialResponses {
             running.put(key, response.toCompletableFuture());
           }
         });
-    session.await(end(running.values()));
+    session.awaitRetried(end(running.values()));
     Map<K, T> found = new TreeMap<>();
     running.forEach(
         (key, response) -> {
@@ -77,7 +77,7 @@ public final class PartialResponses {
           }
         });
     if (!begun && found.isEmpty() && !running.isEmpty()) {
-      session.await(running.values().iterator().next());
+      session.awaitRetried(running.values().iterator().next());
     }
     begun = true;
     for (K key : new TreeSet<>(responses.keySet())) {

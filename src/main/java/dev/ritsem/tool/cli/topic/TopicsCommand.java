@@ -1,10 +1,10 @@
 package dev.ritsem.tool.cli.topic;
 
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.OutputOption;
@@ -176,7 +176,7 @@ public final class TopicsCommand extends RitsemCommand {
   @Override
   public Integer call() {
     checkOptions();
-    try (ClientSession session = ClientSession.open(connection)) {
+    try (ClusterSession session = ClusterSession.open(connection)) {
       if (action.create) {
         create(session);
       } else if (action.list) {
@@ -220,7 +220,7 @@ public final class TopicsCommand extends RitsemCommand {
     }
   }
 
-  private void create(ClientSession session) {
+  private void create(ClusterSession session) {
     NewTopic wanted =
         assignment == null
             ? new NewTopic(
@@ -261,7 +261,7 @@ public final class TopicsCommand extends RitsemCommand {
     return replicas;
   }
 
-  private void list(ClientSession session) {
+  private void list(ClusterSession session) {
     List<TopicListing> topics = listings(session);
     if (!output.isTable()) {
       output.print(
@@ -278,7 +278,7 @@ public final class TopicsCommand extends RitsemCommand {
     }
   }
 
-  private List<TopicListing> listings(ClientSession session) {
+  private List<TopicListing> listings(ClusterSession session) {
     Predicate<String> selected = topic == null ? name -> true : selection(topic);
     return session.request(admin -> admin.listTopics()).stream()
         .filter(listing -> selected.test(listing.name()))
@@ -306,7 +306,7 @@ public final class TopicsCommand extends RitsemCommand {
   }
 
   /** The topics to change or describe. A single name may be that of no topic. */
-  private List<String> selected(ClientSession session) {
+  private List<String> selected(ClusterSession session) {
     if (topic != null && isName(topic)) {
       return List.of(topic);
     }
@@ -317,7 +317,7 @@ public final class TopicsCommand extends RitsemCommand {
     return names;
   }
 
-  private int describe(ClientSession session) {
+  private int describe(ClusterSession session) {
     PartialResponses responses = new PartialResponses(session, err());
     List<TopicReport> reports = new ArrayList<>();
     List<String> names = selected(session);
@@ -351,7 +351,7 @@ public final class TopicsCommand extends RitsemCommand {
 
   /** In the order of their names; without those that were deleted meanwhile. */
   private List<TopicReport> reports(
-      ClientSession session, PartialResponses responses, List<String> names) {
+      ClusterSession session, PartialResponses responses, List<String> names) {
     Map<String, Config> known = session.request(admin -> admin.describeTopicConfigs(names));
     List<TopicDescription> found = session.request(admin -> admin.describeTopics(names));
     List<TopicDescription> measured = offsets ? found : List.of();
@@ -379,7 +379,7 @@ public final class TopicsCommand extends RitsemCommand {
         && (!atMinIsr || inSync == report.minInSyncReplicas());
   }
 
-  private void alter(ClientSession session) {
+  private void alter(ClusterSession session) {
     Integer total = partitions;
     if (total == null) {
       throw new ToolException(
@@ -401,7 +401,7 @@ public final class TopicsCommand extends RitsemCommand {
   }
 
   /** As in Kafka's tool, the assignment lists all partitions and the existing ones are ignored. */
-  private List<List<Integer>> addedReplicas(ClientSession session, String name, int total) {
+  private List<List<Integer>> addedReplicas(ClusterSession session, String name, int total) {
     if (assignment == null) {
       return List.of();
     }
@@ -416,7 +416,7 @@ public final class TopicsCommand extends RitsemCommand {
     return all.values().stream().skip(existing).toList();
   }
 
-  private void empty(ClientSession session) {
+  private void empty(ClusterSession session) {
     change(
         session,
         name -> {
@@ -441,7 +441,7 @@ public final class TopicsCommand extends RitsemCommand {
         });
   }
 
-  private void delete(ClientSession session) {
+  private void delete(ClusterSession session) {
     change(
         session,
         name -> {
@@ -452,7 +452,7 @@ public final class TopicsCommand extends RitsemCommand {
         });
   }
 
-  private void change(ClientSession session, Consumer<String> change) {
+  private void change(ClusterSession session, Consumer<String> change) {
     named();
     excludeInternal = true; // for regular expressions; a name can be that of an internal topic
     for (String name : selected(session)) {
@@ -473,7 +473,7 @@ public final class TopicsCommand extends RitsemCommand {
     return topic;
   }
 
-  private static ToolException unknown(ClientSession session, String topic) {
+  private static ToolException unknown(ClusterSession session, String topic) {
     return new ToolException(
         ExitCode.FAILED, "there is no topic '%s'%s".formatted(topic, session.suggestion(topic)));
   }

@@ -4,7 +4,7 @@ import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.topic.PartialResponses;
 import dev.ritsem.tool.cli.topic.TopicReport;
@@ -85,7 +85,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
           .with("Duration(min)", "durationMs", one -> Duration.ofMillis(one.openMs()));
 
   @Override
-  int run(ClientSession session) {
+  int run(ClusterSession session) {
     if (topic == null && brokerId == null) {
       throw new ToolException(ExitCode.USAGE, "--topic or --broker-id is required");
     }
@@ -99,7 +99,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
   }
 
   /** Asks each node for one partition at a time. */
-  private List<Open> open(ClientSession session, PartialResponses responses) {
+  private List<Open> open(ClusterSession session, PartialResponses responses) {
     OptionalInt broker = brokerId == null ? OptionalInt.empty() : OptionalInt.of(brokerId);
     Map<Integer, Deque<TopicPartition>> searched = searched(session, responses);
     List<Open> open = new ArrayList<>();
@@ -135,7 +135,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
 
   /** The partitions by the node that is asked for them. */
   private Map<Integer, Deque<TopicPartition>> searched(
-      ClientSession session, PartialResponses responses) {
+      ClusterSession session, PartialResponses responses) {
     Collection<String> topics =
         topic != null
             ? List.of(topic)
@@ -178,7 +178,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
    * whose coordinator does not respond may be in order.
    */
   private static List<Open> hanging(
-      ClientSession session, PartialResponses responses, List<Open> open) {
+      ClusterSession session, PartialResponses responses, List<Open> open) {
     if (open.isEmpty()) {
       return open;
     }
@@ -213,7 +213,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
         .toList();
   }
 
-  private static Set<TopicPartition> partitions(ClientSession session, String transactionalId) {
+  private static Set<TopicPartition> partitions(ClusterSession session, String transactionalId) {
     try {
       TransactionDescription description =
           session.request(admin -> admin.describeTransaction(transactionalId));

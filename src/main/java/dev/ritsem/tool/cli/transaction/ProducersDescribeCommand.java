@@ -1,7 +1,7 @@
 package dev.ritsem.tool.cli.transaction;
 
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import java.util.List;
 import java.util.OptionalInt;
@@ -48,7 +48,7 @@ final class ProducersDescribeCommand extends TransactionsSubcommand {
   private @Nullable Integer brokerId;
 
   @Override
-  int run(ClientSession session) {
+  int run(ClusterSession session) {
     OptionalInt broker = brokerId == null ? OptionalInt.empty() : OptionalInt.of(brokerId);
     List<ProducerState> found =
         session.request(

@@ -2,7 +2,7 @@ package dev.ritsem.tool.cli.transaction;
 
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -51,7 +51,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
   private @Nullable Integer coordinatorEpoch;
 
   @Override
-  int run(ClientSession session) {
+  int run(ClusterSession session) {
     AbortTransactionSpec transaction = transaction(session);
     session.request(admin -> admin.abortTransaction(transaction));
     output()
@@ -70,7 +70,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
     return ExitCode.OK;
   }
 
-  private AbortTransactionSpec transaction(ClientSession session) {
+  private AbortTransactionSpec transaction(ClusterSession session) {
     TopicPartition where = new TopicPartition(topic, partition);
     if (startOffset != null) {
       return starting(session, where, startOffset);
@@ -85,7 +85,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
   }
 
   private static AbortTransactionSpec starting(
-      ClientSession session, TopicPartition where, long startOffset) {
+      ClusterSession session, TopicPartition where, long startOffset) {
     for (ProducerState producer :
         session.request(admin -> admin.describeProducers(where, OptionalInt.empty()))) {
       if (producer.currentTransactionStartOffset().orElse(-1) == startOffset) {

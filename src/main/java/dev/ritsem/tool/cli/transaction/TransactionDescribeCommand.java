@@ -2,7 +2,7 @@ package dev.ritsem.tool.cli.transaction;
 
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.group.GroupScope;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.TextTable;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
     description = "Show the state of a transactional ID and its current transaction.")
 final class TransactionDescribeCommand extends TransactionalIdSubcommand {
   @Override
-  int run(ClientSession session, String transactionalId, TransactionDescription found) {
+  int run(ClusterSession session, String transactionalId, TransactionDescription found) {
     OptionalLong start = found.transactionStartTimeMs();
     OptionalLong duration =
         start.isEmpty() ? start : OptionalLong.of(SystemClock.INSTANCE.nowMs() - start.getAsLong());

@@ -3,7 +3,7 @@ package dev.ritsem.tool.cli.transaction;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.topic.PartialResponses;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ final class TransactionListCommand extends TransactionsSubcommand {
   private @Nullable String pattern;
 
   @Override
-  int run(ClientSession session) {
+  int run(ClusterSession session) {
     ListTransactionsOptions options =
         new ListTransactionsOptions().filterStates(states()).filterProducerIds(producerIds);
     if (durationMs != null) {

@@ -2,7 +2,7 @@ package dev.ritsem.tool.cli.transaction;
 
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
     description = "Abort the open transaction of a transactional ID and fence its producer.")
 final class TransactionTerminateCommand extends TransactionalIdSubcommand {
   @Override
-  int run(ClientSession session, String transactionalId, TransactionDescription found) {
+  int run(ClusterSession session, String transactionalId, TransactionDescription found) {
     if (found.state() != TransactionState.ONGOING) {
       throw new ToolException(
           ExitCode.FAILED,

@@ -2,7 +2,7 @@ package dev.ritsem.tool.cli.transaction;
 
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Option;
@@ -16,10 +16,10 @@ abstract class TransactionalIdSubcommand extends TransactionsSubcommand {
       description = "The transactional ID.")
   private String transactionalId = "";
 
-  abstract int run(ClientSession session, String transactionalId, TransactionDescription found);
+  abstract int run(ClusterSession session, String transactionalId, TransactionDescription found);
 
   @Override
-  final int run(ClientSession session) {
+  final int run(ClusterSession session) {
     TransactionDescription found;
     try {
       found = session.request(admin -> admin.describeTransaction(transactionalId));

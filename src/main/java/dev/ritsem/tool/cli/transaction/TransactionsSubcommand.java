@@ -1,7 +1,7 @@
 package dev.ritsem.tool.cli.transaction;
 
 import dev.ritsem.tool.cli.command.RitsemCommand;
-import dev.ritsem.tool.cli.connection.ClientSession;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
 import dev.ritsem.tool.cli.output.OutputOption;
 import picocli.CommandLine.Mixin;
@@ -22,12 +22,12 @@ abstract class TransactionsSubcommand extends RitsemCommand {
     return output;
   }
 
-  abstract int run(ClientSession session);
+  abstract int run(ClusterSession session);
 
   @Override
   public final Integer call() {
     boolean own = connection.isGiven() || !parent.connection().isGiven();
-    try (ClientSession session = ClientSession.open(own ? connection : parent.connection())) {
+    try (ClusterSession session = ClusterSession.open(own ? connection : parent.connection())) {
       return run(session);
     }
   }

@@ -15,7 +15,7 @@ import dev.ritsem.broker.metadata.topic.NewReassignment;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.PartitionResult;
 import dev.ritsem.broker.metadata.topic.TopicRequest;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.broker.metadata.controller.PolicyCheck;
 import dev.ritsem.broker.metadata.controller.PolicyCheck.NewTopicCheck;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

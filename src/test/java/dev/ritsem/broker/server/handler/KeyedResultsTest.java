@@ -15,7 +15,7 @@ import dev.ritsem.broker.server.handler.topic.DeleteTopicsHandler;
 import dev.ritsem.broker.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.broker.server.handler.topic.MetadataHandler;
 import dev.ritsem.broker.server.handler.transaction.AddPartitionsToTxnHandler;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.wire.protocol.MalformedRequestException;
 import java.util.ArrayList;
 import java.util.Collections;

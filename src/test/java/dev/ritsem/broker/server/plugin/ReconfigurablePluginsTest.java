@@ -14,7 +14,7 @@ import dev.ritsem.broker.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.broker.metadata.config.EffectiveSettings;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

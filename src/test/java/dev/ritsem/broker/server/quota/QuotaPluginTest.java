@@ -9,7 +9,7 @@ import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
 import dev.ritsem.broker.metadata.quota.QuotaEntity;
 import dev.ritsem.broker.metrics.Metrics;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import java.util.HashMap;
 import java.util.List;

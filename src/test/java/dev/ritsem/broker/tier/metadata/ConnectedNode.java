@@ -15,9 +15,9 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.client.internal.transport.ConnectionPurpose;
-import dev.ritsem.client.internal.transport.Connector;
 import dev.ritsem.client.internal.transport.TcpConnector;
 import dev.ritsem.client.internal.transport.Transport;
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerAddress;
@@ -66,7 +66,8 @@ final class ConnectedNode implements AutoCloseable {
   }
 
   /** A node whose requests take another way to the cluster. */
-  ConnectedNode(RitsemCluster cluster, Connector connector, MetadataTopicSettings settings) {
+  ConnectedNode(
+      RitsemCluster cluster, TransportConnector connector, MetadataTopicSettings settings) {
     this.cluster = cluster;
     this.transport =
         connector.open(

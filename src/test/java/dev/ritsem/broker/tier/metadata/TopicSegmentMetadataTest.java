@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.client.internal.transport.TransportConnector;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.testkit.ClusterPlan;
@@ -47,7 +48,8 @@ class TopicSegmentMetadataTest {
   @Test
   void whatOneNodeWritesAllNodesRead() throws Exception {
     try (RitsemCluster cluster = RitsemCluster.start();
-        ConnectedNode writing = new ConnectedNode(cluster, cluster.inProcess(), settings(1));
+        ConnectedNode writing =
+            new ConnectedNode(cluster, (TransportConnector) cluster.inProcess(), settings(1));
         ConnectedNode reading = new ConnectedNode(cluster, settings(1))) {
       TopicSegmentMetadata writer = writing.metadata();
       TopicSegmentMetadata reader = reading.metadata();

@@ -8,7 +8,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.disk.NioDisk;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Background;
 import java.io.EOFException;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;

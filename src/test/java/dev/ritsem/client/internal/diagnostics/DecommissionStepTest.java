@@ -2,6 +2,8 @@ package dev.ritsem.client.internal.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.client.admin.OngoingReassignment;
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
@@ -15,8 +17,6 @@ import dev.ritsem.client.internal.diagnostics.DecommissionStep.Stop;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep.Stuck;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep.View;
 import dev.ritsem.client.internal.diagnostics.Quorum.Member;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Ongoing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,7 +73,7 @@ class DecommissionStepTest {
     if (step instanceof Cordon) {
       cordoned.add(node);
     } else if (step instanceof MoveReplicas replicas) {
-      for (Move move : replicas.moves()) {
+      for (Reassignment move : replicas.moves()) {
         int index = move.partition().partition();
         partitions.set(
             index, new Partition(index, move.replicas().get(0), move.replicas(), move.replicas()));
@@ -169,7 +169,8 @@ class DecommissionStepTest {
             ReplicaMover.movingSince(
                 before,
                 List.of(
-                    new Ongoing(new TopicPartition("t", 1), List.of(1, 2, 3), List.of(1, 2, 4))),
+                    new OngoingReassignment(
+                        new TopicPartition("t", 1), List.of(1, 2, 3), List.of(1, 2, 4))),
                 before))
         .containsExactly(new TopicPartition("t", 1));
   }

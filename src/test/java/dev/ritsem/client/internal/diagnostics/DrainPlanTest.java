@@ -2,10 +2,10 @@ package dev.ritsem.client.internal.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,8 +31,8 @@ class DrainPlanTest {
     return new Partition(index, replicas[0], List.of(replicas), List.of(replicas));
   }
 
-  private static Move move(int partition, Integer... replicas) {
-    return new Move(new TopicPartition("t", partition), List.of(replicas));
+  private static Reassignment move(int partition, Integer... replicas) {
+    return new Reassignment(new TopicPartition("t", partition), List.of(replicas));
   }
 
   @Test

@@ -3,10 +3,10 @@ package dev.ritsem.client.internal.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,14 +44,14 @@ class MovePlanTest {
   void onePartitionGetsTheNodesInTheirOrder() {
     TopicPartition one = new TopicPartition("rides", 0);
     assertThat(MovePlan.to(cluster(), List.of(one), List.of(3, 1)))
-        .containsExactly(new Move(one, List.of(3, 1)));
+        .containsExactly(new Reassignment(one, List.of(3, 1)));
     assertThat(MovePlan.to(cluster(), List.of(one), List.of(1, 2))).isEmpty();
   }
 
   @Test
   void aTopicIsSpreadAndKeepsItsNumberOfReplicas() {
     ClusterState state = cluster();
-    List<Move> moves = MovePlan.to(state, state.allPartitions(), List.of(2, 3));
+    List<Reassignment> moves = MovePlan.to(state, state.allPartitions(), List.of(2, 3));
 
     assertThat(moves).hasSize(PARTITIONS);
     assertThat(moves).allMatch(move -> move.replicas().size() == 2);

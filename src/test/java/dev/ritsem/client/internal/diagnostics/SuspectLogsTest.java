@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.wire.calls.IntegrityReport;
@@ -55,7 +57,7 @@ class SuspectLogsTest {
     suspect(damaged(1, 10, 50), damaged(2, 20, 60), damaged(3, 0, 40));
 
     assertThat(health().status()).isEqualTo(Status.FAILING);
-    assertThat(health().isServing()).isFalse();
+    assertThat(HealthRules.isServing(health())).isFalse();
     assertThat(examples("unreadable-partitions")).containsExactly("orders-0: offsets 20-39");
     assertThat(examples("damaged-partitions"))
         .containsExactly(
@@ -195,7 +197,7 @@ class SuspectLogsTest {
 
     assertThat(health().status()).isEqualTo(Status.UNKNOWN);
     assertThat(examples("uncompared-partitions")).containsExactly("orders-0: a reason");
-    assertThat(health().isServing()).isTrue();
+    assertThat(HealthRules.isServing(health())).isTrue();
   }
 
   private void differ(boolean outvoted) {
@@ -217,7 +219,7 @@ class SuspectLogsTest {
   }
 
   private Health health() {
-    return Health.of(state(), directories(), GroupLags.NONE);
+    return HealthRules.of(state(), directories(), GroupLags.NONE);
   }
 
   private List<String> examples(String kind) {
@@ -232,7 +234,7 @@ class SuspectLogsTest {
   }
 
   private RestartCheck restart(int node) {
-    return RestartCheck.of(state(), directories(), node);
+    return RestartRules.check(state(), directories(), node);
   }
 
   private ClusterState state() {

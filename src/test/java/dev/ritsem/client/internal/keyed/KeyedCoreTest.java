@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.KeyedTopic.Appended;
 import dev.ritsem.client.KeyedTopic.Entry;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.sink.ProducerConfig;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.calls.KeyPage;

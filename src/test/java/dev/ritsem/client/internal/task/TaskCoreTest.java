@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.task;
 import static dev.ritsem.client.internal.task.SteppedTask.TIMER_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.client.OffsetQuery;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.state.ApplicationTopics;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;

@@ -22,7 +22,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.liveness.membership.MembershipTimings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.FreePorts;

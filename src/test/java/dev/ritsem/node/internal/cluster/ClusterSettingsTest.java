@@ -8,7 +8,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.broker.server.Listener;
 import dev.ritsem.broker.server.SocketServerSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -19,7 +19,7 @@ import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.security.TestCertificate;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.akka.NodeActorSystem;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.FreePorts;

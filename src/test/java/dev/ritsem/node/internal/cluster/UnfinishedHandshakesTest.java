@@ -3,7 +3,7 @@ package dev.ritsem.node.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.security.TestCertificate;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -2,8 +2,9 @@ package dev.ritsem.tool.cli.node.demo;
 
 import ch.qos.logback.classic.Level;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.tool.cli.output.LogOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,7 +54,7 @@ public final class DemoNode implements AutoCloseable {
     Path data = wanted == null ? Files.createTempDirectory("ritsem-demo-") : wanted;
     RitsemNode node;
     try {
-      node = RitsemNode.start(settings(data, partitions)).toCompletableFuture().join();
+      node = RunningNode.start(settings(data, partitions)).toCompletableFuture().join();
     } catch (RuntimeException failure) {
       if (wanted == null) {
         deleteTree(data);

@@ -5,7 +5,7 @@ import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.file.PrivateFiles;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.server.SocketServerSettings;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;

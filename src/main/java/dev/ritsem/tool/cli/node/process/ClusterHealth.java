@@ -1,6 +1,6 @@
 package dev.ritsem.tool.cli.node.process;
 
-import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.admin.Health;
 import dev.ritsem.tool.cli.cluster.HealthReport;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;

@@ -1,8 +1,8 @@
 package dev.ritsem.tool.cli.node.process;
 
 import dev.ritsem.client.Admin;
-import dev.ritsem.client.AdminSettings;
-import dev.ritsem.client.ClusterDescription;
+import dev.ritsem.client.admin.ClusterDescription;
+import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClientSettingsFile;
@@ -45,7 +45,7 @@ final class ClusterProbe implements AutoCloseable {
     properties.put("bootstrap.servers", bootstrapServers);
     properties.put("default.api.timeout.ms", Long.toString(CALL_LIMIT_MS));
     properties.put("request.timeout.ms", "2000");
-    return new ClusterProbe(Admin.createShortLived(AdminSettings.create(properties)));
+    return new ClusterProbe(AdminConnection.openShortLived(properties).admin());
   }
 
   ClusterDescription description() throws InterruptedException {

@@ -19,7 +19,7 @@ import dev.ritsem.tool.cli.cluster.DiagnosticCommand;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
-import dev.ritsem.tool.cli.connection.ToolCluster;
+import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.Plural;
 import java.io.PrintWriter;
@@ -85,20 +85,20 @@ public final class LeaveCommand extends DiagnosticCommand {
   }
 
   @Override
-  protected int run(ToolCluster cluster) {
+  protected int run(ClusterSession cluster) {
     ClusterState before = cluster.state();
     if (!before.brokers().containsKey(node)) {
       throw new ToolException(
           ExitCode.FAILED, "the cluster has no node %d; it may have left already".formatted(node));
     }
-    Decommission departure = cluster.admin().prepareDeparture(node);
+    Decommission decommission = cluster.operations().decommission(node);
     if (cancel) {
-      cluster.await(departure.cancel());
+      cluster.await(decommission.cancel());
       return end(
           "Node %d remains in the cluster and accepts new replicas again.".formatted(node), true);
     }
     while (true) {
-      DecommissionStep step = carryOut(cluster, departure);
+      DecommissionStep step = carryOut(cluster, decommission);
       if (step instanceof Gone) {
         local.forget(before.clusterId(), node, connection().err());
         return end("Node %d has left the cluster.".formatted(node), false);
@@ -108,13 +108,13 @@ public final class LeaveCommand extends DiagnosticCommand {
   }
 
   /** A request may fail while leaders or the controller move. */
-  private DecommissionStep carryOut(ToolCluster cluster, Decommission departure) {
+  private DecommissionStep carryOut(ClusterSession cluster, Decommission decommission) {
     for (int failures = 1; ; failures++) {
       try {
         ClusterState state = cluster.state();
-        DecommissionStep step = cluster.awaitAttempt(departure.next(state));
+        DecommissionStep step = cluster.awaitAttempt(decommission.next(state));
         report(step);
-        cluster.awaitAttempt(departure.begin(step));
+        cluster.awaitAttempt(decommission.begin(step));
         if (step instanceof Stop) {
           stop(state.clusterId());
         }

@@ -7,10 +7,11 @@ import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.broker.server.SocketServerSettings;
 import dev.ritsem.broker.tier.storage.TierStorages;
 import dev.ritsem.node.BoundEndpoint;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.output.JsonObject;
@@ -47,7 +48,7 @@ public final class NodeProcess {
       startInBackground(request, out);
       return ExitCode.OK;
     }
-    RitsemNode.prepare();
+    RunningNode.prepare();
     SettingsLoader.Loaded loaded = request.load();
     Path logFile = request.logFile();
     LogOutput.Format format =
@@ -64,7 +65,7 @@ public final class NodeProcess {
     Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
     NodeRecord record = new NodeRecord(request.clientSettings());
     CompletableFuture<RitsemNode> starting =
-        RitsemNode.start(loaded.settings(), loaded.akka(), SystemResources.REAL, record)
+        RunningNode.start(loaded.settings(), loaded.akka(), SystemResources.REAL, record)
             .toCompletableFuture();
     AtomicBoolean ending = new AtomicBoolean();
     stopWithTheProcess(starting, record, ending);

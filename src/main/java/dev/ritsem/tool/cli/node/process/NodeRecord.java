@@ -3,7 +3,7 @@ package dev.ritsem.tool.cli.node.process;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.node.BoundEndpoint;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.StartObserver;
+import dev.ritsem.node.internal.StartObserver;
 import dev.ritsem.node.internal.cluster.MissingNodes;
 import dev.ritsem.tool.cli.connection.PidFile;
 import dev.ritsem.tool.cli.connection.StartedNodes;
@@ -77,7 +77,7 @@ final class NodeRecord implements StartObserver {
   private void write(RitsemNode node) {
     PidFile.write(
         node.logDirectories().get(0),
-        node.nodeId().value(),
+        node.nodeId(),
         node.clusterId(),
         node.boundEndpoints().stream().map(BoundEndpoint::toString).toList(),
         console,

@@ -2,6 +2,7 @@ package dev.ritsem.tool.cli.node.process;
 
 import ch.qos.logback.classic.Level;
 import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.node.internal.akka.AkkaDefaults;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.output.LogOutput;
@@ -89,7 +90,7 @@ public final class NodeWarmUp {
     List<RitsemNode> nodes =
         await(
             starts.stream()
-                .map(start -> RitsemNode.start(start.load().settings()).toCompletableFuture())
+                .map(start -> RunningNode.start(start.load().settings()).toCompletableFuture())
                 .toList());
     List<String> command = new ArrayList<>(client);
     command.add(nodes.get(0).bootstrapServers());

@@ -2,7 +2,7 @@ package dev.ritsem.tool.cli.node.process;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
-import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.cluster.MissingNodes;
 import dev.ritsem.node.internal.takeover.KafkaRelease;
 import dev.ritsem.node.internal.takeover.KafkaRelease.Released;

@@ -5,7 +5,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.broker.server.SocketServerSettings;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.tool.cli.connection.SecureFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;

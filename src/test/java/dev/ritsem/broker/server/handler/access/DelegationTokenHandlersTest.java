@@ -12,7 +12,7 @@ import dev.ritsem.broker.metadata.token.DelegationTokensImage;
 import dev.ritsem.broker.security.TokenPasswords;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.util.Base64;

@@ -16,7 +16,7 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.wire.protocol.WireIds;
 import java.net.InetAddress;
 import java.util.Arrays;

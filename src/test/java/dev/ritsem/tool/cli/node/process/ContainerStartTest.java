@@ -8,7 +8,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.SettingsLoader;
 import dev.ritsem.broker.server.Listener;
 import dev.ritsem.broker.server.SocketServerSettings;
-import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.tool.cli.ToolRun;
 import java.io.IOException;

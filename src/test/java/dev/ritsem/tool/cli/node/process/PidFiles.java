@@ -23,9 +23,7 @@ public final class PidFiles {
   /** Writes the files of a cluster below a directory; a killed node is a process that has gone. */
   public static void write(Path data, RitsemCluster cluster) {
     Set<Integer> running =
-        cluster.runningNodes().stream()
-            .map(node -> node.nodeId().value())
-            .collect(Collectors.toSet());
+        cluster.runningNodes().stream().map(node -> node.nodeId()).collect(Collectors.toSet());
     RitsemNode any = cluster.runningNodes().get(0);
     String[] addresses = cluster.bootstrapServers().split(",", -1);
     for (int id = 1; id <= addresses.length; id++) {

@@ -1,4 +1,6 @@
-package dev.ritsem.client;
+package dev.ritsem.client.admin;
+
+import dev.ritsem.client.Admin;
 
 /**
  * The position that {@link Admin#listOffsets} looks up in a partition, like Kafka's OffsetSpec.

@@ -1,4 +1,4 @@
-package dev.ritsem.client;
+package dev.ritsem.client.admin;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,9 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.Health.Node;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
@@ -20,21 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Whether a cluster does its work, and if not, what to look at first.
- *
- * @param summary one sentence: the worst problem, or that there is none
- * @param problems the worst first
- */
-public record Health(
-    Status status,
-    String summary,
-    List<Problem> problems,
-    List<Node> nodes,
-    int topics,
-    int partitions,
-    int controller) {
-  /** Partitions that a problem names; the console and {@code health NAME} have all. */
+/** Finds the problems in the state of a cluster. */
+public final class HealthRules {
+  /** How many subjects a problem names; the console and {@code health NAME} have all. */
   private static final int EXAMPLES = 10;
 
   /** Groups whose oldest unread record is older than this are a problem. */
@@ -58,41 +49,7 @@ public record Health(
           DamageProblems.UNCOMPARED,
           DamageProblems.UNREADABLE_REMOTE);
 
-  /** The worst problem decides. */
-  public enum Status {
-    HEALTHY,
-    /** No problem is known, but something could not be read. */
-    UNKNOWN,
-    /** Everything is served, but one more failure could change that. */
-    DEGRADED,
-    /** Some records cannot be written or read. */
-    FAILING
-  }
-
-  /**
-   * Something that is not as it should be.
-   *
-   * @param kind for scripts, for example {@code offline-partitions}
-   * @param count of the partitions or nodes
-   * @param examples the first of them
-   * @param next what to do about it
-   */
-  public record Problem(
-      Status severity, String kind, int count, String text, List<String> examples, String next) {}
-
-  /**
-   * A node of the cluster.
-   *
-   * @param restart whether it can be restarted now, and if not, why
-   */
-  public record Node(
-      int id,
-      String address,
-      boolean up,
-      boolean controller,
-      int leads,
-      int replicas,
-      RestartCheck restart) {}
+  private HealthRules() {}
 
   /**
    * Checks a state.
@@ -162,9 +119,9 @@ public record Health(
         state.controller());
   }
 
-  /** The same with what has failed in Kafka Connect. */
-  public Health with(Connectors connectors) {
-    List<Problem> all = new ArrayList<>(problems);
+  /** Adds what has failed in Kafka Connect. */
+  public static Health with(Health health, Connectors connectors) {
+    List<Problem> all = new ArrayList<>(health.problems());
     List<String> failed = connectors.failed();
     if (!failed.isEmpty()) {
       all.add(
@@ -183,17 +140,17 @@ public record Health(
     Status worst = all.isEmpty() ? Status.HEALTHY : all.get(0).severity();
     return new Health(
         worst,
-        worst == Status.HEALTHY ? summary : all.get(0).text(),
+        worst == Status.HEALTHY ? health.summary() : all.get(0).text(),
         List.copyOf(all),
-        nodes,
-        topics,
-        partitions,
-        controller);
+        health.nodes(),
+        health.topics(),
+        health.partitions(),
+        health.controller());
   }
 
-  /** The same with notes: the balancer is stuck, or partitions are hot, which it cannot cure. */
-  public Health with(BalanceReport balancer) {
-    List<Problem> all = new ArrayList<>(problems);
+  /** Adds notes: the balancer is stuck, or partitions are hot, which it cannot cure. */
+  public static Health with(Health health, BalanceReport balancer) {
+    List<Problem> all = new ArrayList<>(health.problems());
     if (balancer.status().phase() == BalancerStatus.Phase.STUCK) {
       all.add(
           problem(
@@ -212,7 +169,14 @@ public record Health(
               List.of(hot.subject()),
               hot.remedy()));
     }
-    return new Health(status, summary, List.copyOf(all), nodes, topics, partitions, controller);
+    return new Health(
+        health.status(),
+        health.summary(),
+        List.copyOf(all),
+        health.nodes(),
+        health.topics(),
+        health.partitions(),
+        health.controller());
   }
 
   private static void partitions(
@@ -456,9 +420,8 @@ public record Health(
   }
 
   /** Whether the cluster does its work. Some problems of groups and settings stay for long. */
-  @JsonIgnore
-  public boolean isServing() {
-    return problems.stream()
+  public static boolean isServing(Health health) {
+    return health.problems().stream()
         .filter(one -> one.severity() != Status.HEALTHY)
         .allMatch(one -> LASTING.contains(one.kind()));
   }
@@ -494,7 +457,7 @@ public record Health(
         broker.id() == state.controller(),
         count(state.partitions(), one -> one.partition().leader() == broker.id()),
         count(state.partitions(), one -> one.partition().replicas().contains(broker.id())),
-        RestartCheck.of(state, directories, suspects, broker.id()));
+        RestartRules.check(state, directories, suspects, broker.id()));
   }
 
   private static int count(Stream<Located> partitions, Predicate<Located> test) {

@@ -1,6 +1,7 @@
-package dev.ritsem.client;
+package dev.ritsem.client.internal.settings;
 
 import dev.ritsem.base.config.Setting;
+import dev.ritsem.client.Admin;
 import java.util.ArrayList;
 import java.util.List;
 

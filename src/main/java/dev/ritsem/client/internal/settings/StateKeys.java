@@ -1,9 +1,8 @@
-package dev.ritsem.client.state;
+package dev.ritsem.client.internal.settings;
 
 import dev.ritsem.base.config.Setting;
-import dev.ritsem.client.ConnectionKeys;
-import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.internal.state.KeyedState;
+import dev.ritsem.client.state.StatefulApplication;
 import java.util.ArrayList;
 import java.util.List;
 

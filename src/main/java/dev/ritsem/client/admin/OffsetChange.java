@@ -1,4 +1,4 @@
-package dev.ritsem.client;
+package dev.ritsem.client.admin;
 
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;

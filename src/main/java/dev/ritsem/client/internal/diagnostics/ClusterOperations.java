@@ -1,23 +1,16 @@
-package dev.ritsem.client.internal.admin;
+package dev.ritsem.client.internal.diagnostics;
 
 import akka.Done;
-import dev.ritsem.client.internal.diagnostics.Balancing;
-import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
-import dev.ritsem.client.internal.diagnostics.ClusterReader;
-import dev.ritsem.client.internal.diagnostics.ClusterState;
-import dev.ritsem.client.internal.diagnostics.ClusterVerification;
-import dev.ritsem.client.internal.diagnostics.CopyThrottle;
-import dev.ritsem.client.internal.diagnostics.Decommission;
-import dev.ritsem.client.internal.diagnostics.Health;
+import dev.ritsem.client.admin.ElectionResult;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.LogDirsDescription;
+import dev.ritsem.client.admin.OngoingReassignment;
+import dev.ritsem.client.admin.Reassignment;
+import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
-import dev.ritsem.client.internal.diagnostics.NodeDrain;
-import dev.ritsem.client.internal.diagnostics.Quorum;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Elected;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Move;
-import dev.ritsem.client.internal.diagnostics.ReplicaMover.Ongoing;
-import dev.ritsem.wire.calls.BalanceReport;
+import dev.ritsem.wire.calls.AccessDecision;
 import dev.ritsem.wire.calls.BalancerCommand;
+import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.Retries;
 import java.util.Collection;
 import java.util.List;
@@ -27,15 +20,18 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The admin operations on replicas, health and balance: those of {@code insight}, with retries. */
-public final class ClusterReplicas {
+/**
+ * The operations on replicas, nodes and the balancer. {@code Admin} offers applications a part of
+ * them; the commands and the console use the rest.
+ */
+public final class ClusterOperations {
   private final Retries retries;
   private final ClusterReader reader;
   private final ReplicaMover mover;
   private final Balancing balancing;
   private final ClusterMonitor monitor;
 
-  public ClusterReplicas(AdminConnection connection) {
+  public ClusterOperations(AdminConnection connection) {
     this.retries = connection.retries();
     this.reader =
         new ClusterReader(
@@ -45,22 +41,31 @@ public final class ClusterReplicas {
     this.monitor = newMonitor();
   }
 
+  /** A monitor for lag, restart checks and other diagnostics, on the same connections. */
   public ClusterMonitor newMonitor() {
     return new ClusterMonitor(reader, retries.clock());
   }
 
+  /** Prepares to move leaderships or replicas off a node. The steps are not retried. */
   public NodeDrain drain(int node) {
     return new NodeDrain(reader, node);
   }
 
-  public Decommission departure(int node) {
+  /** Prepares to decommission a node. The steps are not retried. */
+  public Decommission decommission(int node) {
     return new Decommission(reader, node);
   }
 
+  /**
+   * Prepares to verify the records of all replicas.
+   *
+   * @param topic null for all
+   */
   public ClusterVerification verification(ClusterState state, @Nullable String topic) {
     return new ClusterVerification(reader, state, topic);
   }
 
+  /** Adds a voter to the metadata quorum (KIP-853). Not retried. */
   public CompletionStage<Done> addVoter(int node) {
     Quorum quorum = new Quorum(reader);
     return quorum
@@ -90,11 +95,11 @@ public final class ClusterReplicas {
         () -> monitor.state().thenCompose(state -> mover.toDirectory(broker, path, partitions)));
   }
 
-  public CompletionStage<List<Ongoing>> moves() {
+  public CompletionStage<List<OngoingReassignment>> moves() {
     return retries.run("Listing reassignments", mover::ongoing);
   }
 
-  public CompletionStage<Map<TopicPartition, String>> move(List<Move> moves) {
+  public CompletionStage<Map<TopicPartition, String>> move(List<Reassignment> moves) {
     return retries.run("Reassigning partitions", () -> mover.assign(moves));
   }
 
@@ -102,14 +107,32 @@ public final class ClusterReplicas {
     return retries.run("Cancelling reassignments", () -> mover.cancel(moving));
   }
 
-  public CompletionStage<Elected> elect(
+  public CompletionStage<ElectionResult> elect(
       ElectionType type, @Nullable Collection<TopicPartition> partitions) {
     return retries.run("Electing leaders", () -> mover.elect(type, partitions));
   }
 
-  public CompletionStage<LogDirectories> logDirectories() {
-    return retries.run(
-        "Describing log directories", () -> monitor.state().thenCompose(monitor::logDirectories));
+  public CompletionStage<LogDirsDescription> logDirectories() {
+    return retries
+        .run(
+            "Describing log directories",
+            () -> monitor.state().thenCompose(monitor::logDirectories))
+        .thenApply(ClusterOperations::describe);
+  }
+
+  private static LogDirsDescription describe(LogDirectories directories) {
+    return new LogDirsDescription(
+        directories.known().stream()
+            .map(
+                one ->
+                    new LogDirsDescription.LogDir(
+                        one.broker(),
+                        one.path(),
+                        one.failed(),
+                        one.usableBytes(),
+                        one.partitions()))
+            .toList(),
+        directories.missing());
   }
 
   public CompletionStage<Health> health() {
@@ -117,13 +140,13 @@ public final class ClusterReplicas {
         "Checking cluster health", () -> monitor.state().thenCompose(monitor::health));
   }
 
-  public CompletionStage<BalanceReport> balance(@Nullable BalancerCommand command) {
+  /** Which ACL or setting decides whether a user may perform an operation. */
+  public CompletionStage<AccessDecision> explainAccess(RitsemCalls.AccessRequest request) {
     return retries.run(
-        "Planning replica moves",
-        () -> monitor.state().thenCompose(state -> monitor.balancerPlan(state, command)));
+        "Explaining access", () -> reader.callAny(RitsemCalls.EXPLAIN_ACCESS, request));
   }
 
-  public CompletionStage<Done> control(BalancerCommand command) {
+  public CompletionStage<Done> controlBalancer(BalancerCommand command) {
     return retries.run(
         "Controlling the balancer",
         () -> balancing.control(command).thenApply(done -> Done.getInstance()));

@@ -1,4 +1,4 @@
-package dev.ritsem.client;
+package dev.ritsem.client.internal.settings;
 
 import dev.ritsem.base.config.Setting;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.ritsem.node;
+package dev.ritsem.node.internal;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;

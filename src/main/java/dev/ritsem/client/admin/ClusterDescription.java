@@ -1,5 +1,6 @@
-package dev.ritsem.client;
+package dev.ritsem.client.admin;
 
+import dev.ritsem.client.Admin;
 import java.util.List;
 import org.apache.kafka.common.Node;
 

@@ -1,4 +1,4 @@
-package dev.ritsem.node;
+package dev.ritsem.node.internal;
 
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +21,9 @@ import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.node.BoundEndpoint;
+import dev.ritsem.node.NodeStartException;
+import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.FreePorts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -66,7 +69,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node as a program embeds it, used by Kafka's own clients. */
 @Tag("pre-merge")
 @Timeout(120)
-class RitsemNodeTest {
+class RunningNodeTest {
   private static final String TOPIC = "rides";
   private static final int RECORDS = 500;
 
@@ -282,7 +285,7 @@ class RitsemNodeTest {
         (Disk)
             Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Disk.class}, slow);
     RitsemNode node =
-        RitsemNode.start(
+        RunningNode.start(
                 NodeSettings.of(
                     Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString())),
                 ConfigFactory.empty(),
@@ -355,7 +358,9 @@ class RitsemNodeTest {
     all.put("log.dirs", data.toString());
     all.putAll(values);
     try {
-      return RitsemNode.start(NodeSettings.of(all)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+      return RunningNode.start(NodeSettings.of(all))
+          .toCompletableFuture()
+          .get(60, TimeUnit.SECONDS);
     } catch (ExecutionException | CompletionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;

@@ -3,12 +3,14 @@ package dev.ritsem.client.internal.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.Health.Problem;
+import dev.ritsem.client.admin.Health.Status;
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
-import dev.ritsem.client.internal.diagnostics.Health.Problem;
-import dev.ritsem.client.internal.diagnostics.Health.Status;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.wire.calls.BalanceReport;
@@ -31,7 +33,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.junit.jupiter.api.Test;
 
-class HealthTest {
+class HealthRulesTest {
   private static final LogDirectoryDetails NO_DETAILS =
       new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN);
 
@@ -68,7 +70,8 @@ class HealthTest {
 
   @Test
   void aClusterInSyncIsHealthyAndEveryNodeMayRestart() {
-    Health health = Health.of(cluster(ALL, partition(1, 1, 2, 3)), EMPTY_DISKS, GroupLags.NONE);
+    Health health =
+        HealthRules.of(cluster(ALL, partition(1, 1, 2, 3)), EMPTY_DISKS, GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.HEALTHY);
     assertThat(health.summary()).isEqualTo("All 3 nodes are up, and all replicas are in sync");
@@ -100,7 +103,7 @@ class HealthTest {
 
   @Test
   void theAdviceForSeveralStoppedNodesIsInThePlural() {
-    assertThat(Health.of(cluster(List.of(1)), EMPTY_DISKS, GroupLags.NONE).problems())
+    assertThat(HealthRules.of(cluster(List.of(1)), EMPTY_DISKS, GroupLags.NONE).problems())
         .anyMatch(problem -> problem.next().startsWith("Start the nodes"));
   }
 
@@ -116,7 +119,7 @@ class HealthTest {
   private static Health withLaggingGroup(String state) {
     GroupLag group =
         new GroupLag("billing", state, "classic", 1, 9L, 3_600L, null, List.of(), null, null);
-    return Health.of(
+    return HealthRules.of(
         cluster(ALL, partition(1, 1, 2, 3)), EMPTY_DISKS, new GroupLags(List.of(group), List.of()));
   }
 
@@ -145,7 +148,7 @@ class HealthTest {
         new DescribeQuorumResponseData()
             .setTopics(List.of(new TopicData().setPartitions(List.of(quorum))));
     ALL.forEach(id -> response.nodes().add(new DescribeQuorumResponseData.Node().setNodeId(id)));
-    return Health.of(
+    return HealthRules.of(
         cluster(up, VoterHealth.voters(response), partition(1, 1, 2, 3)),
         EMPTY_DISKS,
         GroupLags.NONE);
@@ -154,7 +157,7 @@ class HealthTest {
   @Test
   void theWorstProblemComesFirst() {
     Health health =
-        Health.of(
+        HealthRules.of(
             cluster(
                 List.of(1, 2),
                 partition(1, 1, 2),
@@ -178,7 +181,7 @@ class HealthTest {
   void aDiskIsAProblemBeforeItIsFull() {
     Map<TopicPartition, Long> used = Map.of(new TopicPartition("orders", 0), 900_000_000_000L);
     Health health =
-        Health.of(
+        HealthRules.of(
             cluster(ALL, partition(1, 1, 2, 3)),
             directories(
                 new LogDirectory(1, "/data", false, false, 100_000_000_000L, used, NO_DETAILS),
@@ -197,7 +200,7 @@ class HealthTest {
   @Test
   void strayPartitionsAreNamedInAHealthyCluster() {
     Health health =
-        Health.of(
+        HealthRules.of(
             cluster(ALL, partition(1, 1, 2, 3)),
             directories(
                 new LogDirectory(
@@ -221,7 +224,7 @@ class HealthTest {
   void aNodeWithTooManyOpenFilesIsAProblemWithANextStep() {
     LogDirectoryDetails details = new LogDirectoryDetails(List.of(), new OpenFiles(395, 400));
     Health health =
-        Health.of(
+        HealthRules.of(
             cluster(ALL, partition(1, 1, 2, 3)),
             directories(
                 new LogDirectory(2, "/a", false, false, 100_000_000_000L, Map.of(), details),
@@ -244,10 +247,10 @@ class HealthTest {
         new RemoteCopy(0, 1_000_000, 60, "the bucket is gone", "Create the bucket", List.of());
     ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
 
-    Health health = Health.of(state, withCopy(name, late), GroupLags.NONE);
+    Health health = HealthRules.of(state, withCopy(name, late), GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.DEGRADED);
-    assertThat(health.isServing()).isTrue();
+    assertThat(HealthRules.isServing(health)).isTrue();
     assertThat(health.summary())
         .isEqualTo(
             "1 topic has not been uploaded to remote storage for 12 min, because the"
@@ -261,7 +264,7 @@ class HealthTest {
             "Remote storage holds 2.0 MB, with 1.0 MB waiting for upload. Nothing has been uploaded"
                 + " for 12 min, because the bucket is gone. Create the bucket");
 
-    assertThat(Health.of(state, withCopy(name, soon), GroupLags.NONE).problems()).isEmpty();
+    assertThat(HealthRules.of(state, withCopy(name, soon), GroupLags.NONE).problems()).isEmpty();
     assertThat(PartitionReport.of(state, "orders", withCopy(name, soon))).isEmpty();
   }
 
@@ -273,7 +276,7 @@ class HealthTest {
     LogDirectories directories = withCopy(new TopicPartition("orders", 0), sent);
     ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
 
-    Health health = Health.of(state, directories, GroupLags.NONE);
+    Health health = HealthRules.of(state, directories, GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.DEGRADED);
     assertThat(health.problems().get(0).examples())
@@ -318,14 +321,14 @@ class HealthTest {
   void aRestartThatWouldStopWritesIsForbidden() {
     ClusterState state = cluster(List.of(1, 2), partition(1, 1, 2));
 
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 1))
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 1))
         .isEqualTo(
             new RestartCheck(
                 false,
                 false,
                 "orders-0 would fall below min.insync.replicas; the remaining voters are not a majority: there would be no controller"));
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 9).reason()).isEqualTo("there is no node 9");
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 3).allowed()).isTrue();
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 9).reason()).isEqualTo("there is no node 9");
   }
 
   @Test
@@ -336,8 +339,8 @@ class HealthTest {
         directories(
             emptyDisk(1), new LogDirectory(2, "/data", false, false, 0, hidden, NO_DETAILS));
 
-    assertThat(RestartCheck.of(state, disks, 1).allowed()).isTrue();
-    assertThat(RestartCheck.of(state, disks, 2))
+    assertThat(RestartRules.check(state, disks, 1).allowed()).isTrue();
+    assertThat(RestartRules.check(state, disks, 2))
         .isEqualTo(
             new RestartCheck(
                 false,
@@ -351,19 +354,19 @@ class HealthTest {
     LogDirectories disks =
         new LogDirectories(List.of(emptyDisk(1)), new TreeMap<>(Map.of(2, "it does not respond")));
 
-    assertThat(RestartCheck.of(state, disks, 1).allowed()).isTrue();
-    assertThat(RestartCheck.of(state, disks, 2))
+    assertThat(RestartRules.check(state, disks, 1).allowed()).isTrue();
+    assertThat(RestartRules.check(state, disks, 2))
         .isEqualTo(
             new RestartCheck(
                 false, false, "unknown: its log directories cannot be read (it does not respond)"));
-    assertThat(RestartCheck.of(state, disks, 3).allowed())
+    assertThat(RestartRules.check(state, disks, 3).allowed())
         .as("it was down at the reading")
         .isFalse();
   }
 
   @Test
   void aRestartThatWouldLeaveNoMajorityOfVotersIsForbidden() {
-    assertThat(RestartCheck.of(cluster(List.of(1, 2)), EMPTY_DISKS, 1).reason())
+    assertThat(RestartRules.check(cluster(List.of(1, 2)), EMPTY_DISKS, 1).reason())
         .startsWith("the remaining voters are not a majority");
   }
 
@@ -371,7 +374,7 @@ class HealthTest {
   void aPartitionWithoutAnotherReplicaMakesTheRestartAnOutage() {
     ClusterState state = cluster(ALL, new Partition(0, 2, List.of(2), List.of(2)));
 
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 2))
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 2))
         .isEqualTo(
             new RestartCheck(false, true, "orders-0 would be offline: there is no other replica"));
   }
@@ -380,11 +383,11 @@ class HealthTest {
   void theRestartOfOneOfTwoVotersIsAnOutage() {
     ClusterState state = withVoters(cluster(ALL, partition(1, 1, 2, 3)), 1, 2);
 
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 2))
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 2))
         .isEqualTo(
             new RestartCheck(
                 false, true, "there would be no controller: the cluster has only 2 voters"));
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 3).allowed()).isTrue();
   }
 
   @Test
@@ -401,7 +404,7 @@ class HealthTest {
             List.of(new Partition(0, 1, List.of(1), List.of(1)))));
 
     Health health =
-        Health.of(
+        HealthRules.of(
             new ClusterState("cluster", 1, state.brokers(), topics, state.voters(), List.of()),
             LogDirectories.NONE,
             GroupLags.NONE);
@@ -410,7 +413,7 @@ class HealthTest {
     assertThat(health.problems())
         .extracting(Problem::kind)
         .containsExactly("few-voters", "unreplicated-internal-topics");
-    assertThat(health.isServing()).isTrue();
+    assertThat(HealthRules.isServing(health)).isTrue();
   }
 
   private static ClusterState withVoters(ClusterState state, Integer... ids) {
@@ -424,16 +427,16 @@ class HealthTest {
   void partitionsThatTheNextRestartStopsAreNamedBeforeIt() {
     ClusterState state = cluster(ALL, new Partition(0, 2, List.of(2, 3), List.of(2, 3)));
 
-    Health health = Health.of(state, LogDirectories.NONE, GroupLags.NONE);
+    Health health = HealthRules.of(state, LogDirectories.NONE, GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.DEGRADED);
-    assertThat(health.isServing()).isTrue();
+    assertThat(HealthRules.isServing(health)).isTrue();
     assertThat(health.problems().get(0).examples()).containsExactly("orders-0");
     assertThat(health.problems().get(0).next())
         .endsWith("'ritsem configs --alter --topic orders --add-config min.insync.replicas=1'");
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 2).reason())
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 2).reason())
         .startsWith("writes with acks=all to orders-0 would fail");
-    assertThat(RestartCheck.of(state, EMPTY_DISKS, 1).reason())
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 1).reason())
         .isEqualTo("all its partitions have other replicas in sync");
   }
 
@@ -480,12 +483,12 @@ class HealthTest {
   @Test
   void aStuckBalancerIsNamedWithTheNextStep() {
     Health health =
-        Health.of(cluster(ALL, partition(1, 1, 2, 3)), LogDirectories.NONE, GroupLags.NONE);
+        HealthRules.of(cluster(ALL, partition(1, 1, 2, 3)), LogDirectories.NONE, GroupLags.NONE);
 
     BalancerStatus moving = new BalancerStatus(BalancerStatus.Phase.MOVING, "");
     BalancerStatus stuck = new BalancerStatus(BalancerStatus.Phase.STUCK, "why");
-    assertThat(health.with(BalanceReport.of(moving, List.of()))).isEqualTo(health);
-    assertThat(health.with(BalanceReport.of(stuck, List.of())).problems())
+    assertThat(HealthRules.with(health, BalanceReport.of(moving, List.of()))).isEqualTo(health);
+    assertThat(HealthRules.with(health, BalanceReport.of(stuck, List.of())).problems())
         .extracting(Health.Problem::kind)
         .containsExactly("balancer-stuck");
   }

@@ -1,4 +1,4 @@
-package dev.ritsem.node;
+package dev.ritsem.node.internal;
 
 import dev.ritsem.base.config.ReservedSettings;
 import dev.ritsem.base.config.Setting;
@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.fetch.PeerSettings;
 import dev.ritsem.broker.server.SocketServerSettings;
+import dev.ritsem.node.RitsemNode;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.node.internal.feature.NodeFeatures;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.client.admin.RestartCheck;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep.LastCopy;
@@ -12,36 +13,32 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Whether a node can stop for a moment without an interruption for clients.
- *
- * @param allowed whether no client would notice
- * @param isOutageInevitable whether waiting does not help, because the cluster has too few replicas
- *     or voters for any restart of this node. An operator may accept that outage
- */
-public record RestartCheck(boolean allowed, boolean isOutageInevitable, String reason) {
-  private RestartCheck(boolean allowed, String reason) {
-    this(allowed, false, reason);
+/** Decides whether a node can restart without interrupting clients. */
+public final class RestartRules {
+  private RestartRules() {}
+
+  private static RestartCheck refused(String reason) {
+    return new RestartCheck(false, false, reason);
   }
 
   /**
    * Checks the restart of a node. Reasons that pass or are unknown come before an inevitable
    * outage.
    */
-  public static RestartCheck of(ClusterState state, LogDirectories directories, int node) {
-    return of(state, directories, SuspectLogs.of(state, directories), node);
+  public static RestartCheck check(ClusterState state, LogDirectories directories, int node) {
+    return check(state, directories, SuspectLogs.of(state, directories), node);
   }
 
-  static RestartCheck of(
+  static RestartCheck check(
       ClusterState state,
       LogDirectories directories,
       Map<TopicPartition, SuspectLogs> suspects,
       int node) {
     if (!state.brokers().containsKey(node)) {
-      return new RestartCheck(false, "there is no node " + node);
+      return refused("there is no node " + node);
     }
     if (!state.isUp(node)) {
-      return new RestartCheck(true, "it is already down");
+      return new RestartCheck(true, false, "it is already down");
     }
     Optional<LastCopy> lastCopy =
         suspects.values().stream()
@@ -49,16 +46,15 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
             .flatMap(logs -> logs.lastCopyOn(node).stream())
             .findFirst();
     if (lastCopy.isPresent()) {
-      return new RestartCheck(
-          false,
+      return refused(
           "it may have the last good copy of %s: %s"
               .formatted(lastCopy.get().partition(), lastCopy.get().reason()));
     }
     List<String> last =
         affected(state, node).filter(one -> soleReplica(one, node)).map(Located::name).toList();
     if (!last.isEmpty()) {
-      return new RestartCheck(
-          false, "%s would be offline: no other replica is in sync".formatted(Health.list(last)));
+      return refused(
+          "%s would be offline: no other replica is in sync".formatted(HealthRules.list(last)));
     }
     List<String> unknown =
         affected(state, node)
@@ -67,42 +63,38 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
             .distinct()
             .toList();
     if (!unknown.isEmpty()) {
-      return new RestartCheck(
-          false,
+      return refused(
           "unknown: you are not authorized to read min.insync.replicas of %s"
-              .formatted(Health.list(unknown)));
+              .formatted(HealthRules.list(unknown)));
     }
     if (directories.hasOtherTopics(node, state)) {
-      return new RestartCheck(
-          false, "unknown: it hosts replicas of topics that you are not authorized to see");
+      return refused("unknown: it hosts replicas of topics that you are not authorized to see");
     }
     List<String> reasons = new ArrayList<>();
     List<String> blocked =
         affected(state, node).filter(one -> wouldFallBelow(one, node)).map(Located::name).toList();
     if (!blocked.isEmpty()) {
-      reasons.add("%s would fall below min.insync.replicas".formatted(Health.list(blocked)));
+      reasons.add("%s would fall below min.insync.replicas".formatted(HealthRules.list(blocked)));
     }
     if (!state.voters().isEmpty() && !majorityRemains(state, node)) {
       reasons.add("the remaining voters are not a majority: there would be no controller");
     }
     if (!reasons.isEmpty()) {
-      return new RestartCheck(false, String.join("; ", reasons));
+      return refused(String.join("; ", reasons));
     }
     if (state.voters().isEmpty()) {
-      return new RestartCheck(
-          false,
+      return refused(
           "unknown: the metadata quorum cannot be described, and it may depend on this node");
     }
 
     // Only they show the topics that the user may not see.
     String unread = directories.whyUnknown(node);
     if (unread != null) {
-      return new RestartCheck(
-          false, "unknown: its log directories cannot be read (%s)".formatted(unread));
+      return refused("unknown: its log directories cannot be read (%s)".formatted(unread));
     }
     List<String> outages = outages(state, node);
     return outages.isEmpty()
-        ? new RestartCheck(true, "all its partitions have other replicas in sync")
+        ? new RestartCheck(true, false, "all its partitions have other replicas in sync")
         : new RestartCheck(false, true, String.join("; ", outages));
   }
 
@@ -115,20 +107,21 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
             .map(Located::name)
             .toList();
     if (!single.isEmpty()) {
-      outages.add("%s would be offline: there is no other replica".formatted(Health.list(single)));
+      outages.add(
+          "%s would be offline: there is no other replica".formatted(HealthRules.list(single)));
     }
     List<String> stopped =
         affected(state, node).filter(Located::isStoppedByRestarts).map(Located::name).toList();
     if (!stopped.isEmpty()) {
       outages.add(
           "writes with acks=all to %s would fail: no more replicas than min.insync.replicas"
-              .formatted(Health.list(stopped)));
+              .formatted(HealthRules.list(stopped)));
     }
     if (state.voters().size() < 3
         && state.voters().stream().anyMatch(voter -> voter.id() == node)) {
       outages.add(
           "there would be no controller: the cluster has only "
-              + Health.count(state.voters().size(), "voter"));
+              + HealthRules.count(state.voters().size(), "voter"));
     }
     return outages;
   }

@@ -85,7 +85,7 @@ final class IdleReplicas {
 
   /** Adds a replica. */
   void add(ReplicaHandle replica, ClosedLog log) {
-    replica.rest(new IdleState(log, () -> start.accept(replica)));
+    replica.becomeIdle(new IdleState(log, () -> start.accept(replica)));
     registry.add(replica);
     idle.put(replica.id(), replica);
   }

@@ -242,7 +242,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
 
   private boolean areAllClosed(List<ReplicaHandle> here, Set<ReplicaHandle> closedCleanly) {
     return parts.allOpened().isDone()
-        && here.stream().allMatch(one -> one.isAtRest() || closedCleanly.contains(one));
+        && here.stream().allMatch(one -> one.hasClosedLog() || closedCleanly.contains(one));
   }
 
   /** A checkpoint replaces the previous one, so it is only written when all logs are open. */

@@ -232,11 +232,13 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   private ReplicaHandle newHandle(TopicIdPartition id, LogConfig config) {
-    ReplicaHandle handle =
-        new ReplicaHandle(
-            id, config, parts.placement().place(id), parts.lease(), parts.registry().metricsOf(id));
-    handle.compareThrough(healing.comparer());
-    return handle;
+    return new ReplicaHandle(
+        id,
+        config,
+        parts.placement().place(id),
+        parts.lease(),
+        parts.registry().metricsOf(id),
+        healing.comparer());
   }
 
   /**
@@ -255,8 +257,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (registration.isArriving(parts.self())) {
       home.arrives(id);
     }
-    ReplicaHandle rested = idle.take(id);
-    return replicas.start(rested == null ? newHandle(id, config) : rested);
+    ReplicaHandle fromIdle = idle.take(id);
+    return replicas.start(fromIdle == null ? newHandle(id, config) : fromIdle);
   }
 
   private void noteOnlyCopy(
@@ -287,15 +289,15 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         TopicsImage.of(image).find(id.topicId()) == null
             ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
             : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    ReplicaHandle rested = idle.take(id);
-    if (rested != null && rested.isUnwritten()) {
-      parts.registry().remove(rested);
-      rested.goOffline(reason);
+    ReplicaHandle fromIdle = idle.take(id);
+    if (fromIdle != null && fromIdle.isUnwritten()) {
+      parts.registry().remove(fromIdle);
+      fromIdle.goOffline(reason);
       parts.placement().forget(id);
       return;
     }
-    if (rested != null) {
-      replicas.start(rested);
+    if (fromIdle != null) {
+      replicas.start(fromIdle);
     }
     ReplicaEntityRef replica = replicas.delete(id, reason);
     if (replica != null) {

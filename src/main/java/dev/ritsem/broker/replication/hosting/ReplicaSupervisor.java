@@ -37,6 +37,7 @@ import dev.ritsem.broker.replication.replica.LogOwnerCommand;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaListener;
+import dev.ritsem.broker.replication.replica.ReplicaPhase;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.nio.file.Path;
@@ -463,40 +464,60 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     ReplicaHandle partition = stopped.partition();
     TopicIdPartition id = partition.id();
     if (replicas.stopped(partition)) {
-      if (partition.home() instanceof ReplicaDirectory directory) {
-        directory.forget(id);
-      }
-      if (shutdown == null) {
-        assigner.followAgain(id.topicPartition());
-      }
-    } else if (idle.isClosing(id.topicPartition())
-        && partition.idle() != null
+      afterDeletion(partition);
+    } else if (partition.phase() == ReplicaPhase.IDLE
+        && idle.isClosing(id.topicPartition())
         && !offline.contains(id)) {
-      endClosing(partition);
-      if (shutdown != null) {
-        partition.goOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-      }
+      afterIdling(partition);
     } else {
-      boolean returns = directoryChanges.stopped(partition, closedCleanly.contains(partition));
-      boolean opensAgain =
-          reopenings.stopped(partition) || (!returns && idle.isClosing(id.topicPartition()));
-      idle.closed(partition).forEach(getContext().getSelf()::tell);
-      if (opensAgain && shutdown == null && !systemEnds()) {
-        openAgain(partition);
-      } else if (!returns && shutdown == null && !systemEnds()) {
-        partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
-        offline.add(List.of(id));
-        if (!reopenings.isWaiting(partition)) {
-          offline.explain(partition, "the replica has stopped", null);
-          reopenings.add(partition);
-        }
-        assigner.followAgain(id.topicPartition());
-      }
-      settling.remove(partition);
-      completeWhenSettled();
+      afterClosing(partition);
     }
     closeDirectoriesWhenAllAreGone();
     return this;
+  }
+
+  private void afterDeletion(ReplicaHandle partition) {
+    if (partition.home() instanceof ReplicaDirectory directory) {
+      directory.forget(partition.id());
+    }
+    if (shutdown == null) {
+      assigner.followAgain(partition.id().topicPartition());
+    }
+  }
+
+  private void afterIdling(ReplicaHandle partition) {
+    endClosing(partition);
+    if (shutdown != null) {
+      partition.goOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+  }
+
+  /** The replica has stopped for a move, a reopening or the shutdown, or else it has failed. */
+  private void afterClosing(ReplicaHandle partition) {
+    boolean moves = directoryChanges.stopped(partition, closedCleanly.contains(partition));
+    boolean opensAgain =
+        reopenings.stopped(partition)
+            || (!moves && idle.isClosing(partition.id().topicPartition()));
+    idle.closed(partition).forEach(getContext().getSelf()::tell);
+    if (shutdown == null && !systemEnds()) {
+      if (opensAgain) {
+        openAgain(partition);
+      } else if (!moves) {
+        afterUnexpectedStop(partition);
+      }
+    }
+    settling.remove(partition);
+    completeWhenSettled();
+  }
+
+  private void afterUnexpectedStop(ReplicaHandle partition) {
+    partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
+    offline.add(List.of(partition.id()));
+    if (!reopenings.isWaiting(partition)) {
+      offline.explain(partition, "the replica has stopped", null);
+      reopenings.add(partition);
+    }
+    assigner.followAgain(partition.id().topicPartition());
   }
 
   /** Replicas stop before this actor gets {@link Shutdown}. */
@@ -510,11 +531,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     if (replica != null && idle.defer(request.partition(), request)) {
       return this;
     }
-    IdleState resting = replica == null || shutdown != null ? null : replica.idle();
-    if (resting == null) {
+    IdleState idleState = replica == null || shutdown != null ? null : replica.idle();
+    if (idleState == null) {
       request.reply().complete(directoryChanges.request(request.partition(), request.directory()));
     } else {
-      getContext().pipeToSelf(resting.whenOpen(), (done, fault) -> request);
+      getContext().pipeToSelf(idleState.whenOpen(), (done, fault) -> request);
     }
     return this;
   }

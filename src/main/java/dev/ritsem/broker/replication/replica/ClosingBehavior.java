@@ -78,6 +78,7 @@ final class ClosingBehavior extends AbstractBehavior<LogOwnerCommand> {
   }
 
   private Behavior<LogOwnerCommand> stop(boolean clean) {
+    parts.partition().goOffline(parts.partition().status().offlineReason());
     if (replyTo != null) {
       replyTo.tell(new LogOwner.Closed(parts.partition(), clean));
     }

@@ -67,9 +67,9 @@ public final class FetchResponder implements FollowerFetchTarget {
       FollowerId follower, FollowerFetchRequest request, int maxBytes) {
     ReplicaStatus status = partition.status();
     IdleState idle = status.idle();
-    IdleState.View resting = idle == null ? null : idle.view();
-    if (idle != null && resting != null) {
-      return answerIdle(idle, resting, follower, request);
+    IdleState.View idleState = idle == null ? null : idle.view();
+    if (idle != null && idleState != null) {
+      return answerIdle(idle, idleState, follower, request);
     }
     Log log = status.log();
     // A starting replica gets its role soon; the follower tries again.
@@ -333,8 +333,8 @@ public final class FetchResponder implements FollowerFetchTarget {
   private @Nullable LogView logView() {
     ReplicaStatus status = partition.status();
     Log log = status.log();
-    IdleState.View resting = status.idle() == null ? null : status.idle().view();
-    return log != null ? log.view() : resting == null ? null : resting.log();
+    IdleState.View idleState = status.idle() == null ? null : status.idle().view();
+    return log != null ? log.view() : idleState == null ? null : idleState.log();
   }
 
   @Override

@@ -344,8 +344,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     }
   }
 
-  /** The log is as the follower wanted it, and other work may change it again. */
-  /** Returns the next step of the truncation; null if it is complete. */
+  /** A step of a truncation has ended. Returns the next step; null if it is complete. */
   @Nullable Runnable truncated() {
     if (role.role() instanceof FollowerRole follower) {
       follower.truncated();
@@ -493,6 +492,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       return this;
     }
     role.standDown(partition.status().leaderEpoch());
+    partition.repairing();
     log = null;
     starting = true;
     tasks.repairSoon(request.repair(), damaged);
@@ -519,7 +519,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     idle.show(last.role(), last.leaderEpoch(), last.replicas());
     stash.forEach(idle::giveBack);
     stash.clear();
-    partition.rest(idle);
+    partition.becomeIdle(idle);
     role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The replica is idle");
     log = null;
     // A follower may wait for records that were being read.
@@ -544,7 +544,8 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
 
   private Behavior<LogOwnerCommand> end(
       Task last, @Nullable Log closing, ErrorCode reason, @Nullable ActorRef<Closed> replyTo) {
-    goOffline(reason, "The partition was closed");
+    partition.beginClosing(reason);
+    stopServing(reason, "The partition was closed");
     return new ClosingBehavior(getContext(), parts, tasks, manifests, closing, replyTo).begin(last);
   }
 
@@ -556,8 +557,12 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   }
 
   private void goOffline(ErrorCode reason, String message) {
-    // In this order the requests that are refused from now on get the reason.
     partition.goOffline(reason);
+    stopServing(reason, message);
+  }
+
+  /** Call it after the reason is published, so that refused requests get it. */
+  private void stopServing(ErrorCode reason, String message) {
     role.end(reason, message);
     log = null;
     tasks.forgetAll();

@@ -47,12 +47,12 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
       LongUnaryOperator restMs,
       CompletableFuture<Boolean> done) {}
 
-  /** After this time a resting worker looks whether the limit has changed. */
+  /** After this time a idleState worker looks whether the limit has changed. */
   private static final long REST_MS_MAX = 1_000;
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
-  private @Nullable LogWork resting;
+  private @Nullable LogWork idleState;
   private boolean cancelled;
 
   /** The work, once nothing runs on it any more; empty if it needs no abandoning. */
@@ -104,7 +104,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   }
 
   private Behavior<Command> step(LogWork work) {
-    resting = null;
+    idleState = null;
     if (cancelled) {
       return abandon(work, null);
     }
@@ -140,7 +140,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     if (restMs <= 0 || cancelled) {
       return step(work);
     }
-    resting = work;
+    idleState = work;
     timers.startSingleTimer(
         StepDue.class,
         new StepDue(work, restMs <= REST_MS_MAX),
@@ -151,7 +151,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   private Behavior<Command> onCancel(Cancel cancel) {
     cancelled = true;
     timers.cancelAll();
-    return resting == null ? this : step(resting);
+    return idleState == null ? this : step(idleState);
   }
 
   private Behavior<Command> abandon(LogWork work, @Nullable Throwable cause) {

@@ -45,8 +45,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thread-safe handle of a replica: the state that {@link LogOwner} has published last, and the way
- * into that actor's mailbox.
+ * The thread-safe handle of a replica: its published {@link ReplicaLifecycle}, and the way into the
+ * mailbox of its {@link LogOwner}.
  */
 public final class ReplicaHandle implements Partition {
   private static final long NOTHING_READABLE = -2L;
@@ -60,47 +60,55 @@ public final class ReplicaHandle implements Partition {
   private final BrokerTopicMetrics metrics;
   private final LongAdder readBytes = new LongAdder();
   private final RejoinGate rejoinGate = new RejoinGate();
-  private volatile ReplicaComparer comparer = ReplicaComparer.NONE;
-  private volatile ReplicaStatus status;
+  private final ReplicaComparer comparer;
 
-  /** See {@link #lag}. */
+  private volatile ReplicaLifecycle lifecycle;
+
+  // Notes beside the lifecycle.
+
+  /** From the log's owner; see {@link #lag}. */
   private volatile long lag;
 
-  /** Set by the cleaner, until the log is opened again. */
-  private volatile boolean uncleanable;
-
-  /** The newest leader epoch in which this replica leads, according to the metadata image. */
-  private volatile LeaderEpoch assignedEpoch = LeaderEpoch.NONE;
-
-  /** Once it was opened, also after it was closed, until the replica is idle. */
-  private volatile @Nullable Log log;
-
-  /** The state of the log while the replica is idle, until its actor starts. */
-  private volatile @Nullable ClosedLog closedLog;
-
-  /** The log directory to which the replica moves; null if it stays. */
-  private volatile @Nullable LogHome moveTarget;
-
-  /** Of the last role, if that was the leader's, until the replica leads again. */
+  /** From the log's owner: what its last leader role knew of the ISR, until it leads again. */
   private volatile @Nullable IsrHandover isrHandover;
 
-  /** Where the log's old records are. */
-  private volatile RemoteLog remote = RemoteLog.UNKNOWN;
-
-  /** Takes the requests; null before the replica's actor has started and after it has stopped. */
-  private volatile @Nullable ActorRef<LogOwnerCommand> owner;
+  /** From the cleaner, until the log is opened again. */
+  private volatile boolean uncleanable;
 
   /**
-   * @param lease without it the replica is shown as offline: it may be out of date
-   * @param metrics of the topic
+   * From the supervisor: the newest leader epoch in which the metadata make this replica the
+   * leader.
    */
+  private volatile LeaderEpoch assignedEpoch = LeaderEpoch.NONE;
+
+  /** The log directory to which the replica is moving; null if it stays. */
+  private volatile @Nullable LogHome moveTarget;
+
+  /** From tiered storage: where the log's old records are. */
+  private volatile RemoteLog remote = RemoteLog.UNKNOWN;
+
+  /** A replica that is not compared with others. */
   public ReplicaHandle(
       TopicIdPartition id,
       LogConfig config,
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics) {
-    this(id, config, home, lease, metrics, new RefusedBatches());
+    this(id, config, home, lease, metrics, ReplicaComparer.NONE);
+  }
+
+  /**
+   * @param lease without it the replica is shown as offline: it may be out of date
+   * @param metrics the counters of the topic
+   */
+  public ReplicaHandle(
+      TopicIdPartition id,
+      LogConfig config,
+      LogHome home,
+      LeadershipLease lease,
+      BrokerTopicMetrics metrics,
+      ReplicaComparer comparer) {
+    this(id, config, home, lease, metrics, comparer, new RefusedBatches());
   }
 
   private ReplicaHandle(
@@ -109,13 +117,15 @@ public final class ReplicaHandle implements Partition {
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics,
+      ReplicaComparer comparer,
       RefusedBatches refusedBatches) {
+    this.comparer = comparer;
     this.refusedBatches = refusedBatches;
     this.id = id;
     this.metrics = metrics;
     this.home = home;
     this.lease = lease;
-    this.status = ReplicaStatus.starting(config);
+    this.lifecycle = ReplicaLifecycle.initial(config);
   }
 
   /**
@@ -124,15 +134,9 @@ public final class ReplicaHandle implements Partition {
    */
   public ReplicaHandle movedTo(LogHome other) {
     ReplicaHandle moved =
-        new ReplicaHandle(id, status.config(), other, lease, metrics, refusedBatches);
+        new ReplicaHandle(id, status().config(), other, lease, metrics, comparer, refusedBatches);
     moved.keep(isrHandover);
-    moved.comparer = comparer;
     return moved;
-  }
-
-  /** From now on this replica is compared with the others of its partition. */
-  public void compareThrough(ReplicaComparer brokers) {
-    comparer = brokers;
   }
 
   ReplicaComparer comparer() {
@@ -168,11 +172,11 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public PartitionView view() {
-    ReplicaStatus now = status;
+    ReplicaStatus now = status();
     Log readable = now.log();
-    IdleState resting = now.idle();
-    if (resting != null && lease.held()) {
-      PartitionView view = resting.view(now.config());
+    IdleState idle = now.idle();
+    if (idle != null && lease.held()) {
+      PartitionView view = idle.view(now.config());
       if (view != null) {
         return view;
       }
@@ -204,7 +208,7 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public long lag() {
-    return status.role() == Role.FOLLOWER ? lag : 0;
+    return status().role() == Role.FOLLOWER ? lag : 0;
   }
 
   @Override
@@ -214,14 +218,14 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public boolean isSuspect() {
-    Log open = log;
+    Log open = lifecycle.log();
     return open != null && open.integrity().isSuspect();
   }
 
   @Override
   public boolean isIdle() {
-    IdleState resting = idle();
-    return resting != null && !resting.isNeeded();
+    IdleState idle = idle();
+    return idle != null && !idle.isNeeded();
   }
 
   /** A compaction has found damaged records. */
@@ -231,7 +235,7 @@ public final class ReplicaHandle implements Partition {
 
   /** The leader's high watermark, as of the newest response to this follower. */
   void leaderHas(long highWatermark) {
-    Log followed = log;
+    Log followed = lifecycle.log();
     long behind =
         followed == null ? 0 : Math.max(0, highWatermark - followed.view().logEndOffset());
     if (behind != lag) {
@@ -273,7 +277,7 @@ public final class ReplicaHandle implements Partition {
 
   /** Whether this replica is becoming leader. Clients know it already, so their appends wait. */
   boolean isAboutToLead() {
-    ReplicaStatus now = status;
+    ReplicaStatus now = status();
     return now.leaderEpoch().isOlderThan(assignedEpoch)
         && (now.role() != Role.OFFLINE || now.offlineReason() == ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
@@ -295,15 +299,14 @@ public final class ReplicaHandle implements Partition {
   @Override
   public @Nullable VerificationGuard verificationGuard(
       long producerId, short producerEpoch, int baseSequence, boolean adds) {
-    ReplicaStatus now = status;
-    IdleState resting = now.idle();
+    ReplicaStatus now = status();
+    IdleState idle = now.idle();
     Log led = now.log();
-    VerificationGuards guards =
-        resting != null && resting.leads() ? resting.guards() : now.guards();
-    if (resting != null) {
-      resting.need();
+    VerificationGuards guards = idle != null && idle.leads() ? idle.guards() : now.guards();
+    if (idle != null) {
+      idle.need();
     }
-    if (guards == null || (led == null && resting == null)) {
+    if (guards == null || (led == null && idle == null)) {
       AppendResult refusal = refusal();
       throw new WireException(refusal.error(), Objects.toString(refusal.message(), ""));
     }
@@ -314,8 +317,8 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public CompletionStage<List<ProducerListing>> producers() {
-    IdleState resting = idle();
-    if (resting != null && resting.log().isUnwritten()) {
+    IdleState idle = idle();
+    if (idle != null && idle.log().isUnwritten()) {
       // A reader must not have files made.
       PartitionView now = view();
       return now.role() == Role.OFFLINE
@@ -325,8 +328,8 @@ public final class ReplicaHandle implements Partition {
                   "This broker is neither leader nor follower for " + id.topicPartition()))
           : CompletableFuture.completedStage(List.of());
     }
-    if (resting != null) {
-      return resting.whenOpen().thenCompose(open -> producers());
+    if (idle != null) {
+      return idle.whenOpen().thenCompose(open -> producers());
     }
     CompletableFuture<List<ProducerListing>> reply = new CompletableFuture<>();
     askOwner(new LogOwnerCommand.ListProducers(reply, this));
@@ -368,10 +371,10 @@ public final class ReplicaHandle implements Partition {
 
   /** Lets a leader check its followers, without the start of an idle one. */
   public void checkFollowers() {
-    IdleState resting = idle();
-    if (resting == null) {
+    IdleState idle = idle();
+    if (idle == null) {
       tellOwner(LogOwnerCommand.CheckFollowers.INSTANCE);
-    } else if (resting.duty() instanceof IdleLeader leader) {
+    } else if (idle.duty() instanceof IdleLeader leader) {
       leader.checkFollowers();
     }
   }
@@ -424,22 +427,19 @@ public final class ReplicaHandle implements Partition {
 
   /** Sends a request, for which an idle replica starts; false if there is no replica. */
   private boolean reachesOwner(LogOwnerCommand request) {
-    ActorRef<LogOwnerCommand> to = owner;
-    IdleState resting = to == null ? idle() : null;
-    if (resting != null) {
-      return resting.tellOwner(request);
+    ReplicaLifecycle now = lifecycle;
+    ActorRef<LogOwnerCommand> owner = now.owner();
+    if (owner != null) {
+      owner.tell(request);
+      return true;
     }
-    // It may have started since the first check.
-    to = to == null ? owner : to;
-    if (to != null) {
-      to.tell(request);
-    }
-    return to != null;
+    IdleState idle = now.status().idle();
+    return idle != null && idle.tellOwner(request);
   }
 
   /** Sends a message that is dropped if the replica has stopped. */
   void tellOwner(LogOwnerCommand message) {
-    ActorRef<LogOwnerCommand> to = owner;
+    ActorRef<LogOwnerCommand> to = lifecycle.owner();
     if (to != null) {
       to.tell(message);
     }
@@ -447,7 +447,7 @@ public final class ReplicaHandle implements Partition {
 
   /** The answer to an append that finds no leader here. */
   AppendResult refusal() {
-    ReplicaStatus now = status;
+    ReplicaStatus now = status();
     ErrorCode error =
         now.role() == Role.OFFLINE ? now.offlineReason() : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     String message =
@@ -472,32 +472,17 @@ public final class ReplicaHandle implements Partition {
     return waiters;
   }
 
+  public ReplicaPhase phase() {
+    return lifecycle.phase();
+  }
+
   public ReplicaStatus status() {
-    return status;
-  }
-
-  /** The owner's actor takes requests from now on. */
-  void attach(ActorRef<LogOwnerCommand> newOwner) {
-    closedLog = null;
-    IdleState resting = idle();
-    if (resting != null) {
-      resting.attach(newOwner);
-    }
-    owner = newOwner;
-  }
-
-  /** The replica has no actors, and no open log, until it is needed. */
-  public void rest(IdleState state) {
-    closedLog = state.log();
-    log = null;
-    // In this order each request finds the old owner or the idle state.
-    status = ReplicaStatus.idle(status.config(), state);
-    owner = null;
+    return lifecycle.status();
   }
 
   /** See {@link IdleState}; null if it has a role or is offline. */
   public @Nullable IdleState idle() {
-    return status.idle();
+    return status().idle();
   }
 
   /** The replica is copied to another log directory, so its log stays open; null ends that. */
@@ -513,23 +498,10 @@ public final class ReplicaHandle implements Partition {
     return moveTarget == target;
   }
 
-  /** From now on requests are refused on the caller's thread. */
-  public void goOffline(ErrorCode reason) {
-    ReplicaStatus before = status;
-    publish(ReplicaStatus.offline(before.leaderEpoch(), before.config(), reason));
-    owner = null;
-  }
-
-  void opened(Log opened) {
-    log = opened;
-    opened.serveRemote(remote);
-    uncleanable = false;
-  }
-
   @Override
   public void serveRemote(RemoteLog served) {
     remote = served;
-    Log open = log;
+    Log open = lifecycle.log();
     if (open != null) {
       open.serveRemote(served);
     }
@@ -537,56 +509,99 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public @Nullable LogTiering tiering() {
-    Log open = status.log();
+    Log open = status().log();
     return open == null ? null : open.tiering();
   }
 
   /** The log; null if it was never opened. */
   public @Nullable Log log() {
-    return log;
+    return lifecycle.log();
   }
 
   /** The log for the checkpoint files; null if it has no files, or is being opened. */
   public @Nullable Checkpointed checkpointed() {
-    Log open = log;
-    ClosedLog closed = closedLog;
+    ReplicaLifecycle now = lifecycle;
+    Log open = now.log();
+    ClosedLog closed = now.closedLog();
     return open != null || closed == null || closed.isUnwritten() ? open : closed;
   }
 
   /** Whether the log is closed in order, or has no files. */
-  public boolean isAtRest() {
-    return closedLog != null;
+  public boolean hasClosedLog() {
+    return lifecycle.closedLog() != null;
   }
 
   /** Whether the log has no files, because nothing has used it. */
   public boolean isUnwritten() {
-    ClosedLog closed = closedLog;
+    ClosedLog closed = lifecycle.closedLog();
     return closed != null && closed.isUnwritten();
   }
 
-  /** Whether the log is not open yet, and has not failed to be opened either. */
+  /** Whether the first log is not open yet, and has not failed to be opened either. */
   public boolean isOpening() {
-    return log == null
-        && closedLog == null
-        && status.offlineReason() == ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    ReplicaLifecycle now = lifecycle;
+    return now.log() == null
+        && now.closedLog() == null
+        && now.status().offlineReason() == ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** Publishes a change of the role, and runs all waiting listeners. */
-  void publish(ReplicaStatus next) {
-    IdleState rested = idle();
-    status = next;
-    if (rested != null) {
-      rested.end(next.guards());
+  // The events of the lifecycle.
+
+  /** The replica's actors have started, and take its requests from now on. */
+  void attach(ActorRef<LogOwnerCommand> owner) {
+    IdleState idle = idle();
+    if (idle != null) {
+      // The requests that have waited come before new ones.
+      idle.attach(owner);
     }
-    waiters.fireAll();
+    lifecycle = lifecycle.started(owner);
+  }
+
+  void opened(Log log) {
+    lifecycle = lifecycle.opened(log);
+    log.serveRemote(remote);
+    uncleanable = false;
+  }
+
+  void repairing() {
+    lifecycle = lifecycle.repairing();
+  }
+
+  /** The replica leads, follows or stands down. */
+  void publish(ReplicaStatus role) {
+    announce(lifecycle.inRole(role));
+  }
+
+  /** The replica has no actors, and no open log, until it is needed. */
+  public void becomeIdle(IdleState state) {
+    lifecycle = lifecycle.idle(state);
+  }
+
+  /** The log is being closed or deleted. Requests are refused on the caller's thread. */
+  void beginClosing(ErrorCode reason) {
+    announce(lifecycle.closing(reason));
+  }
+
+  /** The replica has failed or stopped. Requests are refused on the caller's thread. */
+  public void goOffline(ErrorCode reason) {
+    announce(lifecycle.offline(reason));
   }
 
   /** Publishes another configuration. */
   public void reconfigure(LogConfig config) {
-    ReplicaStatus now = status;
-    if (!now.config().equals(config)) {
-      status = now.with(config);
+    if (!status().config().equals(config)) {
+      lifecycle = lifecycle.reconfigured(config);
       waiters.fireAll();
     }
+  }
+
+  /** Publishes a new status, which ends the idle state, and runs all waiting listeners. */
+  private void announce(ReplicaLifecycle next) {
+    IdleState idle = idle();
+    lifecycle = next;
+    if (idle != null) {
+      idle.end(next.status().guards());
+    }
+    waiters.fireAll();
   }
 }

@@ -121,13 +121,13 @@ final class RoleSwitcher implements ReplicaRole.Owner {
       return;
     }
     leave();
-    IdleState rested = before.idle();
+    IdleState fromIdle = before.idle();
     LeaderRole leader =
         new LeaderRole(
             log,
             partition.refusedBatches(),
-            rested == null ? new VerificationGuards() : rested.guards(),
-            takeHandover(committed, rested),
+            fromIdle == null ? new VerificationGuards() : fromIdle.guards(),
+            takeHandover(committed, fromIdle),
             before.config(),
             parts.node(),
             this);
@@ -137,7 +137,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
         keyTasks == null
             ? null
             : new KeyedLeader(log, leader, keyTasks, parts.keyMemory(), parts.node().clock());
-    if (rested == null) {
+    if (fromIdle == null) {
       partition.fetchTarget().leadershipBegins();
     } else {
       partition.fetchTarget().leadershipContinues();
@@ -204,11 +204,11 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   }
 
   /** What the last leader role of this replica, idle or not, knew beyond the image. */
-  private IsrHandover takeHandover(LeaderAndIsr assigned, @Nullable IdleState rested) {
+  private IsrHandover takeHandover(LeaderAndIsr assigned, @Nullable IdleState fromIdle) {
     IsrHandover earlier =
         Objects.requireNonNullElse(partition.takeIsrHandover(), IsrHandover.of(assigned));
     IsrProposal whileIdle =
-        rested != null && rested.duty() instanceof IdleLeader idle ? idle.proposal() : null;
+        fromIdle != null && fromIdle.duty() instanceof IdleLeader idle ? idle.proposal() : null;
     return new IsrHandover(
         earlier.newest(assigned), whileIdle == null ? earlier.proposal() : whileIdle);
   }
@@ -257,8 +257,8 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   private FollowerRole beginToFollow(Log log, LeaderEpoch leaderEpoch, BrokerId leader) {
     leave();
     keyTasks = keyTasksOf(log);
-    IdleState rested = partition.idle();
-    predecessor = rested == null ? null : rested.handOver(leaderEpoch);
+    IdleState fromIdle = partition.idle();
+    predecessor = fromIdle == null ? null : fromIdle.handOver(leaderEpoch);
     LogConfig config = partition.status().config();
     partition.publish(ReplicaStatus.following(leaderEpoch, log, config));
     return new FollowerRole(

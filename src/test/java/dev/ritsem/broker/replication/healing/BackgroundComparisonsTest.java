@@ -15,8 +15,8 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.fetch.DigestRequest;
 import dev.ritsem.broker.replication.hosting.ReplicationTestCluster;
-import dev.ritsem.broker.replication.replica.PartitionHandles;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandles;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.testing.Patience;
@@ -114,7 +114,7 @@ class BackgroundComparisonsTest {
   private CompletableFuture<Optional<LogDigest>> digestOfLeader() {
     ReplicaHandle leader = (ReplicaHandle) cluster.leader(ONE);
     DigestScope all = new DigestScope(new OffsetRange(0, RECORDS), KeyHashRange.all(1), 0, false);
-    return PartitionHandles.comparerOf(leader)
+    return ReplicaHandles.comparerOf(leader)
         .digest(
             leader.id(),
             cluster.registration().leaderEpoch(),

@@ -30,8 +30,8 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
-import dev.ritsem.broker.replication.replica.PartitionHandles;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import dev.ritsem.broker.replication.replica.ReplicaHandles;
 import dev.ritsem.broker.replication.replica.ReplicaState;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.testing.ManualClock;
@@ -273,7 +273,7 @@ class ReplicaDirectoryTest {
     ReplicaDirectory home = home();
     ReplicaHandle replica = handle(home, OLD);
     Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
-    PartitionHandles.opened(replica, failed);
+    ReplicaHandles.opened(replica, failed);
     failed.reconfigure(failed.config().with(TopicSettings.FLUSH_MESSAGES, flushMessages));
     failed.appendAsLeader(Batches.of("unflushed"), 3);
     disk.put(failed.directory().resolve("00000000000000000000.log"), new byte[0]);
@@ -307,7 +307,7 @@ class ReplicaDirectoryTest {
     ReplicaDirectory home = home();
     ReplicaHandle replica = handle(home, OLD);
     Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
-    PartitionHandles.opened(replica, failed);
+    ReplicaHandles.opened(replica, failed);
     failed.appendAsLeader(Batches.of("kept"), 3);
     failed.appendAsLeader(Batches.of("kept"), 3);
     failed.roll();
@@ -332,7 +332,7 @@ class ReplicaDirectoryTest {
     ReplicaDirectory home = home();
     ReplicaHandle replica = handle(home, NEW);
     Log log = home.open(replica, FOLLOWER).toCompletableFuture().join();
-    PartitionHandles.opened(replica, log);
+    ReplicaHandles.opened(replica, log);
     if (wasIdle) {
       log.closeIdleFiles();
       log.closeIdleFiles();
@@ -377,7 +377,7 @@ class ReplicaDirectoryTest {
     ReplicaDirectory home = home();
     ReplicaHandle replica = handle(home, OLD);
     Log failed = home.open(replica, FOLLOWER).toCompletableFuture().join();
-    PartitionHandles.opened(replica, failed);
+    ReplicaHandles.opened(replica, failed);
     failed.appendAsLeader(Batches.of("closed"), 3);
     failed.roll();
     failed.appendAsLeader(Batches.of("active"), 3);
@@ -604,7 +604,7 @@ class ReplicaDirectoryTest {
     disk.put(Path.of("/data/topic-0/00000000000000000000.log"), new byte[0]);
     ReplicaDirectory home = home();
     ReplicaHandle replica = handle(home, OLD);
-    PartitionHandles.opened(replica, home.open(replica, FOLLOWER).toCompletableFuture().join());
+    ReplicaHandles.opened(replica, home.open(replica, FOLLOWER).toCompletableFuture().join());
 
     home.recoverNext(replica);
 

@@ -55,6 +55,9 @@ class FetchResponderTest {
     log.appendAsFollower(TestBatches.placed(0, 1, NOW_MS, "a"));
     log.roll();
     log.appendAsFollower(TestBatches.placed(5, EPOCH, NOW_MS, "b"));
+    if (partition.phase() == ReplicaPhase.OPENING) {
+      partition.opened(log);
+    }
     partition.publish(
         ReplicaStatus.leading(
             new LeaderEpoch(EPOCH),

@@ -21,6 +21,7 @@ import dev.ritsem.broker.replication.role.VerificationGuards;
 import dev.ritsem.testing.ManualClock;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PartitionReadTest {
@@ -43,6 +44,11 @@ class PartitionReadTest {
           new TestHome(null),
           LeadershipLease.ALWAYS,
           BrokerTopicMetrics.ofAllTopics());
+
+  @BeforeEach
+  void open() {
+    partition.opened(log);
+  }
 
   @Test
   void onlyCommittedRecordsAreRead() {
@@ -98,9 +104,7 @@ class PartitionReadTest {
 
   @Test
   void anOfflineReplicaReturnsTheReason() {
-    partition.publish(
-        ReplicaStatus.offline(
-            new LeaderEpoch(1), LogConfig.defaults(), ErrorCode.KAFKA_STORAGE_ERROR));
+    partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
     assertRefused(0, NONE, NONE, ErrorCode.KAFKA_STORAGE_ERROR);
     assertRefused(0, 1, NONE, ErrorCode.KAFKA_STORAGE_ERROR);
   }

@@ -3,8 +3,8 @@ package dev.ritsem.broker.replication.replica;
 import dev.ritsem.broker.log.Log;
 
 /** Stands in for the actor that owns a replica's log. */
-public final class PartitionHandles {
-  private PartitionHandles() {}
+public final class ReplicaHandles {
+  private ReplicaHandles() {}
 
   public static void opened(ReplicaHandle replica, Log log) {
     replica.opened(log);

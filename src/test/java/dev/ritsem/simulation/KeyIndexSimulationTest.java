@@ -3,8 +3,8 @@ package dev.ritsem.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.broker.keyindex.KeyLookup;
 import dev.ritsem.broker.metadata.topic.NewTopic;
-import dev.ritsem.broker.replication.KeyLookup;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.role.LeaderClaim;
@@ -74,7 +74,7 @@ class KeyIndexSimulationTest {
               InterceptedReplicas.replacing(
                   Partition.class,
                   replica,
-                  "findKey",
+                  "askLeader",
                   lookup ->
                       ((CompletionStage<?>) lookup)
                           .thenApply(

@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
@@ -75,7 +76,8 @@ final class SimulatedBroker {
                 controller,
                 control.session()::brokerEpoch,
                 cluster.random()::nextLong,
-                ReplicaHost.spawned()));
+                ReplicaHost.spawned(),
+                List.of(new KeyIndexExtension(Runtime.getRuntime().maxMemory()))));
     FrontEnd.Parts parts = new FrontEnd.Parts(threads, system, images, controller, replicas);
     this.frontEnd = new FrontEnd(process, parts);
     this.registration =

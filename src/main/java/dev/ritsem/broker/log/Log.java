@@ -10,7 +10,6 @@ import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.epoch.LeaderEpochs;
 import dev.ritsem.broker.log.flush.LeaderEpochFile;
 import dev.ritsem.broker.log.flush.LogFlusher;
-import dev.ritsem.broker.log.key.KeyRuns;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.manifest.PartitionMetadataFile;
 import dev.ritsem.broker.log.producer.ProducerListing;
@@ -92,7 +91,7 @@ public final class Log implements Checkpointed {
   private final DerivedFiles derivedFiles;
   private final LogDigests digests;
   private final CopyMark copyMark;
-  private final @Nullable KeyIndex keyIndex;
+  private volatile @Nullable LogAttachment attachment;
 
   private volatile Path directory;
   private volatile LogConfig config;
@@ -120,8 +119,7 @@ public final class Log implements Checkpointed {
       LogConfig config,
       Clock clock,
       LoadedLog loaded,
-      LogPurges purges,
-      @Nullable KeyRuns keyRuns) {
+      LogPurges purges) {
     OpenState state = loaded.state();
     this.disk = disk;
     this.directory = directory;
@@ -169,7 +167,6 @@ public final class Log implements Checkpointed {
     producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     this.view = newView();
-    this.keyIndex = keyRuns == null ? null : new KeyIndex(this, keyRuns);
   }
 
   /**
@@ -188,13 +185,9 @@ public final class Log implements Checkpointed {
     try {
       LoadedLog loaded = new LogLoader(disk, directory, id, config, state, clock).load();
       PartitionMetadataFile.ensure(disk, directory, id);
-      KeyRuns keyRuns =
-          config.hasKeyIndex()
-              ? KeyRuns.open(disk, directory, loaded.logEndOffset(), loaded.epochs()::epochAt)
-              : null;
       LogPurges purges =
           LogPurges.load(loaded, loaded.state().manifest(), config.compacts(), clock.nowMs());
-      return new Log(disk, directory, id, config, clock, loaded, purges, keyRuns);
+      return new Log(disk, directory, id, config, clock, loaded, purges);
     } catch (IOException e) {
       throw new LogIoException("open the log in", directory, e);
     }
@@ -267,9 +260,13 @@ public final class Log implements Checkpointed {
     return copyMark;
   }
 
-  /** Null unless the topic has a key index. */
-  public @Nullable KeyIndex keyIndex() {
-    return keyIndex;
+  /** Attaches derived data to a log that was just opened. */
+  public void attach(LogAttachment derived) {
+    attachment = derived;
+  }
+
+  public @Nullable LogAttachment attachment() {
+    return attachment;
   }
 
   /** False after the log was closed, abandoned or deleted. Any thread. */
@@ -736,8 +733,9 @@ public final class Log implements Checkpointed {
       }
       closed = true;
     }
-    if (keyIndex != null) {
-      keyIndex.close();
+    LogAttachment derived = attachment;
+    if (derived != null) {
+      derived.close();
     }
     cleaning.interrupt();
     chain.releaseSegments();

@@ -150,9 +150,9 @@ final class LogTruncation {
   private void truncate(long firstRemoved, long nextLogStartOffset, FileChange change) {
     try {
       log.hideFrom(firstRemoved);
-      KeyIndex keys = log.keyIndex();
-      if (keys != null) {
-        keys.truncateTo(firstRemoved);
+      LogAttachment derived = log.attachment();
+      if (derived != null) {
+        derived.truncateTo(firstRemoved);
       }
       long endOffset = change.run();
       flusher.truncated(endOffset, chain.firstBase());

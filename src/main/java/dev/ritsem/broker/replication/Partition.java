@@ -8,17 +8,17 @@ import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.broker.log.LogTiering;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.read.RemoteLog;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.VerificationGuard;
-import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,13 +81,13 @@ public interface Partition {
   void append(AppendRequest request, Consumer<AppendResult> listener);
 
   /**
-   * Locates records in the key index, as the leader.
+   * Asks the leader's extension. The question runs on the thread of the log's owner, and must not
+   * block.
    *
-   * @return fails with a {@link WireException}
+   * @return fails with a {@link WireException} unless this replica leads with such an extension
    */
-  default CompletionStage<KeyLookup> findKey(KeyRead read) {
-    return CompletableFuture.failedStage(new WireException(ErrorCode.INVALID_TOPIC_EXCEPTION));
-  }
+  <E extends RoleExtension, T> CompletionStage<T> askLeader(
+      Class<E> extension, Function<E, CompletionStage<T>> question);
 
   /**
    * The guard that a transaction's batch must pass before it is appended; see {@link

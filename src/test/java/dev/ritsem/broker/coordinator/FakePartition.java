@@ -16,6 +16,7 @@ import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -335,5 +337,11 @@ final class FakePartition implements Partition {
     public long sizeInBytes() {
       return 0;
     }
+  }
+
+  @Override
+  public <E extends RoleExtension, T> CompletionStage<T> askLeader(
+      Class<E> extension, Function<E, CompletionStage<T>> question) {
+    throw new UnsupportedOperationException();
   }
 }

@@ -2,6 +2,9 @@ package dev.ritsem.broker.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ritsem.broker.keyindex.KeyIndex;
+import dev.ritsem.broker.keyindex.KeyIndexExtension;
+import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchBuilder;
@@ -11,6 +14,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -52,5 +56,16 @@ public final class KeyedBatches {
     return page.records().stream()
         .map(record -> new String(Objects.requireNonNull(record.value()), UTF_8))
         .toList();
+  }
+
+  /** Attaches a key index to a log that was just opened, as its replica would. */
+  public static KeyIndex attachIndex(Log log) {
+    try {
+      KeyIndex index = new KeyIndexExtension(0).open(log);
+      log.attach(index);
+      return index;
+    } catch (IOException e) {
+      throw new LogIoException("open the key index in", log.directory(), e);
+    }
   }
 }

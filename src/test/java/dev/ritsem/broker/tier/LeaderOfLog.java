@@ -13,6 +13,7 @@ import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The leader of a partition, or a follower, with a real log, without actors. */
@@ -122,6 +124,12 @@ final class LeaderOfLog implements Partition {
 
   @Override
   public OptionalLong followerEnd(BrokerId follower) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <E extends RoleExtension, T> CompletionStage<T> askLeader(
+      Class<E> extension, Function<E, CompletionStage<T>> question) {
     throw new UnsupportedOperationException();
   }
 }

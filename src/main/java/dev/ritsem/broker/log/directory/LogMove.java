@@ -163,7 +163,7 @@ public final class LogMove implements LogWork {
         throw new LogIoException("copy " + log.directory() + " to", copy, e);
       }
     }
-    return log.keyIndex() == null ? bytes : bytes + copyKeyRuns(bytesMax - bytes);
+    return log.attachment() == null ? bytes : bytes + copyKeyRuns(bytesMax - bytes);
   }
 
   /** The key index is too large to be copied while the log is closed. */

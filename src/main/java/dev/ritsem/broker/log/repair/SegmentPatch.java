@@ -1,8 +1,8 @@
 package dev.ritsem.broker.log.repair;
 
 import dev.ritsem.base.OffsetRange;
-import dev.ritsem.broker.log.KeyIndex;
 import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogAttachment;
 import dev.ritsem.broker.log.LogIntegrity;
 import dev.ritsem.broker.log.disk.BadSectors;
 import dev.ritsem.broker.log.disk.CorruptFileException;
@@ -469,10 +469,10 @@ public final class SegmentPatch {
     Path records = segment.file().path();
     try {
       requireCollectedBatches();
-      KeyIndex keys = log.keyIndex();
+      LogAttachment derived = log.attachment();
       long lostFrom = copiesLoss ? damage.offsets().from() : Math.min(skippedFrom, endOffset);
-      if (keys != null && lostFrom < damage.offsets().to()) {
-        keys.truncateTo(lostFrom);
+      if (derived != null && lostFrom < damage.offsets().to()) {
+        derived.truncateTo(lostFrom);
       }
       if (abortsTransactions || hasSubstituteMarkers) {
         disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))

@@ -23,13 +23,13 @@ import dev.ritsem.broker.replication.RepairMetrics;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
 import dev.ritsem.broker.replication.journal.LocalJournalSetup;
 import dev.ritsem.broker.replication.replica.IsrProposals;
 import dev.ritsem.broker.replication.replica.IsrWatch;
-import dev.ritsem.broker.replication.replica.KeyIndexMemory;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaListener;
@@ -103,6 +103,7 @@ public final class LocalReplicas implements Replicas {
    *     image has another one, this broker does not become leader
    * @param salts unpredictable numbers, for the digests by which replicas are compared
    * @param host where the replicas' actors live
+   * @param extensions a replica gets the first one that applies to its topic
    */
   public record Parts(
       BrokerId self,
@@ -118,7 +119,8 @@ public final class LocalReplicas implements Replicas {
       Controller controller,
       LongSupplier brokerEpoch,
       LongSupplier salts,
-      ReplicaHost host) {
+      ReplicaHost host,
+      List<ReplicaExtension> extensions) {
     public Parts {
       directories = List.copyOf(directories);
       offlineDirectories = List.copyOf(offlineDirectories);
@@ -161,6 +163,7 @@ public final class LocalReplicas implements Replicas {
                         placement,
                         registry,
                         parts.host(),
+                        parts.extensions(),
                         parts.brokerEpoch(),
                         parts.lease(),
                         parts.controller(),
@@ -204,7 +207,6 @@ public final class LocalReplicas implements Replicas {
         parts.links(),
         settings.get(ReplicationSettings.FETCH_BYTES_MAX),
         blockingIo,
-        new KeyIndexMemory(Runtime.getRuntime().maxMemory()),
         listener);
   }
 

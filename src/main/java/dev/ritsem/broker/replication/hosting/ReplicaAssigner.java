@@ -238,7 +238,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         parts.placement().place(id),
         parts.lease(),
         parts.registry().metricsOf(id),
-        healing.comparer());
+        healing.comparer(),
+        parts.extensions().stream().filter(one -> one.appliesTo(config)).findFirst().orElse(null));
   }
 
   /**

@@ -24,6 +24,7 @@ import dev.ritsem.broker.log.manifest.StoredTopicId;
 import dev.ritsem.broker.log.manifest.StoredTopicId.Checksum;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.repair.LogRepair;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.replica.FlushRounds;
 import dev.ritsem.broker.replication.replica.LogHome;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
@@ -249,8 +250,7 @@ final class ReplicaDirectory implements LogHome {
 
   @Override
   public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
-    return CompletableFuture.supplyAsync(
-        () -> openNow(partition.id(), partition.status().config(), decided), openers);
+    return CompletableFuture.supplyAsync(() -> openNow(partition, decided), openers);
   }
 
   /**
@@ -300,7 +300,9 @@ final class ReplicaDirectory implements LogHome {
     arriving.add(id);
   }
 
-  private Log openNow(TopicIdPartition id, LogConfig config, ReplicaState decided) {
+  private Log openNow(ReplicaHandle partition, ReplicaState decided) {
+    TopicIdPartition id = partition.id();
+    LogConfig config = partition.status().config();
     if (failed) {
       throw new LogIoException("open a log in", path(), new IOException("the disk has failed"));
     }
@@ -353,6 +355,7 @@ final class ReplicaDirectory implements LogHome {
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
+      extend(log, partition.extension());
     } catch (LogIoException e) {
       noteLeftFiles(id.topicPartition(), e);
       throw e;
@@ -373,6 +376,17 @@ final class ReplicaDirectory implements LogHome {
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  private static void extend(Log log, @Nullable ReplicaExtension extension) {
+    try {
+      if (extension != null) {
+        log.attach(extension.open(log));
+      }
+    } catch (IOException e) {
+      log.abandon();
+      throw new LogIoException("open the log in", log.directory(), e);
+    }
   }
 
   /**

@@ -26,6 +26,7 @@ import dev.ritsem.broker.log.directory.LogMove;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.healing.ReplicaComparisons;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
 import dev.ritsem.broker.replication.healing.SelfHealing;
@@ -150,6 +151,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       LogDirectoryPlacement placement,
       ReplicaRegistry registry,
       ReplicaHost host,
+      List<ReplicaExtension> extensions,
       LongSupplier brokerEpoch,
       LeadershipLease lease,
       Controller controller,

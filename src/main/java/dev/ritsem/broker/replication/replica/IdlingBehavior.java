@@ -55,7 +55,7 @@ final class IdlingBehavior extends AbstractBehavior<LogOwnerCommand> {
         .onMessage(LogOwnerCommand.TaskDone.class, this::onTaskDone)
         .onMessage(LogOwnerCommand.Idle.class, message -> Behaviors.stopped())
         .onMessage(LogOwnerCommand.Append.class, this::onRequest)
-        .onMessage(LogOwnerCommand.FindKey.class, this::onRequest)
+        .onMessage(LogOwnerCommand.AskLeader.class, this::onRequest)
         .onMessage(LogOwnerCommand.DeleteRecords.class, this::onRequest)
         .onMessage(EndCommand.class, this::onEnd)
         .onMessage(RoleCommand.class, message -> this) // The supervisor repeats it.

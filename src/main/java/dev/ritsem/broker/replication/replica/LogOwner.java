@@ -59,7 +59,6 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       PeerLinks links,
       int fetchBytesMax,
       Executor blockingIo,
-      KeyIndexMemory keyMemory,
       ActorRef<ReplicaEntity.Command> parent) {}
 
   private final Parts parts;
@@ -127,8 +126,8 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         .onMessage(LogOwnerCommand.RunOnLog.class, this::onRunOnLog)
         .onMessage(LogOwnerCommand.DeleteRecords.class, this::onDeleteRecords)
         .onMessage(LogOwnerCommand.ListProducers.class, this::onListProducers)
-        .onMessage(LogOwnerCommand.FindKey.class, this::onFindKey)
-        .onMessage(LogOwnerCommand.KeyEvent.class, this::onKeyEvent)
+        .onMessage(LogOwnerCommand.AskLeader.class, this::onAskLeader)
+        .onMessage(LogOwnerCommand.WakeExtension.class, this::onWakeExtension)
         .onMessage(
             LogOwnerCommand.TruncationJournaled.class, message -> this) // The log has failed.
         .onMessage(LogOwnerCommand.Journaled.class, this::onJournaled)
@@ -229,12 +228,10 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
 
   private Behavior<LogOwnerCommand> onAppend(LogOwnerCommand.Append append) {
     LeaderRole leader = role.leader();
-    KeyedLeader keyed = role.keyedLeader();
-    if (keyed != null) {
-      keyed.add(append);
-      role.proceedWithKeys();
-    } else if (leader != null && log != null) {
-      append.applyTo(leader, log);
+    if (leader != null && log != null) {
+      if (!role.extension().takes(append)) {
+        append.applyTo(leader, log);
+      }
     } else if (waitsForRole()) {
       stash.stash(append);
     } else {
@@ -246,10 +243,9 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     return this;
   }
 
-  private Behavior<LogOwnerCommand> onFindKey(LogOwnerCommand.FindKey request) {
-    KeyedLeader keyed = role.keyedLeader();
-    if (keyed != null) {
-      request.reply().complete(keyed.find(request.read()));
+  private Behavior<LogOwnerCommand> onAskLeader(LogOwnerCommand.AskLeader<?, ?> request) {
+    if (role.leader() != null && request.extension().isInstance(role.extension())) {
+      request.applyTo(role.extension());
     } else if (waitsForRole()) {
       stash.stash(request);
     } else {
@@ -258,12 +254,11 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     return this;
   }
 
-  private Behavior<LogOwnerCommand> onKeyEvent(LogOwnerCommand.KeyEvent event) {
-    KeyedLeader keyed = role.keyedLeader();
-    if (keyed != null && event == LogOwnerCommand.KeyEvent.TIMER) {
-      keyed.expire();
+  private Behavior<LogOwnerCommand> onWakeExtension(LogOwnerCommand.WakeExtension wake) {
+    switch (wake) {
+      case PROGRESS -> role.extension().proceed();
+      case TIMER -> role.extension().timeReached();
     }
-    role.proceedWithKeys();
     return this;
   }
 
@@ -286,6 +281,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
 
   private void deleteRecords(LeaderRole leader, LogOwnerCommand.DeleteRecords request) {
     try {
+      role.extension().checkDeletion();
       long logStartOffset = leader.deleteRecordsBefore(request.beforeOffset());
       leader.awaitDeletion(
           logStartOffset,
@@ -380,7 +376,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
           open.applyRetention();
           manifests.sendIfChanged(open);
           open.closeIdleFiles();
-          role.maintainKeyIndex();
+          role.extension().logChanged();
           partition.waiters().fireNews();
           rebuildDerivedFiles();
         }

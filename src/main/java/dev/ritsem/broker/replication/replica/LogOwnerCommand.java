@@ -15,7 +15,8 @@ import dev.ritsem.broker.metadata.topic.IsrProposal;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
-import dev.ritsem.broker.replication.KeyLookup;
+import dev.ritsem.broker.replication.extension.PendingAppend;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.fetch.FollowerFetchListener;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.fetch.FollowerId;
@@ -24,7 +25,6 @@ import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.broker.replication.role.LeaderRole;
-import dev.ritsem.wire.calls.KeyRead;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,8 +87,9 @@ public sealed interface LogOwnerCommand {
   // Requests, each answered exactly once; UndeliveredRequests does it if they come too late.
 
   record Append(AppendRequest request, Consumer<AppendResult> listener, ReplicaHandle target)
-      implements LogOwnerCommand, DeadLetterSuppression {
-    void applyTo(LeaderRole leader, Log log) {
+      implements LogOwnerCommand, PendingAppend, DeadLetterSuppression {
+    @Override
+    public void applyTo(LeaderRole leader, Log log) {
       long endBefore = log.view().logEndOffset();
       leader.append(request, listener);
       long messages = log.view().logEndOffset() - endBefore;
@@ -104,9 +105,16 @@ public sealed interface LogOwnerCommand {
       long beforeOffset, CompletableFuture<DeleteRecordsResult> reply, ReplicaHandle target)
       implements LogOwnerCommand, DeadLetterSuppression {}
 
-  record FindKey(
-      KeyRead read, CompletableFuture<CompletionStage<KeyLookup>> reply, ReplicaHandle target)
-      implements LogOwnerCommand, DeadLetterSuppression {}
+  record AskLeader<E, T>(
+      Class<E> extension,
+      Function<E, CompletionStage<T>> question,
+      CompletableFuture<CompletionStage<T>> reply,
+      ReplicaHandle target)
+      implements LogOwnerCommand, DeadLetterSuppression {
+    void applyTo(RoleExtension leaders) {
+      reply.complete(question.apply(extension.cast(leaders)));
+    }
+  }
 
   record ListProducers(CompletableFuture<List<ProducerListing>> reply, ReplicaHandle target)
       implements LogOwnerCommand, DeadLetterSuppression {}
@@ -278,11 +286,9 @@ public sealed interface LogOwnerCommand {
     MESSAGE
   }
 
-  /** Only for topics with a key index. */
-  enum KeyEvent implements LogOwnerCommand, DeadLetterSuppression {
-    /** A task of the index has ended, or the high watermark has reached a queued append. */
+  /** The wake-ups that the role's extension has requested. */
+  enum WakeExtension implements LogOwnerCommand, DeadLetterSuppression {
     PROGRESS,
-    /** Queued appends may have timed out. */
     TIMER
   }
 

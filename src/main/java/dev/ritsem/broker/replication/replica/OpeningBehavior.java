@@ -102,7 +102,7 @@ final class OpeningBehavior extends AbstractBehavior<LogOwnerCommand> {
   private Behavior<LogOwnerCommand> onRequest(LogOwnerCommand request) {
     boolean waits =
         request instanceof LogOwnerCommand.Append
-            || request instanceof LogOwnerCommand.FindKey
+            || request instanceof LogOwnerCommand.AskLeader
             || request instanceof LogOwnerCommand.DeleteRecords;
     if (waits && !stash.isFull()) {
       stash.stash(request);

@@ -138,7 +138,6 @@ public final class ReplicaEntity
       PeerLinks links,
       int fetchBytesMax,
       Executor blockingIo,
-      KeyIndexMemory keyMemory,
       ReplicaListener listener) {
     BrokerId self() {
       return leading.self();
@@ -174,7 +173,6 @@ public final class ReplicaEntity
             parts.node().links(),
             parts.node().fetchBytesMax(),
             parts.node().blockingIo(),
-            parts.node().keyMemory(),
             context.getSelf());
     // Stops on any fault: a broken log is opened again only through its recovery.
     this.owner = context.spawn(LogOwner.create(ownerParts), "log", parts.loop());

@@ -20,10 +20,11 @@ import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.log.repair.LogRepair;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
-import dev.ritsem.broker.replication.KeyLookup;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.IsrHandover;
@@ -31,7 +32,6 @@ import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.replication.role.RefusedBatches;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.broker.replication.role.VerificationGuards;
-import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
 import java.util.Objects;
@@ -61,6 +61,7 @@ public final class ReplicaHandle implements Partition {
   private final LongAdder readBytes = new LongAdder();
   private final RejoinGate rejoinGate = new RejoinGate();
   private final ReplicaComparer comparer;
+  private final @Nullable ReplicaExtension extension;
 
   private volatile ReplicaLifecycle lifecycle;
 
@@ -87,14 +88,14 @@ public final class ReplicaHandle implements Partition {
   /** From tiered storage: where the log's old records are. */
   private volatile RemoteLog remote = RemoteLog.UNKNOWN;
 
-  /** A replica that is not compared with others. */
+  /** A replica without an extension, which is not compared with others. */
   public ReplicaHandle(
       TopicIdPartition id,
       LogConfig config,
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics) {
-    this(id, config, home, lease, metrics, ReplicaComparer.NONE);
+    this(id, config, home, lease, metrics, ReplicaComparer.NONE, null);
   }
 
   /**
@@ -107,8 +108,9 @@ public final class ReplicaHandle implements Partition {
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics,
-      ReplicaComparer comparer) {
-    this(id, config, home, lease, metrics, comparer, new RefusedBatches());
+      ReplicaComparer comparer,
+      @Nullable ReplicaExtension extension) {
+    this(id, config, home, lease, metrics, comparer, extension, new RefusedBatches());
   }
 
   private ReplicaHandle(
@@ -118,7 +120,9 @@ public final class ReplicaHandle implements Partition {
       LeadershipLease lease,
       BrokerTopicMetrics metrics,
       ReplicaComparer comparer,
+      @Nullable ReplicaExtension extension,
       RefusedBatches refusedBatches) {
+    this.extension = extension;
     this.comparer = comparer;
     this.refusedBatches = refusedBatches;
     this.id = id;
@@ -134,9 +138,14 @@ public final class ReplicaHandle implements Partition {
    */
   public ReplicaHandle movedTo(LogHome other) {
     ReplicaHandle moved =
-        new ReplicaHandle(id, status().config(), other, lease, metrics, comparer, refusedBatches);
+        new ReplicaHandle(
+            id, status().config(), other, lease, metrics, comparer, extension, refusedBatches);
     moved.keep(isrHandover);
     return moved;
+  }
+
+  public @Nullable ReplicaExtension extension() {
+    return extension;
   }
 
   ReplicaComparer comparer() {
@@ -337,10 +346,11 @@ public final class ReplicaHandle implements Partition {
   }
 
   @Override
-  public CompletionStage<KeyLookup> findKey(KeyRead read) {
-    CompletableFuture<CompletionStage<KeyLookup>> reply = new CompletableFuture<>();
-    askOwner(new LogOwnerCommand.FindKey(read, reply, this));
-    return reply.thenCompose(lookup -> lookup);
+  public <E extends RoleExtension, T> CompletionStage<T> askLeader(
+      Class<E> extension, Function<E, CompletionStage<T>> question) {
+    CompletableFuture<CompletionStage<T>> reply = new CompletableFuture<>();
+    askOwner(new LogOwnerCommand.AskLeader<>(extension, question, reply, this));
+    return reply.thenCompose(answer -> answer);
   }
 
   @Override

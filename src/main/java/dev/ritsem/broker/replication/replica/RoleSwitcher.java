@@ -6,14 +6,16 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.OffsetRange;
-import dev.ritsem.broker.log.KeyIndex;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 import dev.ritsem.broker.metadata.topic.LogReport;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.fetch.FollowedPartition;
+import dev.ritsem.broker.replication.replica.LogOwnerCommand.WakeExtension;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.IsrHandover;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
@@ -33,9 +35,6 @@ import org.slf4j.LoggerFactory;
 final class RoleSwitcher implements ReplicaRole.Owner {
   private static final Logger logger = LoggerFactory.getLogger(RoleSwitcher.class);
 
-  /** How often the appends that wait for the key index are checked for timeouts. */
-  private static final Duration KEY_TIMER = Duration.ofMillis(100);
-
   private final LogOwner actor;
   private final LogOwner.Parts parts;
   private final ReplicaHandle partition;
@@ -46,11 +45,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   /** Null without a leader, and without a log. */
   private @Nullable ReplicaRole role;
 
-  /** Null without a role, and without a key index. */
-  private @Nullable KeyIndexTasks keyTasks;
-
-  /** Takes all appends of a leader whose topic has a key index; otherwise null. */
-  private @Nullable KeyedLeader keyedLeader;
+  private RoleExtension extension = RoleExtension.NONE;
 
   /** The version of the registration that the metadata gave a leader last. */
   private int assignedPartitionEpoch;
@@ -132,11 +127,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
             parts.node(),
             this);
     role = leader;
-    keyTasks = keyTasksOf(log);
-    keyedLeader =
-        keyTasks == null
-            ? null
-            : new KeyedLeader(log, leader, keyTasks, parts.keyMemory(), parts.node().clock());
+    extension = beginExtension(log, leader);
     if (fromIdle == null) {
       partition.fetchTarget().leadershipBegins();
     } else {
@@ -146,37 +137,28 @@ final class RoleSwitcher implements ReplicaRole.Owner {
     leader.begin();
   }
 
-  private @Nullable KeyIndexTasks keyTasksOf(Log log) {
-    KeyIndex index = log.keyIndex();
-    return index == null
-        ? null
-        : new KeyIndexTasks(
-            index,
-            parts.keyMemory().forTail(log.id().topicId()),
-            parts.blockingIo(),
-            () -> self.tell(LogOwnerCommand.KeyEvent.PROGRESS));
+  private RoleExtension beginExtension(Log log, @Nullable LeaderRole leader) {
+    ReplicaExtension ofReplica = partition.extension();
+    return ofReplica == null
+        ? RoleExtension.NONE
+        : ofReplica.begin(
+            new ReplicaExtension.Context(
+                log,
+                leader,
+                parts.node().clock(),
+                parts.blockingIo(),
+                () -> self.tell(WakeExtension.PROGRESS),
+                this::wakeExtensionAfter));
   }
 
-  @Nullable KeyedLeader keyedLeader() {
-    return keyedLeader;
-  }
-
-  /** Decides queued conditional appends, and watches the timeouts of those that remain. */
-  void proceedWithKeys() {
-    KeyedLeader keyed = keyedLeader;
-    if (keyed != null) {
-      keyed.proceed();
-      if (keyed.hasQueuedAppends() && !timers.isTimerActive(LogOwnerCommand.KeyEvent.TIMER)) {
-        timers.startSingleTimer(LogOwnerCommand.KeyEvent.TIMER, KEY_TIMER);
-      }
+  private void wakeExtensionAfter(Duration delay) {
+    if (!timers.isTimerActive(WakeExtension.TIMER)) {
+      timers.startSingleTimer(WakeExtension.TIMER, delay);
     }
-    maintainKeyIndex();
   }
 
-  void maintainKeyIndex() {
-    if (keyTasks != null) {
-      keyTasks.maintainIfDue();
-    }
+  RoleExtension extension() {
+    return extension;
   }
 
   private @Nullable LogReport ownReport(PartitionRecovery recovery) {
@@ -221,7 +203,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
     return role instanceof LeaderRole leader
         ? leader.isSettledAt(assignedPartitionEpoch)
             && leader.guards().isEmpty()
-            && (keyedLeader == null || !keyedLeader.hasQueuedAppends())
+            && !extension.isBusy()
         : role != null;
   }
 
@@ -256,7 +238,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
 
   private FollowerRole beginToFollow(Log log, LeaderEpoch leaderEpoch, BrokerId leader) {
     leave();
-    keyTasks = keyTasksOf(log);
+    extension = beginExtension(log, null);
     IdleState fromIdle = partition.idle();
     predecessor = fromIdle == null ? null : fromIdle.handOver(leaderEpoch);
     LogConfig config = partition.status().config();
@@ -316,14 +298,8 @@ final class RoleSwitcher implements ReplicaRole.Owner {
       role.end(reason, message);
       role = null;
     }
-    if (keyedLeader != null) {
-      keyedLeader.close(reason, message);
-      keyedLeader = null;
-    }
-    if (keyTasks != null) {
-      keyTasks.close();
-      keyTasks = null;
-    }
+    extension.end(reason, message);
+    extension = RoleExtension.NONE;
     endPredecessor();
     timers.cancelAll();
   }
@@ -338,11 +314,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
 
   @Override
   public void viewChanged() {
-    maintainKeyIndex();
-    if (keyedLeader != null && keyedLeader.canProceed()) {
-      // Not at once, because the leader is in the middle of a change.
-      self.tell(LogOwnerCommand.KeyEvent.PROGRESS);
-    }
+    extension.logChanged();
     Log log = actor.log();
     if (!wakePending && log != null && !partition.waiters().isEmpty() && log.view() != shown) {
       // Behind the messages that are already in the mailbox, so that one wake-up covers them all.

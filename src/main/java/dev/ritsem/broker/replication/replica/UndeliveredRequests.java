@@ -56,7 +56,7 @@ public final class UndeliveredRequests {
       request.reply().complete(DeleteRecordsResult.failed(refusal.error(), refusal.message()));
     } else if (message instanceof LogOwnerCommand.ListProducers request) {
       request.reply().completeExceptionally(refusalOf(request.target()));
-    } else if (message instanceof LogOwnerCommand.FindKey request) {
+    } else if (message instanceof LogOwnerCommand.AskLeader<?, ?> request) {
       request.reply().completeExceptionally(refusalOf(request.target()));
     } else if (message instanceof LogOwnerCommand.BecomeIdle request) {
       request.refuse();

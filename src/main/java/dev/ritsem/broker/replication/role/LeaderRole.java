@@ -374,10 +374,6 @@ public final class LeaderRole implements ReplicaRole {
    * @throws WireException POLICY_VIOLATION or OFFSET_OUT_OF_RANGE
    */
   public long deleteRecordsBefore(long beforeOffset) {
-    if (config.hasKeyIndex()) {
-      throw new WireException(
-          ErrorCode.POLICY_VIOLATION, "Records cannot be deleted from a topic with a key index");
-    }
     if (!config.deletes()) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,

@@ -13,6 +13,7 @@ import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.SystemActors;
+import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
@@ -311,7 +312,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control.controller(),
                 control::brokerEpoch,
                 sources.random()::nextLong,
-                control.replicaHost()),
+                control.replicaHost(),
+                List.of(new KeyIndexExtension(Runtime.getRuntime().maxMemory()))),
             fileWork);
     shutdown.onEnd(
         () -> {

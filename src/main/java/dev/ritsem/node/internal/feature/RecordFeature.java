@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.broker.keyindex.ReadKeyHandler;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.record.DeleteRecordsHandler;
@@ -10,7 +11,6 @@ import dev.ritsem.broker.server.handler.record.FetchSettings;
 import dev.ritsem.broker.server.handler.record.ListOffsetsHandler;
 import dev.ritsem.broker.server.handler.record.OffsetForLeaderEpochHandler;
 import dev.ritsem.broker.server.handler.record.ProduceHandler;
-import dev.ritsem.broker.server.handler.record.ReadKeyHandler;
 import dev.ritsem.broker.server.handler.transaction.DescribeProducersHandler;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.calls.RitsemCalls;

@@ -7,6 +7,8 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.keyindex.KeyIndex;
+import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.TestBatches;
@@ -34,7 +36,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -248,8 +249,9 @@ class LogMoveTest {
             CONFIG.with(TopicSettings.KEY_INDEX, true),
             clock,
             OpenState.UNKNOWN);
+    KeyIndex index = KeyedBatches.attachIndex(log);
     values(RECORDS).forEach(value -> append(log, value));
-    Objects.requireNonNull(log.keyIndex()).maintain();
+    index.maintain();
     Path run =
         disk.filesBelow(FROM).stream()
             .filter(file -> file.toString().endsWith(LogFileNames.KEY_RUN))

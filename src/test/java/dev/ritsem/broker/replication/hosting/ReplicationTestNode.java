@@ -14,6 +14,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.TestLogDirectories;
 import dev.ritsem.broker.log.disk.Disk;
@@ -163,7 +164,8 @@ final class ReplicationTestNode implements AutoCloseable {
                 member.controller(),
                 member.brokerEpoch(),
                 Seeds.random(member.id().value())::nextLong,
-                member.host()));
+                member.host(),
+                List.of(new KeyIndexExtension(Runtime.getRuntime().maxMemory()))));
     this.followerFetchTargets = replicas.followerFetchTargets();
   }
 

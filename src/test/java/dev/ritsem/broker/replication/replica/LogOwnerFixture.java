@@ -121,7 +121,6 @@ abstract class LogOwnerFixture {
                     links,
                     1_000_000,
                     blockingIo,
-                    new KeyIndexMemory(0),
                     actors.spawn(
                         Behaviors.receiveMessage(this::toProbe),
                         "parent-" + owners.size(),

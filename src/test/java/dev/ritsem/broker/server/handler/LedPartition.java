@@ -7,6 +7,8 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.broker.keyindex.KeyIndexExtension;
+import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -14,10 +16,11 @@ import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
-import dev.ritsem.broker.replication.KeyLookup;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
+import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.IsrCandidates;
@@ -28,16 +31,15 @@ import dev.ritsem.broker.replication.role.RecordingOwner;
 import dev.ritsem.broker.replication.role.RefusedBatches;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.testing.ManualClock;
-import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,9 +168,15 @@ public final class LedPartition implements Partition {
   }
 
   @Override
-  public CompletionStage<KeyLookup> findKey(KeyRead read) {
-    return CompletableFuture.completedFuture(
-        new KeyLookup(Objects.requireNonNull(log.keyIndex()).locate(read), leading.claim()));
+  public <E extends RoleExtension, T> CompletionStage<T> askLeader(
+      Class<E> extension, Function<E, CompletionStage<T>> question) {
+    KeyedBatches.attachIndex(log);
+    RoleExtension role =
+        new KeyIndexExtension(0)
+            .begin(
+                new ReplicaExtension.Context(
+                    log, leading, new ManualClock(0), Runnable::run, () -> {}, delay -> {}));
+    return question.apply(extension.cast(role));
   }
 
   @Override

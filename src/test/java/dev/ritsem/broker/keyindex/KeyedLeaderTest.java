@@ -1,4 +1,4 @@
-package dev.ritsem.broker.replication.replica;
+package dev.ritsem.broker.keyindex;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +10,6 @@ import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
-import dev.ritsem.broker.log.KeyIndex;
 import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.KeyedBatches.Numbered;
 import dev.ritsem.broker.log.Log;
@@ -19,6 +18,9 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.replica.LogOwnerCommand;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import dev.ritsem.broker.replication.replica.TestHome;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
@@ -65,7 +67,7 @@ class KeyedLeaderTest {
       new ReplicaHandle(
           ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
   private LeaderRole leader;
-  private final KeyIndex index = Objects.requireNonNull(log.keyIndex());
+  private final KeyIndex index = KeyedBatches.attachIndex(log);
   private KeyIndexMemory memory = new KeyIndexMemory(2L << 30);
   private KeyIndexTasks tasks;
   private KeyedLeader keyed;

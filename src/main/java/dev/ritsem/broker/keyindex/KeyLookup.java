@@ -1,6 +1,5 @@
-package dev.ritsem.broker.replication;
+package dev.ritsem.broker.keyindex;
 
-import dev.ritsem.broker.log.LocatedPage;
 import dev.ritsem.broker.replication.role.LeaderClaim;
 
 /** The result of a lookup by key. It is current if the claim is confirmed. */

@@ -1,13 +1,11 @@
-package dev.ritsem.broker.replication.replica;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
-import dev.ritsem.broker.log.key.ConditionalBatch;
-import dev.ritsem.broker.log.key.KeyHash;
-import dev.ritsem.broker.replication.KeyLookup;
+import dev.ritsem.broker.replication.extension.PendingAppend;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.LeaderClaim;
@@ -76,8 +74,7 @@ final class KeyedLeader {
    */
   private record Last(long sequence, long endOffset) {}
 
-  private record Queued(
-      LogOwnerCommand.Append append, ConditionalBatch conditions, long sinceNanos) {}
+  private record Queued(PendingAppend append, ConditionalBatch conditions, long sinceNanos) {}
 
   private record Lookup(List<KeyHash> keys, CompletableFuture<long[]> sequences) {}
 
@@ -116,7 +113,7 @@ final class KeyedLeader {
   }
 
   /** Queues or rejects an append; {@link #proceed} follows. */
-  void add(LogOwnerCommand.Append append) {
+  void add(PendingAppend append) {
     try {
       if (append.request().acks() != AppendRequest.ACKS_ALL) {
         throw new BatchRejected(
@@ -237,7 +234,7 @@ final class KeyedLeader {
     }
   }
 
-  private void reject(LogOwnerCommand.Append append, BatchRejected conflict) {
+  private void reject(PendingAppend append, BatchRejected conflict) {
     try {
       LeaderRole.answer(append.listener(), AppendResult.rejected(conflict, leader.claim()));
     } catch (WireException refusal) {
@@ -313,7 +310,7 @@ final class KeyedLeader {
     return first;
   }
 
-  private void refuse(LogOwnerCommand.Append append, ErrorCode error, @Nullable String message) {
+  private void refuse(PendingAppend append, ErrorCode error, @Nullable String message) {
     leader.refuse(append.request().firstBatch(), append.listener(), error, message);
   }
 }

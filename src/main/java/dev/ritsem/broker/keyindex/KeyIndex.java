@@ -1,11 +1,10 @@
-package dev.ritsem.broker.log;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogAttachment;
 import dev.ritsem.broker.log.disk.LogIoException;
-import dev.ritsem.broker.log.key.KeyEntry;
-import dev.ritsem.broker.log.key.KeyHash;
-import dev.ritsem.broker.log.key.KeyRuns;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.record.RecordBatch;
@@ -16,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. All methods but {@link #isDue} block, for a bounded amount of work. Queries fail
  * with a {@link WireException} whose error is retriable.
  */
-public final class KeyIndex {
+public final class KeyIndex implements LogAttachment {
   private static final Logger logger = LoggerFactory.getLogger(KeyIndex.class);
 
   /** So many records make a run, which bounds the heap. */
@@ -68,7 +68,19 @@ public final class KeyIndex {
     T on(LogView view) throws IOException;
   }
 
-  KeyIndex(Log log, KeyRuns runs) {
+  /** Opens the index of a log that was just opened. */
+  static KeyIndex open(Log log) throws IOException {
+    LogView view = log.view();
+    return new KeyIndex(
+        log, KeyRuns.open(log.disk(), log.directory(), view.logEndOffset(), view::epochAt));
+  }
+
+  /** The index that is attached to a log. */
+  public static KeyIndex of(Log log) {
+    return (KeyIndex) Objects.requireNonNull(log.attachment());
+  }
+
+  private KeyIndex(Log log, KeyRuns runs) {
     this.log = log;
     this.runs = runs;
     this.due = new Due(runs.endOffset() + RUN_RECORDS, runBytes(), 0);
@@ -266,14 +278,14 @@ public final class KeyIndex {
     return Math.min(RUN_BYTES_MAX, log.config().segmentBytes());
   }
 
-  /** Called after the records are hidden from readers, and before they are removed. */
+  @Override
   public synchronized void truncateTo(long offset) throws IOException {
     runs.truncateTo(offset);
     due = new Due(0, 0, 0);
   }
 
-  /** Waits for the current operation of a closed log. No file is touched afterwards. */
-  synchronized void close() {
+  @Override
+  public synchronized void close() {
     due = new Due(Long.MAX_VALUE, Long.MAX_VALUE, 0);
   }
 }

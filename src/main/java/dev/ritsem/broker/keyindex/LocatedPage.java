@@ -1,9 +1,9 @@
-package dev.ritsem.broker.log;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.disk.LogIoException;
-import dev.ritsem.broker.log.key.KeyEntry;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.record.BatchIterator;

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.log.key;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.LogRecord;

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.log.key;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.wire.calls.KeySequences;

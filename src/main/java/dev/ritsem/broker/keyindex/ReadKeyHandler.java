@@ -1,9 +1,8 @@
-package dev.ritsem.broker.server.handler.record;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.FairExecutor;
-import dev.ritsem.broker.log.LocatedPage;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.server.RequestContext;
@@ -48,8 +47,7 @@ public final class ReadKeyHandler {
     }
     Object owner = context.connection().owner();
     CompletionStage<Optional<KeyPage>> page =
-        partition
-            .findKey(read)
+        KeyIndexExtension.find(partition, read)
             .thenCompose(
                 found ->
                     confirmation

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.log.key;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;

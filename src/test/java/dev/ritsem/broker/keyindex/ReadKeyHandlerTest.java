@@ -1,4 +1,4 @@
-package dev.ritsem.broker.server.handler.record;
+package dev.ritsem.broker.keyindex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

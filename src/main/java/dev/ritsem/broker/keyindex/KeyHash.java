@@ -1,4 +1,4 @@
-package dev.ritsem.broker.log.key;
+package dev.ritsem.broker.keyindex;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

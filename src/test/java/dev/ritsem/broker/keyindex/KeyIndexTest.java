@@ -1,11 +1,14 @@
-package dev.ritsem.broker.log;
+package dev.ritsem.broker.keyindex;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.KeyedBatches.Numbered;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
@@ -26,7 +29,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -334,7 +336,14 @@ class KeyIndexTest extends LogFixture {
   }
 
   private KeyIndex index() {
-    return Objects.requireNonNull(log.keyIndex());
+    return KeyIndex.of(log);
+  }
+
+  @Override
+  public Log open(OpenState state) {
+    Log opened = super.open(state);
+    KeyedBatches.attachIndex(opened);
+    return opened;
   }
 
   private List<Path> runFiles() {

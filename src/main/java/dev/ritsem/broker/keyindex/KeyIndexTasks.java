@@ -1,8 +1,7 @@
-package dev.ritsem.broker.replication.replica;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.broker.log.KeyIndex;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The blocking work on a replica's key index, one task at a time and in order. It is apart from
- * {@link LogTasks} so that flushes and lookups do not wait for each other. Used by the log's owner.
+ * {@code LogTasks} so that flushes and lookups do not wait for each other. Used by the log's owner.
  */
 final class KeyIndexTasks {
   private static final Logger logger = LoggerFactory.getLogger(KeyIndexTasks.class);

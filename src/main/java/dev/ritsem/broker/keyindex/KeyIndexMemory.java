@@ -1,4 +1,4 @@
-package dev.ritsem.broker.replication.replica;
+package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.Limiter;

@@ -4,20 +4,22 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
-import akka.stream.javadsl.Keep;
-import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.Source;
+import akka.stream.Attributes;
+import akka.stream.Materializer;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.KeyedTopic.Appended;
 import dev.ritsem.client.KeyedTopic.Entry;
 import dev.ritsem.client.UnknownOutcomeException;
+import dev.ritsem.client.internal.CoreStage;
 import dev.ritsem.client.internal.StageCalls;
 import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.sink.ProducerConfig;
 import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -52,17 +54,38 @@ public final class KeyedClient {
     }
   }
 
+  private static final class Shell extends CoreStage<KeyedCore> {
+    private final String topic;
+    private final ProducerConfig<?, ?> config;
+
+    Shell(String topic, ProducerConfig<?, ?> config) {
+      super(config.client());
+      this.topic = topic;
+      this.config = config;
+    }
+
+    @Override
+    protected KeyedCore createCore(List<BrokerAddress> bootstrap) {
+      return new KeyedCore(topic, config, bootstrap, new SplittableRandom(), nowMs());
+    }
+
+    @Override
+    protected void afterPoll(KeyedCore core) {
+      if (core.isClosed()) {
+        stop(null);
+      }
+    }
+  }
+
   public KeyedClient(String topic, ProducerConfig<?, ?> config, ClassicActorSystemProvider system) {
-    var running =
-        Source.fromGraph(new KeyedStage(topic, config))
-            .toMat(Sink.ignore(), Keep.both())
-            .run(system);
+    Shell shell = new Shell(topic, config);
+    shell.start(Materializer.matFromSystem(system), Attributes.name("keyed-topic"));
     this.clock = config.client().clock();
     this.bytesMax = config.client().get(ProducerKeys.BUFFER_MEMORY);
-    this.calls = running.first();
+    this.calls = shell.calls();
     this.ended =
-        running
-            .second()
+        shell
+            .ended()
             .whenComplete(
                 (done, failure) ->
                     calls.end(

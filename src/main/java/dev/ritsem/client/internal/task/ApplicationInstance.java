@@ -121,7 +121,7 @@ public final class ApplicationInstance {
             .thenRun(() -> member.tell(StreamsMemberCore::join));
   }
 
-  private void startChild(CoreStage<?> child, Attributes attributes) {
+  private void startChild(InstanceStage<?> child, Attributes attributes) {
     child.start(attributes);
     var unused = child.ended().whenComplete((done, failure) -> member.drain(failure));
   }

@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.store.Store;
 import java.util.concurrent.CompletableFuture;
 
 /** The shell of a {@link GlobalTableCore}. */
-final class GlobalTableStage extends CoreStage<GlobalTableCore> {
+final class GlobalTableStage extends InstanceStage<GlobalTableCore> {
   private final String topic;
   private final Store rows;
   private final CompletableFuture<Done> loaded = new CompletableFuture<>();
@@ -26,7 +26,7 @@ final class GlobalTableStage extends CoreStage<GlobalTableCore> {
   }
 
   @Override
-  void afterPoll(GlobalTableCore core) {
+  protected void afterPoll(GlobalTableCore core) {
     if (core.isLoaded()) {
       loaded.complete(Done.done());
     }

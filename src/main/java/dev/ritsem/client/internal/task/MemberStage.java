@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * starts and stops tasks as the group assigns them. If a child fails, the other tasks finish their
  * transactions and the instance leaves the group.
  */
-final class MemberStage extends CoreStage<StreamsMemberCore> {
+final class MemberStage extends InstanceStage<StreamsMemberCore> {
   /** An unassigned task is kept this long, because a rebalance often returns it in another role. */
   private static final long LINGER_MS = 30_000;
 
@@ -98,7 +98,7 @@ final class MemberStage extends CoreStage<StreamsMemberCore> {
   }
 
   @Override
-  void afterPoll(StreamsMemberCore core) {
+  protected void afterPoll(StreamsMemberCore core) {
     statuses = core.tasks().statuses();
     if (draining && tasks.isEmpty()) {
       stop(firstFailure);
@@ -106,7 +106,7 @@ final class MemberStage extends CoreStage<StreamsMemberCore> {
   }
 
   @Override
-  List<OutgoingRequest> onStop(StreamsMemberCore core) {
+  protected List<OutgoingRequest> onStop(StreamsMemberCore core) {
     statuses = List.of();
     tasks.values().forEach(task -> task.close(/* discard= */ false));
     return core.leave();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The shell of a {@link QueryCore}. */
-final class QueryStage extends CoreStage<QueryCore> {
+final class QueryStage extends InstanceStage<QueryCore> {
 
   QueryStage(InstanceContext instance) {
     super(instance);
@@ -46,7 +46,7 @@ final class QueryStage extends CoreStage<QueryCore> {
   }
 
   @Override
-  List<OutgoingRequest> onStop(QueryCore core) {
+  protected List<OutgoingRequest> onStop(QueryCore core) {
     core.failAll(stopped());
     return List.of();
   }

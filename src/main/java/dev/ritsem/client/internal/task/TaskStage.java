@@ -17,7 +17,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /** The shell of a {@link TaskCore}, which materializes the application's graph for each batch. */
-final class TaskStage extends CoreStage<TaskCore> {
+final class TaskStage extends InstanceStage<TaskCore> {
   private final int partition;
   private final Store store;
   private final Consumer<TaskStatus> listener;
@@ -106,7 +106,7 @@ final class TaskStage extends CoreStage<TaskCore> {
   }
 
   @Override
-  void afterPoll(TaskCore core) {
+  protected void afterPoll(TaskCore core) {
     TaskStatus status = core.status();
     if (status.phase() != reported) {
       reported = status.phase();

@@ -1,8 +1,9 @@
-package dev.ritsem.client.internal.task;
+package dev.ritsem.client.internal;
 
 import akka.Done;
 import akka.stream.AbruptStageTerminationException;
 import akka.stream.Attributes;
+import akka.stream.Materializer;
 import akka.stream.Outlet;
 import akka.stream.SourceShape;
 import akka.stream.javadsl.Sink;
@@ -11,13 +12,11 @@ import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.client.internal.CorePump;
-import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -27,53 +26,58 @@ import org.jspecify.annotations.Nullable;
  * The shell of a core: a stream without elements that runs the core with a transport of its own.
  * Like an actor, it is started once and handles one message at a time. An exception ends it.
  */
-abstract class CoreStage<C extends ClientCore> {
-  final InstanceContext instance;
+public abstract class CoreStage<C extends ClientCore> {
+  private final ClientConfig config;
 
   private final SourceShape<Void> shape = SourceShape.of(Outlet.create("CoreStage.out"));
   private volatile @Nullable Logic logic;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
-  CoreStage(InstanceContext instance) {
-    this.instance = instance;
+  protected CoreStage(ClientConfig config) {
+    this.config = config;
   }
 
-  abstract C createCore(CoreFactory cores);
+  protected abstract C createCore(List<BrokerAddress> bootstrap);
 
   /** Reacts to the core's new state. */
-  void afterPoll(C core) {}
+  protected void afterPoll(C core) {}
 
   /** Cleans up, and returns the last requests to send. */
-  List<OutgoingRequest> onStop(C core) {
+  protected List<OutgoingRequest> onStop(C core) {
     return List.of();
   }
 
-  final void start(Attributes attributes) {
-    Source.fromGraph(new Stage())
-        .to(Sink.ignore())
-        .addAttributes(attributes)
-        .run(instance.materializer());
+  public final void start(Materializer materializer, Attributes attributes) {
+    Source.fromGraph(new Stage()).to(Sink.ignore()).addAttributes(attributes).run(materializer);
   }
 
   /** Completes when the stage has stopped and its connections are closed. */
-  final CompletionStage<Done> ended() {
+  public final CompletionStage<Done> ended() {
     return ended;
   }
 
   /** Runs a message in the stage, unless it has stopped. Thread-safe. */
-  final void tell(Consumer<C> message) {
+  public final void tell(Consumer<C> message) {
     logic().mailbox.invoke(message);
   }
 
   /**
    * Like {@link #tell(Consumer)}, with a callback for when the message has run or has been dropped.
    */
-  final void tell(Consumer<C> message, Runnable afterwards) {
+  public final void tell(Consumer<C> message, Runnable afterwards) {
     StageCallbacks.invoke(logic().mailbox, message, afterwards);
   }
 
+  /**
+   * The way for calls with a result. The core is polled after a burst of them, so that they share
+   * requests.
+   */
+  public final StageCalls<C> calls() {
+    return logic().calls;
+  }
+
   /** Ends the stage, with a failure or normally. Only from within the stage. */
-  final void stop(@Nullable Throwable failure) {
+  protected final void stop(@Nullable Throwable failure) {
     logic().stop(failure);
   }
 
@@ -81,8 +85,8 @@ abstract class CoreStage<C extends ClientCore> {
     return Objects.requireNonNull(logic, "The stage has not been started");
   }
 
-  final long nowMs() {
-    return instance.config().nowMs();
+  protected final long nowMs() {
+    return config.nowMs();
   }
 
   private final class Stage extends GraphStage<SourceShape<Void>> {
@@ -100,6 +104,7 @@ abstract class CoreStage<C extends ClientCore> {
 
   private final class Logic extends GraphStageLogic {
     private final AsyncCallback<Consumer<C>> mailbox = StageCallbacks.create(this, this::handle);
+    private final StageCalls<C> calls = new StageCalls<>(StageCallbacks.create(this, this::onCall));
     private @Nullable CorePump<C> pump;
     private boolean stopped;
     private @Nullable Throwable failure;
@@ -114,18 +119,22 @@ abstract class CoreStage<C extends ClientCore> {
       try {
         pump =
             CorePump.open(
-                instance.config(),
+                config,
                 materializer().system(),
-                bootstrap ->
-                    createCore(
-                        new CoreFactory(
-                            instance.config(),
-                            instance.blueprint().topics(),
-                            bootstrap,
-                            new SplittableRandom())),
+                CoreStage.this::createCore,
                 StageCallbacks.create(
                     this, signal -> handle(core -> Objects.requireNonNull(pump).accept(signal))));
         pump.requestPoll();
+      } catch (RuntimeException e) {
+        stop(e);
+      }
+    }
+
+    private void onCall(Consumer<C> call) {
+      CorePump<C> running = Objects.requireNonNull(pump);
+      try {
+        call.accept(running.core());
+        running.requestPoll();
       } catch (RuntimeException e) {
         stop(e);
       }

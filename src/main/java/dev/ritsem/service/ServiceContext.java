@@ -57,7 +57,12 @@ public interface ServiceContext {
    *
    * @param clientId by which the history names the user's changes
    */
-  BrokerClient brokersOf(RequestAccess user, String clientId);
+  default BrokerClient brokersOf(RequestAccess user, String clientId) {
+    return brokersOf(brokers(), user, clientId);
+  }
+
+  /** Like {@link #brokersOf(RequestAccess, String)}, over other connections of this node. */
+  BrokerClient brokersOf(BrokerClient connections, RequestAccess user, String clientId);
 
   /** The connection for administration over {@link #brokersOf}. It needs no closing. */
   AdminConnection adminOf(RequestAccess user, String clientId);

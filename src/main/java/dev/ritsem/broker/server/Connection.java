@@ -62,6 +62,14 @@ public interface Connection {
     return Software.UNKNOWN;
   }
 
+  /**
+   * Whether another part of the cluster passes the requests on, so that the end of the real
+   * connection is unknown.
+   */
+  default boolean isForwarded() {
+    return false;
+  }
+
   /** How the client is connected. */
   default SecurityProtocol securityProtocol() {
     return SecurityProtocol.PLAINTEXT;

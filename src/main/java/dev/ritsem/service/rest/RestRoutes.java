@@ -1,11 +1,11 @@
 package dev.ritsem.service.rest;
 
 import akka.Done;
+import akka.stream.Materializer;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.http.BodySchemas;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserLimit;
-import dev.ritsem.client.internal.browse.GroupRequests;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.client.internal.transport.NodeConnector;
@@ -54,6 +54,8 @@ final class RestRoutes {
     this.lags = new LagRoutes(cluster, node.newMonitor(threads));
     this.reader = new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata());
     this.follow = new FollowRoutes(topics, reader, node.system(), node::schemasOf, quotas);
+    // Commits wait for replication, which must not delay the node's other calls.
+    BrokerClient coordinators = node.brokers().withOwnConnections();
     this.consumers =
         new LocalConsumers(
             node.system(),
@@ -61,9 +63,13 @@ final class RestRoutes {
                 new HttpConsumer.Parts(
                     node.metadata(),
                     reader,
-                    new GroupRequests(node.brokers(), node.nodeId()),
-                    node::schemasOf),
-                () -> node.nextUuid().toString(),
+                    user ->
+                        new NodeConnector(
+                            node.brokersOf(coordinators, user, RestService.CLIENT_ID),
+                            node.nodeId(),
+                            node.clock()),
+                    node::schemasOf,
+                    Materializer.matFromSystem(node.system())),
                 node.clock(),
                 PatternThread.start(),
                 threads));

@@ -141,6 +141,55 @@ class RestConsumersTest {
     rest.delete(next(), reader);
   }
 
+  @Test
+  void aLostResponseIsNotCommittedAfterThePositionWasSetBack() throws Exception {
+    rest.cluster().createTopic("lost", 3, 3, Map.of());
+    write("lost", 0, 9);
+    String first = create("losers", "a", "");
+    post(first + "/assignments", "{\"partitions\":[{\"topic\":\"lost\",\"partition\":0}]}");
+    assertThat(read(first, 3)).containsExactly(0, 3, 6);
+
+    post(first + "/positions", "{\"offsets\":[{\"topic\":\"lost\",\"partition\":0,\"offset\":1}]}");
+    rest.delete(next(), first);
+
+    String second = create("losers", "b", "");
+    post(second + "/assignments", "{\"partitions\":[{\"topic\":\"lost\",\"partition\":0}]}");
+    assertThat(read(second, 2)).containsExactly(3, 6);
+    rest.delete(next(), second);
+  }
+
+  @Test
+  void deliveredRecordsAreCommittedBeforeAnotherMemberGetsTheirPartition() throws Exception {
+    rest.cluster().createTopic("handed", 3, 3, Map.of());
+    write("handed", 0, 9);
+    String first = create("heirs", "a", "");
+    post(first + "/subscription", "{\"topics\":[\"handed\"]}");
+    assertThat(read(first, 9)).hasSize(9);
+
+    String second = create("heirs", "b", "");
+    post(second + "/subscription", "{\"topics\":[\"handed\"]}");
+    await("the second one has a partition", () -> !partitions(second).isEmpty());
+    write("handed", 9, 12);
+
+    assertThat(read(second, 1)).allMatch(value -> value >= 9);
+    rest.delete(next(), first);
+    rest.delete(next(), second);
+  }
+
+  @Test
+  void aPatternFindsATopicThatIsCreatedLater() throws Exception {
+    String consumer = create("waiters", "a", "");
+    assertThat(post(consumer + "/subscription", "{\"topic_pattern\":\"late.*\"}").statusCode())
+        .isEqualTo(204);
+    assertThat(get(consumer + "/records").body()).isEqualTo("[]");
+
+    rest.cluster().createTopic("later", 3, 3, Map.of());
+    write("later", 0, 3);
+
+    assertThat(read(consumer, 3)).containsExactlyInAnyOrder(0, 1, 2);
+    rest.delete(next(), consumer);
+  }
+
   /** Such a pattern takes gigabytes when it is compiled as it is. */
   @Test
   void aPatternThatIsTooExpensiveIsRefused() throws Exception {

@@ -131,15 +131,7 @@ class RestPermissionsTest {
 
   @Test
   void positionsDoNotTellWhichTopicsExist() throws Exception {
-    admin
-        .createAcls(
-            List.of(
-                new AclBinding(
-                    new ResourcePattern(ResourceType.GROUP, "readers", PatternType.LITERAL),
-                    new AccessControlEntry(
-                        "User:ada", "*", AclOperation.READ, AclPermissionType.ALLOW))))
-        .all()
-        .get(LIMIT_S, TimeUnit.SECONDS);
+    allowGroup("readers");
     awaitAsserted(
         () ->
             assertThat(post("/consumers/readers", "{\"name\":\"a\"}").statusCode()).isEqualTo(200));
@@ -153,6 +145,38 @@ class RestPermissionsTest {
           .as(topic)
           .isEqualTo(403);
     }
+  }
+
+  @Test
+  void aConsumerCannotMoveItsGroupAfterItsUserHasLostTheTopic() throws Exception {
+    allowGroup("readers");
+    allow(AclOperation.ALL, "orders");
+    awaitAsserted(() -> assertThat(write("orders", "a").statusCode()).isEqualTo(200));
+    String consumer = "/consumers/readers/instances/a";
+    String partition = "{\"topic\":\"orders\",\"partition\":0";
+    post(
+        "/consumers/readers",
+        "{\"name\":\"a\",\"auto.offset.reset\":\"earliest\",\"auto.commit.enable\":false}");
+    post(consumer + "/assignments", "{\"partitions\":[" + partition + "}]}");
+    awaitAsserted(() -> assertThat(get(consumer + "/records").body()).contains("\"offset\":0"));
+
+    admin
+        .deleteAcls(List.of(permission(AclOperation.ALL, "orders").toFilter()))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
+    awaitAsserted(() -> assertThat(get(consumer + "/records").statusCode()).isEqualTo(403));
+
+    assertThat(post(consumer + "/offsets", "").statusCode()).isEqualTo(403);
+    assertThat(
+            post(consumer + "/positions", "{\"offsets\":[" + partition + ",\"offset\":0}]}")
+                .statusCode())
+        .isEqualTo(403);
+    assertThat(
+            admin
+                .listConsumerGroupOffsets("readers")
+                .partitionsToOffsetAndMetadata()
+                .get(LIMIT_S, TimeUnit.SECONDS))
+        .isEmpty();
   }
 
   @Test
@@ -263,6 +287,18 @@ class RestPermissionsTest {
             .POST(BodyPublishers.ofString("1\n".repeat(3_000)));
 
     awaitAsserted(() -> assertThat(send(request).statusCode()).isEqualTo(413));
+  }
+
+  private void allowGroup(String group) throws Exception {
+    admin
+        .createAcls(
+            List.of(
+                new AclBinding(
+                    new ResourcePattern(ResourceType.GROUP, group, PatternType.LITERAL),
+                    new AccessControlEntry(
+                        "User:ada", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
   }
 
   private void allow(AclOperation operation, String topic) throws Exception {

@@ -33,4 +33,9 @@ record ForwardedConnection(Connection sender, EnvelopeUser user, RequestServices
   public ScheduledExecutorService eventLoop() {
     return sender.eventLoop();
   }
+
+  @Override
+  public boolean isForwarded() {
+    return true;
+  }
 }

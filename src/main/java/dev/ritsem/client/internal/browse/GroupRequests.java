@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -47,16 +45,6 @@ public final class GroupRequests {
         .thenCompose(
             found -> brokers.send(found.all().values().iterator().next(), api, request, version))
         .thenApply(response::cast);
-  }
-
-  public CompletionStage<ConsumerGroupHeartbeatResponseData> heartbeat(
-      ConsumerGroupHeartbeatRequestData request) {
-    return send(
-        request.groupId(),
-        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-        request,
-        ApiKeys.CONSUMER_GROUP_HEARTBEAT.latestVersion(false),
-        ConsumerGroupHeartbeatResponseData.class);
   }
 
   /** The committed offsets of a group; partitions without one are missing. */

@@ -1,138 +1,347 @@
 package dev.ritsem.client.internal.browse;
 
-import dev.ritsem.base.ErrorCode;
+import akka.stream.Attributes;
+import akka.stream.Materializer;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.internal.CoreStage;
+import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
+import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.consumer.Position;
+import dev.ritsem.client.internal.group.AssignedPartition;
+import dev.ritsem.client.internal.group.GroupConsumerCore;
+import dev.ritsem.client.internal.group.GroupSubscriptionMode;
+import dev.ritsem.client.internal.settings.ConsumerKeys;
+import dev.ritsem.client.internal.source.SourceCores;
+import dev.ritsem.client.internal.transport.NodeConnector;
+import dev.ritsem.wire.transport.BrokerAddress;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
-import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.StaleMemberEpochException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a consumer group, as clients of the consumer protocol see it (KIP-848): makes the
- * heartbeats, and learns from their responses which partitions it has. Not thread-safe.
+ * A consumer whose caller fetches the records itself, on demand. The client's {@link
+ * GroupConsumerCore} keeps the membership and finds the start offsets, but prefetches nothing, so
+ * an unused consumer holds no records. Thread-safe; does not block.
  */
-public final class PolledGroupMember {
-  private static final int JOINING = 0;
-  private static final int LEAVING = -1;
-  private static final int REBALANCE_MS_MAX = 60_000;
+public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
+  /** How long a call waits for the group, or for start offsets. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
-  private final String groupId;
-  private final String id;
-  private int epoch = JOINING;
+  /** A read is repeated, so it waits less. */
+  private static final Duration READ_WAIT_MAX = Duration.ofSeconds(1);
 
-  /** The partitions of the last assignment, by the ids of their topics. */
-  private Map<Uuid, List<Integer>> owned = Map.of();
-
-  /** What follows from a heartbeat's response. */
-  public enum Next {
-    /** The next heartbeat is due after the interval. */
-    WAIT,
-    /** The group must know at once that this member has its new partitions. */
-    SEND_NOW,
-    /** The coordinator is not there: try again soon. */
-    RETRY
-  }
+  private static final int NO_EPOCH = -1;
 
   /**
-   * @param id must be unique
-   */
-  public PolledGroupMember(String groupId, String id) {
-    this.groupId = groupId;
-    this.id = id;
-  }
-
-  public String id() {
-    return id;
-  }
-
-  public int epoch() {
-    return epoch;
-  }
-
-  /** Whether the group knows this member. */
-  public boolean isMember() {
-    return epoch > JOINING;
-  }
-
-  /** A heartbeat with all that the group has to know. */
-  public ConsumerGroupHeartbeatRequestData heartbeat(Collection<String> topics) {
-    List<TopicPartitions> partitions = new ArrayList<>();
-    owned.forEach(
-        (topic, numbers) ->
-            partitions.add(new TopicPartitions().setTopicId(topic).setPartitions(numbers)));
-    return new ConsumerGroupHeartbeatRequestData()
-        .setGroupId(groupId)
-        .setMemberId(id)
-        .setMemberEpoch(epoch)
-        .setRebalanceTimeoutMs(REBALANCE_MS_MAX)
-        .setSubscribedTopicNames(List.copyOf(topics))
-        .setTopicPartitions(partitions);
-  }
-
-  /** The heartbeat of a member that leaves the group. */
-  public ConsumerGroupHeartbeatRequestData goodbye() {
-    return new ConsumerGroupHeartbeatRequestData()
-        .setGroupId(groupId)
-        .setMemberId(id)
-        .setMemberEpoch(LEAVING);
-  }
-
-  /**
-   * Takes the response to a heartbeat.
+   * The settings of a consumer.
    *
-   * @throws org.apache.kafka.common.errors.ApiException if the group does not take this member
+   * @param connector sends all requests, and so decides whose permissions apply
+   * @param fromStart whether partitions without a committed offset are read from their start
+   * @param autoCommit whether delivered records are committed before a partition is given up
    */
-  public Next onResponse(ConsumerGroupHeartbeatResponseData response) {
-    ErrorCode error = ErrorCode.of(response.errorCode());
-    if (error == ErrorCode.FENCED_MEMBER_EPOCH || error == ErrorCode.UNKNOWN_MEMBER_ID) {
-      // The partitions have other members now, perhaps.
-      epoch = JOINING;
-      owned = Map.of();
-      return Next.SEND_NOW;
+  public record Options(
+      NodeConnector connector, String group, boolean fromStart, boolean autoCommit) {
+    private ClientConfig config() {
+      return ClientConfig.of(ConsumerKeys.ALL, Map.of())
+          .with(ConsumerKeys.GROUP_ID, group)
+          .with(ConsumerKeys.AUTO_OFFSET_RESET, fromStart ? "earliest" : "latest")
+          .with(ConsumerKeys.ISOLATION_LEVEL, "read_committed")
+          .withConnector(connector);
     }
-    if (error.retriable()) {
-      return Next.RETRY;
+
+    public GroupRequests requests() {
+      return new GroupRequests(connector.brokers(), connector.self());
     }
-    if (error != ErrorCode.NONE) {
-      throw Errors.forCode(error.code()).exception(response.errorMessage());
-    }
-    epoch = response.memberEpoch();
-    Assignment assignment = response.assignment();
-    if (assignment == null) {
-      return Next.WAIT;
-    }
-    Map<Uuid, List<Integer>> next = new HashMap<>();
-    assignment.topicPartitions().forEach(one -> next.put(one.topicId(), one.partitions()));
-    boolean isSame = next.equals(owned);
-    owned = next;
-    return isSame ? Next.WAIT : Next.SEND_NOW;
+  }
+
+  private record Waiter(Predicate<GroupConsumerCore> condition, CompletableFuture<Void> met) {}
+
+  private final Options options;
+  private final GroupSubscriptionMode mode;
+  private final Materializer materializer;
+
+  /** Null while the stage runs. */
+  private volatile @Nullable Map<TopicPartition, Long> lastPositions;
+
+  // The state of the stage.
+
+  /** The next offset to read in each partition. The partition that was read last comes last. */
+  private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+
+  /** The offsets after the delivered records, unless they are committed. */
+  private final Map<TopicPartition, Long> delivered = new HashMap<>();
+
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  private PolledGroupMember(
+      Options options, GroupSubscriptionMode mode, Materializer materializer) {
+    super(options.config());
+    this.options = options;
+    this.mode = mode;
+    this.materializer = materializer;
+  }
+
+  /** Joins the group. */
+  public static PolledGroupMember subscribe(
+      Options options, Set<String> topics, Materializer materializer) {
+    return new PolledGroupMember(options, new GroupSubscriptionMode.Topics(topics), materializer)
+        .run();
+  }
+
+  /** Reads these partitions without joining the group, which only stores the offsets. */
+  public static PolledGroupMember assign(
+      Options options, Set<TopicPartition> partitions, Materializer materializer) {
+    return new PolledGroupMember(options, startingAt(partitions, Map.of()), materializer).run();
+  }
+
+  private static GroupSubscriptionMode startingAt(
+      Set<TopicPartition> partitions, Map<TopicPartition, Long> known) {
+    Map<TopicPartition, Optional<Position>> starts = new HashMap<>();
+    partitions.forEach(
+        one -> starts.put(one, Optional.ofNullable(known.get(one)).map(Position.Known::new)));
+    return new GroupSubscriptionMode.Partitions(starts);
+  }
+
+  private PolledGroupMember run() {
+    start(materializer, Attributes.name("http-consumer"));
+    var unused = ended().whenComplete((done, failure) -> calls().end(reasonOf(failure)));
+    return this;
+  }
+
+  private static RuntimeException reasonOf(@Nullable Throwable failure) {
+    return failure != null && CompletionCause.of(failure) instanceof RuntimeException cause
+        ? cause
+        : new DisconnectException("the consumer was closed");
   }
 
   /**
-   * The partitions of this member.
-   *
-   * @param names of topics by their ids; null for one that this node does not know yet
+   * This consumer, or a successor if it has failed, for example because a permission was missing. A
+   * member of a group joins again; a consumer with its own partitions keeps its positions.
    */
-  public Set<TopicPartition> partitions(Function<Uuid, @Nullable String> names) {
-    Set<TopicPartition> partitions = new HashSet<>();
-    owned.forEach(
-        (topic, numbers) -> {
-          String name = names.apply(topic);
-          if (name != null) {
-            numbers.forEach(number -> partitions.add(new TopicPartition(name, number)));
+  public PolledGroupMember orSuccessor() {
+    Map<TopicPartition, Long> last = lastPositions;
+    if (last == null) {
+      return this;
+    }
+    GroupSubscriptionMode next =
+        mode instanceof GroupSubscriptionMode.Partitions chosen
+            ? startingAt(chosen.starts().keySet(), last)
+            : mode;
+    return new PolledGroupMember(options, next, materializer).run();
+  }
+
+  /** Sets the subscription of a member, and asks the group for its assignment at once. */
+  public void resubscribe(Set<String> topics) {
+    calls().tell(core -> core.resubscribe(topics, nowMs()));
+  }
+
+  /** The positions in all assigned partitions. If some cannot be found soon, they are missing. */
+  public CompletionStage<Map<TopicPartition, Long>> positions() {
+    return when(GroupConsumerCore::isResolved, WAIT_MAX, core -> new LinkedHashMap<>(positions));
+  }
+
+  /** The positions that are known now, the partition that has waited longest first. */
+  public CompletionStage<Map<TopicPartition, Long>> readable() {
+    return when(
+        core -> core.isResolved() || !positions.isEmpty(),
+        READ_WAIT_MAX,
+        core -> new LinkedHashMap<>(positions));
+  }
+
+  /**
+   * Notes the records of a response. Partitions that were revoked meanwhile are ignored.
+   *
+   * @param from the positions that were read
+   * @param to the offsets after the records
+   */
+  public void deliver(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) {
+    calls()
+        .tell(
+            core ->
+                to.forEach(
+                    (partition, next) -> {
+                      if (positions.remove(partition, from.get(partition))) {
+                        positions.put(partition, next);
+                        delivered.put(partition, next);
+                      }
+                    }));
+  }
+
+  /**
+   * Continues at other offsets. The result is false, and nothing changes, unless all partitions are
+   * assigned.
+   */
+  public CompletionStage<Boolean> seek(Map<TopicPartition, Long> offsets) {
+    Predicate<GroupConsumerCore> areAssigned =
+        core -> positions.keySet().containsAll(offsets.keySet());
+    return when(
+        areAssigned.or(GroupConsumerCore::isResolved),
+        WAIT_MAX,
+        core -> {
+          if (!areAssigned.test(core)) {
+            return false;
           }
+          positions.putAll(offsets);
+          // The client may go back because a response was lost.
+          delivered.replaceAll(
+              (partition, next) -> Math.min(next, offsets.getOrDefault(partition, next)));
+          return true;
         });
-    return partitions;
+  }
+
+  /** Commits all delivered records. */
+  public CompletionStage<Void> commitDelivered() {
+    return ask(core -> Map.copyOf(delivered))
+        .thenCompose(
+            offsets ->
+                commit(offsets)
+                    .thenRun(() -> calls().tell(core -> offsets.forEach(delivered::remove))));
+  }
+
+  /** Commits any offsets in the name of this consumer. */
+  public CompletionStage<Void> commit(Map<TopicPartition, Long> offsets) {
+    return offsets.isEmpty() ? CompletableFuture.completedFuture(null) : commit(offsets, NO_EPOCH);
+  }
+
+  /**
+   * @param staleEpoch the member epoch that the first attempt had
+   */
+  private CompletionStage<Void> commit(Map<TopicPartition, Long> offsets, int staleEpoch) {
+    Function<GroupConsumerCore, Optional<GroupMemberIdentity>> current =
+        core ->
+            core.memberOf(List.of(), staleEpoch, nowMs())
+                .filter(member -> staleEpoch == NO_EPOCH || member.epoch() != staleEpoch);
+    return when(core -> current.apply(core).isPresent(), WAIT_MAX, current)
+        .thenApply(
+            member ->
+                member.orElseThrow(
+                    () ->
+                        new CoordinatorNotAvailableException(
+                            "the consumer has not joined its group yet")))
+        .thenCompose(
+            member ->
+                options
+                    .requests()
+                    .commit(options.group(), member.memberId(), member.epoch(), offsets)
+                    .exceptionallyCompose(
+                        failure ->
+                            staleEpoch == NO_EPOCH
+                                    && CompletionCause.of(failure)
+                                        instanceof StaleMemberEpochException
+                                ? commit(offsets, member.epoch())
+                                : CompletableFuture.failedStage(failure)));
+  }
+
+  /**
+   * Commits the delivered records if this consumer does so by itself. If that fails, the next
+   * commit includes them.
+   */
+  public CompletionStage<Void> autoCommit() {
+    return options.autoCommit()
+        ? commitDelivered().exceptionally(failure -> null)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Leaves the group without a commit. Never fails: the group removes a silent member after its
+   * session.
+   */
+  public CompletionStage<Void> close() {
+    calls().tell(core -> stop(null));
+    return ended().handle((done, failure) -> null);
+  }
+
+  private <T> CompletionStage<T> ask(Function<GroupConsumerCore, T> question) {
+    return calls().ask((core, answer) -> answer.complete(question.apply(core)));
+  }
+
+  /** Asks as soon as a condition is met, or after a time limit. */
+  private <T> CompletionStage<T> when(
+      Predicate<GroupConsumerCore> condition,
+      Duration limit,
+      Function<GroupConsumerCore, T> question) {
+    return calls()
+        .<Void>ask(
+            (core, met) ->
+                waiters.add(
+                    new Waiter(
+                        condition,
+                        met.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS))))
+        .thenCompose(met -> ask(question));
+  }
+
+  @Override
+  protected GroupConsumerCore createCore(List<BrokerAddress> bootstrap) {
+    return SourceCores.withoutPrefetch(mode, options.config(), bootstrap);
+  }
+
+  @Override
+  protected void afterPoll(GroupConsumerCore core) {
+    if (core.failure() != null) {
+      stop(core.failure());
+      return;
+    }
+    core.takeLost().forEach(this::forget);
+    release(core.takeReleasing());
+    List<AssignedPartition> added = core.takeNew(nowMs());
+    if (!added.isEmpty()) {
+      calls().tell(same -> added.forEach(partition -> same.start(partition, Optional.empty())));
+    }
+    core.fetch().positions().forEach(this::begin);
+    waiters.removeIf(
+        waiter ->
+            waiter.met().isDone()
+                || (waiter.condition().test(core) && waiter.met().complete(null)));
+  }
+
+  /**
+   * The start counts as delivered, as in Kafka: without a commit, the next consumer would begin at
+   * a later end.
+   */
+  private void begin(TopicPartition partition, long start) {
+    if (positions.putIfAbsent(partition, start) == null) {
+      delivered.put(partition, start);
+    }
+  }
+
+  private void release(List<AssignedPartition> revoked) {
+    if (!revoked.isEmpty()) {
+      Map<TopicPartition, Long> last = new HashMap<>(options.autoCommit() ? delivered : Map.of());
+      revoked.forEach(this::forget);
+      last.keySet().removeAll(positions.keySet());
+      // If the commit fails, the next owner reads the records again.
+      var unused =
+          commit(last)
+              .whenComplete(
+                  (done, failure) -> calls().tell(core -> revoked.forEach(core::released)));
+    }
+  }
+
+  private void forget(AssignedPartition assignment) {
+    positions.remove(assignment.partition());
+    delivered.remove(assignment.partition());
+  }
+
+  @Override
+  protected List<OutgoingRequest> onStop(GroupConsumerCore core) {
+    lastPositions = Map.copyOf(positions);
+    OutgoingRequest leave = core.leave();
+    return leave == null ? List.of() : List.of(leave);
   }
 }

@@ -25,8 +25,8 @@ final class ConsumerGroupMembership implements GroupIdentity {
 
   private final GroupConsumerLimits limits;
   private final String memberId;
-  private final GroupSubscriptionMode mode;
   private final GroupHeartbeats heartbeats;
+  private GroupSubscriptionMode mode;
   private Map<Uuid, Set<Integer>> target = Map.of();
 
   /** The owned partitions that were reported last; null if everything has to be reported. */
@@ -76,6 +76,14 @@ final class ConsumerGroupMembership implements GroupIdentity {
    */
   void doubt(long nowMs) {
     heartbeats.dueBy(nowMs);
+  }
+
+  /** Changes the subscription with the next heartbeat. */
+  void resubscribe(GroupSubscriptionMode next) {
+    if (!next.equals(mode)) {
+      mode = next;
+      reported = null;
+    }
   }
 
   ConsumerGroupHeartbeatRequestData request(Map<Uuid, Set<Integer>> owned) {

@@ -195,6 +195,15 @@ public final class GroupConsumerCore implements SourceCore {
     owned.released(partition);
   }
 
+  /** Makes a member report these topics as its subscription, in a heartbeat that is due at once. */
+  public void resubscribe(Set<String> topics, long nowMs) {
+    if (membership != null) {
+      topics.forEach(fetch.metadata()::want);
+      membership.resubscribe(new GroupSubscriptionMode.Topics(topics));
+      membership.doubt(nowMs);
+    }
+  }
+
   /** Partitions that were revoked without the consent of the handler; each once. */
   public List<AssignedPartition> takeLost() {
     return owned.takeLost();

@@ -89,12 +89,16 @@ final class ReadPlans {
   }
 
   static FetchLimits limits(ClientConfig settings) {
+    return limits(settings, settings.get(ConsumerKeys.PREFETCH_BYTES));
+  }
+
+  static FetchLimits limits(ClientConfig settings, long prefetchBytes) {
     return new FetchLimits(
         settings.get(ConsumerKeys.FETCH_MIN_BYTES),
         settings.get(ConsumerKeys.FETCH_MAX_BYTES),
         settings.get(ConsumerKeys.MAX_PARTITION_FETCH_BYTES),
         settings.get(ConsumerKeys.FETCH_MAX_WAIT_MS),
-        settings.get(ConsumerKeys.PREFETCH_BYTES),
+        prefetchBytes,
         reset(settings),
         settings.get(ConsumerKeys.ISOLATION_LEVEL).equals("read_committed"),
         settings.get(ConsumerKeys.CHECK_CRCS),

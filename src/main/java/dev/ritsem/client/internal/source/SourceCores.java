@@ -5,6 +5,7 @@ import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.consumer.PlannedCore;
 import dev.ritsem.client.internal.consumer.SourceCore;
 import dev.ritsem.client.internal.group.GroupConsumerCore;
+import dev.ritsem.client.internal.group.GroupSubscriptionMode;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -49,5 +50,18 @@ public interface SourceCores {
             GroupPlans.mode(subscription, settings),
             new SplittableRandom(),
             nowMs);
+  }
+
+  /** A core with an assignment handler that finds its positions, and never fetches. */
+  static GroupConsumerCore withoutPrefetch(
+      GroupSubscriptionMode mode, ClientConfig settings, List<BrokerAddress> bootstrap) {
+    return new GroupConsumerCore(
+        bootstrap,
+        GroupPlans.limits(settings, /* supervised= */ true),
+        ReadPlans.limits(settings, /* prefetchBytes= */ 0),
+        Uuid.randomUuid().toString(),
+        mode,
+        new SplittableRandom(),
+        settings.nowMs());
   }
 }

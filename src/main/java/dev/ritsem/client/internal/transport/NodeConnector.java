@@ -19,8 +19,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Reaches a cluster from inside one of its nodes, over the node's own connections and with its
- * permissions. So it never has a topic created automatically.
+ * Reaches a cluster from inside one of its nodes, over the node's own connections. These may have
+ * the node's permissions, so it never has a topic created automatically.
  */
 public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock)
     implements TransportConnector {

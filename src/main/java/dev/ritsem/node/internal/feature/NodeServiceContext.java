@@ -140,8 +140,8 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
-  public BrokerClient brokersOf(RequestAccess user, String clientId) {
-    return new UserBrokers(brokers(), nodeId(), user, clientId);
+  public BrokerClient brokersOf(BrokerClient connections, RequestAccess user, String clientId) {
+    return new UserBrokers(connections, nodeId(), user, clientId);
   }
 
   @Override

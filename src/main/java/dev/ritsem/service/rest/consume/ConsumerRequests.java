@@ -4,7 +4,6 @@ import dev.ritsem.base.ShellWords;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.security.access.RequestAccess;
-import dev.ritsem.client.internal.browse.PolledGroupMember.Next;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
@@ -20,6 +19,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out a client's requests to one consumer, with the client's permissions. One at a time.
@@ -29,7 +29,7 @@ final class ConsumerRequests {
   private static final int BYTES_MAX = 1_000_000;
 
   /** A client that asks for records learns sooner which partitions it has. */
-  private static final long HEARTBEAT_OF_READER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final int NOT_ACCEPTABLE = 406;
   private static final int WRONG_FORMAT = 40_601;
@@ -39,13 +39,13 @@ final class ConsumerRequests {
   private final HttpConsumer consumer;
   private final HttpConsumers.Parts parts;
 
-  /** The time of the last heartbeat. */
-  private long beatNanos;
+  /** When the subscription was last refreshed. */
+  private long refreshedNanos;
 
   ConsumerRequests(HttpConsumer consumer, HttpConsumers.Parts parts) {
     this.consumer = consumer;
     this.parts = parts;
-    this.beatNanos = parts.clock().nanoTime();
+    this.refreshedNanos = parts.clock().nanoTime();
   }
 
   CompletionStage<Reply> run(ConsumerCall call, RequestAccess user) {
@@ -66,7 +66,7 @@ final class ConsumerRequests {
               .thenApply(partitions -> json(Map.of("partitions", described(partitions))));
       case READ ->
           // One that fails is repeated soon.
-          beatIfDue().handle((next, failure) -> true).thenCompose(beaten -> read(call, user));
+          refreshIfDue().exceptionally(failure -> null).thenCompose(refreshed -> read(call, user));
       case COMMIT -> {
         requireRead(body.commits().keySet(), user);
         yield consumer.commit(body.commits()).thenApply(ConsumerRequests::done);
@@ -77,7 +77,10 @@ final class ConsumerRequests {
             .committed(body.partitions())
             .thenApply(offsets -> json(Map.of("offsets", described(offsets))));
       }
-      case SEEK -> consumer.seek(body.positions()).thenApply(ConsumerRequests::done);
+      case SEEK -> {
+        requireRead(body.positions().keySet(), user);
+        yield consumer.seek(body.positions()).thenApply(ConsumerRequests::done);
+      }
       case SEEK_START -> seek(body, TopicReader.START, user);
       case SEEK_END -> seek(body, TopicReader.END, user);
       case CREATE, DELETE ->
@@ -86,15 +89,18 @@ final class ConsumerRequests {
     };
   }
 
-  CompletionStage<Next> beat() {
-    beatNanos = parts.clock().nanoTime();
-    return consumer.beat();
+  private CompletionStage<Void> refreshIfDue() {
+    long now = parts.clock().nanoTime();
+    if (now - refreshedNanos < REFRESH_NANOS) {
+      return CompletableFuture.completedFuture(null);
+    }
+    refreshedNanos = now;
+    return consumer.refreshSubscription();
   }
 
-  private CompletionStage<Next> beatIfDue() {
-    return parts.clock().nanoTime() - beatNanos < HEARTBEAT_OF_READER_NANOS
-        ? CompletableFuture.completedFuture(Next.WAIT)
-        : beat();
+  /** See {@link HttpConsumer#abort}. */
+  void abort() {
+    consumer.abort();
   }
 
   /** Commits what is due, and leaves the group. */
@@ -102,7 +108,7 @@ final class ConsumerRequests {
     return consumer.close().thenApply(ConsumerRequests::done);
   }
 
-  private static Reply done(Object nothing) {
+  private static Reply done(@Nullable Void nothing) {
     return new Reply(NO_CONTENT, new byte[0]);
   }
 
@@ -156,12 +162,14 @@ final class ConsumerRequests {
     }
 
     return consumer
-        .partitions()
-        .thenCompose(
-            partitions -> {
-              requireRead(partitions, user);
-              return consumer.read((int) Math.max(1, Math.min(BYTES_MAX, call.bytesMax())));
-            })
+        .readable()
+        .thenComposeAsync(
+            positions -> {
+              requireRead(positions.keySet(), user);
+              return consumer.read(
+                  positions, (int) Math.max(1, Math.min(BYTES_MAX, call.bytesMax())));
+            },
+            parts.threads())
         .thenApply(records -> new Reply(OK, records.json()));
   }
 
@@ -179,22 +187,20 @@ final class ConsumerRequests {
     }
   }
 
-  private CompletionStage<Boolean> subscribe(ConsumerBody body, RequestAccess user) {
+  private CompletionStage<Void> subscribe(ConsumerBody body, RequestAccess user) {
     Set<String> topics = body.topics();
     topics.forEach(topic -> requireRead(topic, user));
     Supplier<CompletionStage<Set<String>>> wanted =
         topics.isEmpty()
             ? matching(body.pattern(), user)
             : () -> CompletableFuture.completedFuture(topics);
-    // A pattern that cannot be used is refused before the consumer is a member.
-    return wanted
-        .get()
-        .thenCompose(found -> consumer.subscribe(wanted, parts.ids().get()))
-        .thenCompose(subscribed -> beat())
-        .thenApply(next -> true);
+    return consumer.subscribe(wanted);
   }
 
-  /** The topics that a pattern matches and the user may read; looked up for each heartbeat. */
+  /**
+   * The topics that a pattern matches and the user may read; looked up again while the client
+   * polls.
+   */
   private Supplier<CompletionStage<Set<String>>> matching(String pattern, RequestAccess user) {
     MatchingTopics matching = new MatchingTopics(pattern, parts.patterns());
     return () ->

@@ -1,387 +1,229 @@
 package dev.ritsem.service.rest.consume;
 
-import dev.ritsem.base.concurrent.CompletionCause;
+import akka.stream.Materializer;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
-import dev.ritsem.client.internal.browse.GroupRequests;
 import dev.ritsem.client.internal.browse.PolledGroupMember;
-import dev.ritsem.client.internal.browse.PolledGroupMember.Next;
-import dev.ritsem.client.internal.browse.ReadRecords.ReadRecord;
 import dev.ritsem.client.internal.browse.TopicReader;
+import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.LocalMetadata;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.StaleMemberEpochException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer that HTTP clients use by its name, in the node that has it. Not thread-safe: its
- * {@link HttpConsumerActor} begins an operation only when the last one has ended.
+ * A consumer that HTTP clients use by its name, in the node that has it. Its group membership and
+ * commits have the permissions of its owner; the caller checks those for each read. Not
+ * thread-safe: its {@link HttpConsumerActor} begins an operation only when the last one has ended.
  */
 public final class HttpConsumer {
-
-  /** In one turn. */
-  private static final int BEATS_MAX = 3;
-
   /**
-   * How the client wants it.
+   * The settings of a consumer.
    *
    * @param type the media type of its records
-   * @param format of keys and values
+   * @param format the format of keys and values
    * @param withSchemas whether they are decoded with the schemas of the registry
    * @param fromStart whether partitions without a committed offset are read from their start
-   * @param commitsItself whether records are committed when the client asks for the next ones
+   * @param autoCommit whether records are committed when the client asks for the next ones
    */
   record Options(
       String type,
       EmbeddedFormat format,
       boolean withSchemas,
       boolean fromStart,
-      boolean commitsItself) {}
+      boolean autoCommit) {}
 
-  /** What consumers use. */
+  /**
+   * What consumers use.
+   *
+   * @param connectors reach the cluster with the permissions of a user
+   */
   public record Parts(
       LocalMetadata metadata,
       TopicReader reader,
-      GroupRequests groups,
-      Function<RequestAccess, SchemaDecoder> schemas) {}
+      Function<RequestAccess, NodeConnector> connectors,
+      Function<RequestAccess, SchemaDecoder> schemas,
+      Materializer materializer) {}
 
-  private final String group;
   private final Options options;
   private final Parts parts;
+  private final PolledGroupMember.Options membership;
 
   /** Null if keys and values are not decoded. */
   private final @Nullable SchemaDecoder schemas;
 
-  /** Null for a consumer that chooses its partitions itself. */
-  private @Nullable PolledGroupMember member;
+  /** Null without a subscription and without an assignment. Also read by {@link #abort}. */
+  private volatile @Nullable PolledGroupMember member;
 
-  /** What a member wants, and else the partitions that were chosen. */
-  private Supplier<CompletionStage<Set<String>>> topics = () -> done(Set.of());
+  /** The topics of the subscription, which change if it has a pattern; null without one. */
+  private @Nullable Supplier<CompletionStage<Set<String>>> topics;
 
-  private Set<TopicPartition> chosen = Set.of();
+  private volatile boolean aborted;
 
-  /** The next offset to read of each partition, the one that was read last at the end. */
-  private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
-
-  /** Behind the records that the client has received, as far as this is not committed. */
-  private final Map<TopicPartition, Long> received = new HashMap<>();
-
-  /** Why the group does not take this member; null if it does. */
-  private @Nullable RuntimeException refusal;
-
-  HttpConsumer(String group, Options options, Parts parts, RequestAccess user) {
-    this.schemas = options.withSchemas() ? parts.schemas().apply(user).inStandardJson() : null;
-    this.group = group;
+  HttpConsumer(String group, Options options, Parts parts, RequestAccess owner) {
+    this.schemas = options.withSchemas() ? parts.schemas().apply(owner).inStandardJson() : null;
     this.options = options;
     this.parts = parts;
+    this.membership =
+        new PolledGroupMember.Options(
+            parts.connectors().apply(owner), group, options.fromStart(), options.autoCommit());
   }
 
   Options options() {
     return options;
   }
 
-  private static <T> CompletionStage<T> done(T value) {
+  private static <T> CompletionStage<T> done(@Nullable T value) {
     return CompletableFuture.completedFuture(value);
   }
 
   /**
-   * Becomes a member of its group. {@link #beat} has to be called from now on.
-   *
-   * @param wanted the topics of the subscription; they may change
-   * @param memberId a new one
+   * Joins the group, or changes the subscription. A pattern that cannot be used changes nothing.
    */
-  CompletionStage<Boolean> subscribe(
-      Supplier<CompletionStage<Set<String>>> wanted, String memberId) {
+  CompletionStage<Void> subscribe(Supplier<CompletionStage<Set<String>>> wanted) {
+    return wanted
+        .get()
+        .thenCompose(
+            names ->
+                topics != null
+                    ? done(names).thenAccept(this::resubscribe)
+                    : close()
+                        .thenRun(
+                            () ->
+                                use(
+                                    PolledGroupMember.subscribe(
+                                        membership, names, parts.materializer()))))
+        .thenRun(() -> topics = wanted);
+  }
 
-    topics = wanted;
-    chosen = Set.of();
-    if (member == null) {
-      forget();
-      member = new PolledGroupMember(group, memberId);
+  /** Follows the topics that match the pattern now, and asks the group for news. */
+  CompletionStage<Void> refreshSubscription() {
+    return topics == null ? done(null) : topics.get().thenAccept(this::resubscribe);
+  }
+
+  private void resubscribe(Set<String> names) {
+    Objects.requireNonNull(member()).resubscribe(names);
+  }
+
+  /** Leaves the group, and reads these partitions regardless of its members. */
+  CompletionStage<Void> assign(Set<TopicPartition> partitions) {
+    return close()
+        .thenRun(
+            () ->
+                use(
+                    partitions.isEmpty()
+                        ? null
+                        : PolledGroupMember.assign(membership, partitions, parts.materializer())));
+  }
+
+  private void use(@Nullable PolledGroupMember next) {
+    member = next;
+    if (aborted) {
+      abort();
     }
-    return done(true);
   }
 
-  private void forget() {
-    positions.clear();
-    received.clear();
-  }
-
-  /** Reads these partitions, whatever others of the group do; leaves the group. */
-  CompletionStage<Boolean> assign(Set<TopicPartition> partitions) {
-    return leave()
-        .thenApply(
-            left -> {
-              forget();
-              chosen = Set.copyOf(partitions);
-              return true;
-            });
+  private @Nullable PolledGroupMember member() {
+    PolledGroupMember last = member;
+    if (last != null) {
+      use(last.orSuccessor());
+    }
+    return member;
   }
 
   /** The topics of the subscription; empty if there is none. */
   CompletionStage<Set<String>> subscription() {
-    return member == null ? done(Set.of()) : topics.get();
+    return topics == null ? done(Set.of()) : topics.get();
   }
 
-  /** Sends a heartbeat, if this is a member; more of them while its partitions change. */
-  CompletionStage<Next> beat() {
-    return beat(BEATS_MAX);
+  /** The partitions that it reads at the moment. */
+  CompletionStage<Set<TopicPartition>> partitions() {
+    PolledGroupMember current = member();
+    return current == null ? done(Set.of()) : current.positions().thenApply(Map::keySet);
   }
 
-  private CompletionStage<Next> beat(int left) {
-    return beatNow()
-        .thenCompose(next -> next == Next.SEND_NOW && left > 1 ? beat(left - 1) : done(next));
+  /** The positions for the next {@link #read}. */
+  CompletionStage<Map<TopicPartition, Long>> readable() {
+    PolledGroupMember current = member();
+    return current == null ? done(Map.of()) : current.readable();
   }
 
-  private CompletionStage<Next> beatNow() {
+  /** The records from the {@link #readable} positions on; none if there are none now. */
+  CompletionStage<ConsumedRecords> read(Map<TopicPartition, Long> positions, int bytesMax) {
+    ConsumedRecords records = new ConsumedRecords(options.format(), schemas, bytesMax);
     PolledGroupMember current = member;
     if (current == null) {
-      return done(Next.WAIT);
-    }
-    return topics
-        .get()
-        .thenCompose(names -> parts.groups().heartbeat(current.heartbeat(names)))
-        .thenCompose(
-            response -> {
-              refusal = null;
-              Next next;
-              try {
-                next = current.onResponse(response);
-              } catch (RuntimeException e) {
-                refusal = e;
-                return done(Next.WAIT);
-              }
-              if (!current.isMember()) {
-                forget();
-              }
-              return next == Next.SEND_NOW
-                  ? commitForNextRead().thenApply(committed -> keepOwn(current, next))
-                  : done(next);
-            });
-  }
-
-  /** Others may read on in lost partitions, and commit what this consumer must not take back. */
-  private Next keepOwn(PolledGroupMember current, Next next) {
-    keep(current.partitions(this::nameOf));
-    return next;
-  }
-
-  private void keep(Set<TopicPartition> own) {
-    positions.keySet().retainAll(own);
-    received.keySet().retainAll(own);
-  }
-
-  /** Commits what was received, if this consumer does so. If that fails, the next time has all. */
-  private CompletionStage<Boolean> commitForNextRead() {
-    return options.commitsItself()
-        ? commitReceived().handle((committed, failure) -> failure == null)
-        : done(true);
-  }
-
-  /** The records that follow; none if there are none now. */
-  CompletionStage<ConsumedRecords> read(int bytesMax) {
-    return commitForNextRead()
-        .thenCompose(committed -> findPositions())
-        .thenCompose(found -> parts.reader().offsets(positions.keySet(), TopicReader.END))
-        .thenCompose(
-            ends -> {
-              List<TopicPartition> longer =
-                  positions.entrySet().stream()
-                      .filter(entry -> ends.getOrDefault(entry.getKey(), 0L) > entry.getValue())
-                      .map(Map.Entry::getKey)
-                      .toList();
-              return read(longer, new ConsumedRecords(options.format(), schemas, bytesMax));
-            });
-  }
-
-  private CompletionStage<ConsumedRecords> read(
-      List<TopicPartition> partitions, ConsumedRecords records) {
-    if (partitions.isEmpty() || records.isFull()) {
       return done(records);
     }
-    TopicPartition partition = partitions.get(0);
-    long position = positions.getOrDefault(partition, 0L);
-    return parts
-        .reader()
-        .read(partition, position, Math.max(1, records.room()))
-        .thenCompose(read -> records.prepare(read).thenApply(prepared -> read))
-        .thenCompose(
-            read -> {
-              long next = position;
-              for (ReadRecord one : read.records()) {
-                if (!records.add(partition, one)) {
-                  return done(records);
-                }
-                next = one.record().offset() + 1;
-                advance(partition, next);
-              }
-              advance(partition, read.next());
-              return readMore(partitions.subList(1, partitions.size()), records);
+    RecordPoll poll = new RecordPoll(parts.reader(), positions, records);
+    return current
+        .autoCommit()
+        .thenCompose(committed -> poll.run())
+        .thenApply(
+            reached -> {
+              current.deliver(positions, reached);
+              return records;
             });
   }
 
-  /** The positions are behind the records that were added, so a failure must not drop them. */
-  private CompletionStage<ConsumedRecords> readMore(
-      List<TopicPartition> partitions, ConsumedRecords records) {
-    return done(partitions)
-        .thenCompose(rest -> read(rest, records))
-        .exceptionallyCompose(
-            failure -> records.isEmpty() ? CompletableFuture.failedStage(failure) : done(records));
-  }
-
-  private void advance(TopicPartition partition, long next) {
-    positions.remove(partition);
-    positions.put(partition, next);
-    received.put(partition, next);
-  }
-
-  /** Continues in new partitions where the group has been. */
-  private CompletionStage<Boolean> findPositions() {
-    if (refusal != null) {
-      throw refusal;
-    }
-    Set<TopicPartition> own = member == null ? chosen : member.partitions(this::nameOf);
-    keep(own);
-    Set<TopicPartition> added = new HashSet<>(own);
-    added.removeAll(positions.keySet());
-    if (added.isEmpty()) {
-      return done(true);
-    }
-    return parts
-        .groups()
-        .committed(group, added)
-        .thenCompose(
-            committed -> {
-              positions.putAll(committed);
-              added.removeAll(committed.keySet());
-              return added.isEmpty()
-                  ? done(Map.<TopicPartition, Long>of())
-                  : parts
-                      .reader()
-                      .offsets(added, options.fromStart() ? TopicReader.START : TopicReader.END);
-            })
-        .thenApply(
-            others -> {
-              positions.putAll(others);
-              // As in Kafka: without a commit, the next consumer would begin at a later end.
-              received.putAll(others);
-              return true;
-            });
-  }
-
-  private @Nullable String nameOf(Uuid id) {
-    return parts.metadata().topicName(id);
-  }
-
-  /**
-   * Continues elsewhere.
-   *
-   * @param offsets of partitions that it reads
-   */
-  CompletionStage<Boolean> seek(Map<TopicPartition, Long> offsets) {
-    return findPositions()
-        .thenApply(
-            found -> {
-              if (!positions.keySet().containsAll(offsets.keySet())) {
+  /** Continues at other offsets in partitions that it reads. */
+  CompletionStage<Void> seek(Map<TopicPartition, Long> offsets) {
+    PolledGroupMember current = member();
+    return (current == null ? done(offsets.isEmpty()) : current.seek(offsets))
+        .thenAccept(
+            areAssigned -> {
+              if (!areAssigned) {
                 throw HttpException.badRequest(
                     "not all of these partitions are assigned to the consumer");
               }
-              positions.putAll(offsets);
-              // The client may go back because a response was lost.
-              received.replaceAll(
-                  (partition, next) -> Math.min(next, offsets.getOrDefault(partition, next)));
-              return true;
             });
   }
 
   /**
    * Commits offsets.
    *
-   * @param offsets empty for all that was received
+   * @param offsets empty for all records that were delivered
    */
-  CompletionStage<Boolean> commit(Map<TopicPartition, Long> offsets) {
-    return offsets.isEmpty() ? commitReceived() : commitNow(offsets);
+  CompletionStage<Void> commit(Map<TopicPartition, Long> offsets) {
+    PolledGroupMember current = member();
+    if (current != null) {
+      return offsets.isEmpty() ? current.commitDelivered() : current.commit(offsets);
+    }
+    return offsets.isEmpty()
+        ? done(null)
+        : membership.requests().commit(membership.group(), "", -1, offsets);
   }
 
   /** What the group has committed; partitions without an offset are missing. */
   CompletionStage<Map<TopicPartition, Long>> committed(Set<TopicPartition> partitions) {
-    return parts.groups().committed(group, partitions);
+    return membership.requests().committed(membership.group(), partitions);
   }
 
-  private CompletionStage<Boolean> commitReceived() {
-    Map<TopicPartition, Long> offsets = Map.copyOf(received);
-    return offsets.isEmpty()
-        ? done(true)
-        : commitNow(offsets)
-            .thenApply(
-                committed -> {
-                  offsets.forEach(received::remove);
-                  return true;
-                });
+  /**
+   * Commits what is due and gives up the partitions, so that other members of the group get them.
+   */
+  CompletionStage<Void> close() {
+    PolledGroupMember last = member;
+    topics = null;
+    return last == null
+        ? done(null)
+        : last.autoCommit().thenCompose(committed -> last.close()).thenRun(() -> use(null));
   }
 
-  private CompletionStage<Boolean> commitNow(Map<TopicPartition, Long> offsets) {
-    return send(offsets)
-        .handle(
-            (committed, failure) -> {
-              if (failure == null) {
-                return done(true);
-              }
-              // The group has changed since the last heartbeat.
-              return CompletionCause.of(failure) instanceof StaleMemberEpochException
-                  ? beatNow().thenCompose(next -> send(offsets))
-                  : CompletableFuture.<Boolean>failedStage(failure);
-            })
-        .thenCompose(result -> result);
-  }
-
-  private CompletionStage<Boolean> send(Map<TopicPartition, Long> offsets) {
-    PolledGroupMember current = member;
-    return parts
-        .groups()
-        .commit(
-            group,
-            current == null ? "" : current.id(),
-            current == null ? -1 : current.epoch(),
-            offsets)
-        .thenApply(committed -> true);
-  }
-
-  /** Ends the consumer: others of its group get its partitions. */
-  CompletionStage<Boolean> close() {
-    return leave();
-  }
-
-  private CompletionStage<Boolean> leave() {
-    PolledGroupMember current = member;
-    CompletionStage<Boolean> committed = commitForNextRead();
-    return current == null
-        ? committed
-        : committed
-            .thenCompose(done -> parts.groups().heartbeat(current.goodbye()))
-            .handle(
-                (response, failure) -> {
-                  // Without a response, the group removes the member after its session.
-                  member = null;
-                  return true;
-                });
-  }
-
-  /** The partitions that it reads at the moment. */
-  CompletionStage<Set<TopicPartition>> partitions() {
-    return findPositions().thenApply(found -> Set.copyOf(positions.keySet()));
+  /** Leaves the group without a commit, even during an operation. Thread-safe. */
+  void abort() {
+    aborted = true;
+    PolledGroupMember last = member;
+    if (last != null) {
+      var unused = last.close();
+    }
   }
 }

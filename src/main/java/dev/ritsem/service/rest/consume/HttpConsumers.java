@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -61,17 +60,9 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private record Unused(Key key) implements Command {}
 
-  /**
-   * What consumers use.
-   *
-   * @param ids makes the ids of members
-   */
+  /** What consumers use. */
   public record Parts(
-      HttpConsumer.Parts consumers,
-      Supplier<String> ids,
-      Clock clock,
-      PatternThread patterns,
-      Executor threads) {}
+      HttpConsumer.Parts consumers, Clock clock, PatternThread patterns, Executor threads) {}
 
   private record Key(String group, String name) {
     static Key of(ConsumerCall call) {

@@ -33,6 +33,9 @@ public final class MemberConnections {
    * @param memberId null if it has left
    */
   void update(Connection connection, String groupId, @Nullable String memberId) {
+    if (connection.isForwarded()) {
+      return;
+    }
     LastMember before = byConnection.get(connection);
     if (memberId == null) {
       // Updated in place, because the connection reports its end only once.

@@ -21,6 +21,7 @@ class FailureRules {
   private static final Set<String> REPORTING =
       Set.of(
           "HeapExhaustion.report",
+          "Callbacks.log",
           "ErrorContainment.failure",
           "HttpConnection.exceptionCaught",
           "LogOwner.fail",

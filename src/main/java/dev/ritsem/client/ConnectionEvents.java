@@ -4,6 +4,7 @@ import akka.NotUsed;
 import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.SourceQueueWithComplete;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.ConnectionEvent.Broker;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,14 +72,12 @@ public final class ConnectionEvents implements Consumer<ConnectionEvent> {
       listeners.add(queue);
       newest.values().forEach(queue::offer);
     }
-    var unused =
-        queue
-            .watchCompletion()
-            .whenComplete(
-                (done, failure) -> {
-                  synchronized (this) {
-                    listeners.remove(queue);
-                  }
-                });
+    Callbacks.onComplete(
+        queue.watchCompletion(),
+        (done, failure) -> {
+          synchronized (this) {
+            listeners.remove(queue);
+          }
+        });
   }
 }

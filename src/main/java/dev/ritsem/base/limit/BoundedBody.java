@@ -1,5 +1,6 @@
 package dev.ritsem.base.limit;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.nio.ByteBuffer;
@@ -41,13 +42,13 @@ public final class BoundedBody implements BodySubscriber<byte[]> {
 
   @Override
   public void onSubscribe(Subscription given) {
-    var unused =
-        body.whenComplete(
-            (all, failure) -> {
-              if (failure != null) {
-                given.cancel();
-              }
-            });
+    Callbacks.onComplete(
+        body,
+        (all, failure) -> {
+          if (failure != null) {
+            given.cancel();
+          }
+        });
     given.request(Long.MAX_VALUE);
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
@@ -65,7 +66,7 @@ public final class ProducerIds {
   }
 
   private void fetch() {
-    controller.ask(new ReserveProducerIds()).whenComplete(this::onBlock);
+    Callbacks.onComplete(controller.ask(new ReserveProducerIds()), this::onBlock);
   }
 
   private void onBlock(@Nullable Long first, @Nullable Throwable failure) {

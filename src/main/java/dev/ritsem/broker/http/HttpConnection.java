@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.SharedBudget;
@@ -222,16 +223,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           HttpUsers.changesSession(request)
               ? parts.users().changeSession(request, visitor, placeFor(visitor))
               : answer(context, request, visitor);
-      var unused =
-          reply.whenCompleteAsync(
-              (answered, failure) -> {
-                try {
-                  respond(context, responder, answered, failure, visitor);
-                } catch (RuntimeException | Error fault) {
-                  exceptionCaught(context, fault);
-                }
-              },
-              context.executor());
+      Callbacks.onComplete(
+          reply,
+          (answered, failure) -> {
+            try {
+              respond(context, responder, answered, failure, visitor);
+            } catch (RuntimeException | Error fault) {
+              exceptionCaught(context, fault);
+            }
+          },
+          context.executor());
     } catch (HttpException fault) {
       responder.send(fault.document());
     }

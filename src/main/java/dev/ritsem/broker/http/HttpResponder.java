@@ -2,6 +2,7 @@ package dev.ritsem.broker.http;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.http.HttpReply.Document;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -194,28 +195,27 @@ final class HttpResponder {
       end(context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
       return;
     }
-    var unused =
+    Callbacks.onComplete(
         CompletableFuture.completedFuture(rest)
-            .thenApplyAsync(text -> text.next().getBytes(StandardCharsets.UTF_8), workers)
-            .whenCompleteAsync(
-                (part, failure) -> {
-                  if (failure != null) {
-                    log.warn("an HTTP response ended prematurely", failure);
-                    onEnd.accept(false);
-                    return;
-                  }
-                  context
-                      .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part)))
-                      .addListener(
-                          sent -> {
-                            if (sent.isSuccess()) {
-                              sendRest(rest);
-                            } else {
-                              onEnd.accept(false);
-                            }
-                          });
-                },
-                context.executor());
+            .thenApplyAsync(text -> text.next().getBytes(StandardCharsets.UTF_8), workers),
+        (part, failure) -> {
+          if (failure != null) {
+            log.warn("an HTTP response ended prematurely", failure);
+            onEnd.accept(false);
+            return;
+          }
+          context
+              .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part)))
+              .addListener(
+                  sent -> {
+                    if (sent.isSuccess()) {
+                      sendRest(rest);
+                    } else {
+                      onEnd.accept(false);
+                    }
+                  });
+        },
+        context.executor());
   }
 
   /** The response is complete when this has been sent. */

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -55,7 +56,7 @@ final class LiveState {
     }
     CompletableFuture<?> computed = compute().toCompletableFuture();
     showWaiting(computed);
-    var unused =
+    Callbacks.logFailure(
         computed.handle(
             (value, failure) -> {
               if (failure == null) {
@@ -65,7 +66,7 @@ final class LiveState {
               }
               stream.later(INTERVAL, this::update);
               return null;
-            });
+            }));
   }
 
   /** A client can tell a node that waits for others from one that has died. */

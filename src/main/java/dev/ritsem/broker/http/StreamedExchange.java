@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.http.HttpReply.BodyPart;
 import dev.ritsem.broker.http.HttpReply.PartReply;
@@ -57,11 +58,10 @@ final class StreamedExchange {
             content instanceof LastHttpContent);
     int bytes = part.bytes().remaining();
     memory.add(bytes);
-    var unused =
-        CompletableFuture.completedFuture(part)
-            .thenComposeAsync(dialogue.answer(), workers)
-            .whenCompleteAsync(
-                (reply, failure) -> send(part.isLast(), bytes, reply), context.executor());
+    Callbacks.onComplete(
+        CompletableFuture.completedFuture(part).thenComposeAsync(dialogue.answer(), workers),
+        (reply, failure) -> send(part.isLast(), bytes, reply),
+        context.executor());
   }
 
   private void send(boolean isLast, int bytes, @Nullable PartReply reply) {

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -75,9 +76,9 @@ final class KeyIndexTasks {
 
   /** Frees the index's memory after the pending tasks. No task may follow. */
   void close() {
-    var unused =
-        last.thenRunAsync(index::discardTail, blockingIo)
-            .whenComplete((done, rejected) -> tailMemory.shrinkTo(0));
+    Callbacks.onComplete(
+        last.thenRunAsync(index::discardTail, blockingIo),
+        (done, rejected) -> tailMemory.shrinkTo(0));
   }
 
   /** Followers do this too, so that a new leader has little to index. */

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Fence;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
@@ -161,14 +162,14 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
     // Before the broker is unfenced: from then on no other process may register with its id.
     brokers.accept(core.brokers(clock.nanoTime()));
     ActorRef<Command> self = getContext().getSelf();
-    AskPattern.<ControllerActor.Command, ControllerReply<HeartbeatReply>>ask(
+    Callbacks.onComplete(
+        AskPattern.<ControllerActor.Command, ControllerReply<HeartbeatReply>>ask(
             controller,
             replyTo -> new ControllerActor.Ask<>(forController(received.heartbeat()), replyTo),
             DECISION_LIMIT,
-            getContext().getSystem().scheduler())
-        .whenCompleteAsync(
-            (reply, late) -> self.tell(new Decided(received, reply)),
-            getContext().getExecutionContext());
+            getContext().getSystem().scheduler()),
+        (reply, late) -> self.tell(new Decided(received, reply)),
+        getContext().getExecutionContext());
   }
 
   private Behavior<Command> onBrokerCrashed(BrokerCrashed command) {

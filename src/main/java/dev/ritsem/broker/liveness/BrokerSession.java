@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
@@ -181,13 +182,12 @@ public final class BrokerSession implements LeadershipLease {
   }
 
   void registered(BrokerRegistration registration, long imageVersion) {
-    arrivals
-        .reached(imageVersion)
-        .thenAccept(
-            image -> {
-              epochIs(registration.epoch());
-              registered.complete(registration);
-            });
+    Callbacks.onSuccess(
+        arrivals.reached(imageVersion),
+        image -> {
+          epochIs(registration.epoch());
+          registered.complete(registration);
+        });
   }
 
   private synchronized void epochIs(long epoch) {

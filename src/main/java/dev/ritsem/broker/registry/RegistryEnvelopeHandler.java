@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
@@ -33,8 +34,7 @@ public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeReq
     boolean isPassedOn = request.requestPrincipal() != null;
     CompletionStage<RegistryReply> answer =
         isPassedOn ? registry.answerHere(call, user) : registry.answer(call, user);
-    var unused =
-        answer.whenComplete((answered, failure) -> reply.send(response(answered, failure)));
+    Callbacks.onComplete(answer, (answered, failure) -> reply.send(response(answered, failure)));
   }
 
   private static EnvelopeResponseData response(

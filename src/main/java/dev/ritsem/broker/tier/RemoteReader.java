@@ -1,6 +1,7 @@
 package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.producer.ProducerState;
@@ -246,8 +247,7 @@ final class RemoteReader {
     if (before != null) {
       return before;
     }
-    CompletableFuture<Void> unused =
-        begun.whenComplete((part, failure) -> underWay.remove(wanted, begun));
+    Callbacks.onComplete(begun, (part, failure) -> underWay.remove(wanted, begun));
     downloads.start(
         segment.topicIdPartition().topicId(),
         Math.min(segment.segmentSizeInBytes(), RemoteBatchCache.PART_BYTES),

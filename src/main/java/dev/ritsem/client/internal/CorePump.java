@@ -2,6 +2,7 @@ package dev.ritsem.client.internal;
 
 import akka.actor.ActorSystem;
 import akka.stream.stage.AsyncCallback;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.cluster.ClientCore;
@@ -240,16 +241,15 @@ public final class CorePump<C extends ClientCore> {
     CompletableFuture<Void> answered =
         new CompletableFuture<Void>().completeOnTimeout(null, LAST_WAIT_MS, TimeUnit.MILLISECONDS);
     try {
-      var unused =
+      Callbacks.onComplete(
           CompletableFuture.allOf(
-                  requests.stream()
-                      .map(
-                          last ->
-                              transport.send(
-                                  last.broker(), last.purpose(), last.api(), last.body()))
-                      .map(answer -> answer.toCompletableFuture())
-                      .toArray(CompletableFuture<?>[]::new))
-              .whenComplete((done, failure) -> answered.complete(null));
+              requests.stream()
+                  .map(
+                      last ->
+                          transport.send(last.broker(), last.purpose(), last.api(), last.body()))
+                  .map(answer -> answer.toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new)),
+          (done, failure) -> answered.complete(null));
     } catch (RejectedExecutionException e) {
       // The threads have ended; the session will.
       answered.complete(null);
@@ -267,10 +267,10 @@ public final class CorePump<C extends ClientCore> {
             request.api(),
             request.body(),
             request.highestVersion());
-    var unused =
-        response.whenComplete(
-            (message, failure) ->
-                arrive(request, message, failure, timed ? clock.nanoTime() - sentNanos : 0));
+    Callbacks.onComplete(
+        response,
+        (message, failure) ->
+            arrive(request, message, failure, timed ? clock.nanoTime() - sentNanos : 0));
   }
 
   private void arrive(

@@ -11,6 +11,7 @@ import akka.stream.javadsl.Source;
 import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
@@ -164,10 +165,12 @@ public abstract class CoreStage<C extends ClientCore> {
       Throwable cause = stopped ? failure : new AbruptStageTerminationException(this);
       CompletionStage<Void> closed =
           pump == null ? CompletableFuture.allOf() : pump.close(onStop(pump.core()));
-      var unused =
+      Callbacks.logFailure(
           closed.handle(
               (none, closing) ->
-                  cause == null ? ended.complete(Done.done()) : ended.completeExceptionally(cause));
+                  cause == null
+                      ? ended.complete(Done.done())
+                      : ended.completeExceptionally(cause)));
     }
   }
 }

@@ -8,6 +8,7 @@ import akka.stream.RestartSettings;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Source;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.ConsumerMetrics;
 import dev.ritsem.client.Control;
@@ -94,7 +95,7 @@ public final class RestartingControl implements Control {
       var unused = control.pause(left);
     }
     waited.complete(control);
-    var unused = control.isShutdown().thenRun(() -> detach(control));
+    Callbacks.onSuccess(control.isShutdown(), () -> detach(control));
   }
 
   private void detach(Control control) {

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal;
 
 import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStageLogic;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.serde.SchemaPendingException;
 import java.util.Optional;
@@ -26,8 +27,8 @@ public final class SchemaWait {
   /** Starts to wait. The stage calls no serde while {@link #isPending}. */
   public void begin(SchemaPendingException pending) {
     isPending = true;
-    var unused =
-        pending.ready().whenComplete((done, cause) -> outcomes.invoke(Optional.ofNullable(cause)));
+    Callbacks.onComplete(
+        pending.ready(), (done, cause) -> outcomes.invoke(Optional.ofNullable(cause)));
   }
 
   private void onOutcome(Optional<Throwable> cause) {

@@ -1,6 +1,7 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.base.ShellWords;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
@@ -183,17 +184,15 @@ final class RecordStream {
       return;
     }
     long begin = clock.nanoTime();
-    var unused =
-        search
-            .thenCompose(RecordPager::next)
-            .whenComplete(
-                (page, failure) -> {
-                  if (failure != null) {
-                    fail(failure);
-                  } else {
-                    advance(page, Duration.ofNanos(clock.nanoTime() - begin));
-                  }
-                });
+    Callbacks.onComplete(
+        search.thenCompose(RecordPager::next),
+        (page, failure) -> {
+          if (failure != null) {
+            fail(failure);
+          } else {
+            advance(page, Duration.ofNanos(clock.nanoTime() - begin));
+          }
+        });
   }
 
   private void advance(RecordPage page, Duration took) {

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,18 +63,16 @@ final class Refreshed<T> {
     CompletableFuture<T> begun = new CompletableFuture<>();
     running = begun;
     long beginNanos = clock.nanoTime();
-    var unused =
-        reading
-            .get()
-            .whenComplete(
-                (read, failure) -> {
-                  T kept = end(read, beginNanos);
-                  if (failure == null) {
-                    begun.complete(kept);
-                  } else {
-                    begun.completeExceptionally(failure);
-                  }
-                });
+    Callbacks.onComplete(
+        reading.get(),
+        (read, failure) -> {
+          T kept = end(read, beginNanos);
+          if (failure == null) {
+            begun.complete(kept);
+          } else {
+            begun.completeExceptionally(failure);
+          }
+        });
     return begun;
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.service.rest;
 
 import akka.actor.typed.ActorSystem;
 import akka.pattern.Patterns;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.internal.browse.TopicReader;
 import java.time.Duration;
 import java.util.HashSet;
@@ -50,15 +51,14 @@ final class NewRecords {
 
   private void poll() {
     if (!waiting.isEmpty() && isPolling.compareAndSet(false, true)) {
-      var unused =
-          Patterns.after(PAUSE, system, this::readEnds)
-              .whenComplete(
-                  (ends, failure) -> {
-                    // Without an answer, the next one comes soon.
-                    wake(failure == null ? ends : Map.of());
-                    isPolling.set(false);
-                    poll();
-                  });
+      Callbacks.onComplete(
+          Patterns.after(PAUSE, system, this::readEnds),
+          (ends, failure) -> {
+            // Without an answer, the next one comes soon.
+            wake(failure == null ? ends : Map.of());
+            isPolling.set(false);
+            poll();
+          });
     }
   }
 

@@ -8,6 +8,7 @@ import akka.pattern.Patterns;
 import akka.stream.javadsl.Source;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.browse.FoundRecord;
@@ -141,7 +142,7 @@ final class TopicFollower {
         .filter(events -> events.length > 0)
         .watchTermination(
             (notUsed, end) -> {
-              var unused = end.whenComplete((done, failure) -> left.complete(done));
+              Callbacks.onComplete(end, (done, failure) -> left.complete(done));
               return notUsed;
             });
   }

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.databind.node.NullNode;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.time.Clock;
@@ -61,7 +62,7 @@ final class ReaderPermissions {
                       ? CompletableFuture.completedFuture(null)
                       : request(id));
     }
-    var unused = all.thenAccept(done::complete);
+    Callbacks.onSuccess(all, done::complete);
     return done.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

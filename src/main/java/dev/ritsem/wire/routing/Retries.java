@@ -1,5 +1,6 @@
 package dev.ritsem.wire.routing;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
@@ -69,27 +70,27 @@ public final class Retries implements AutoCloseable {
     } catch (RuntimeException e) {
       attempt = CompletableFuture.failedFuture(e);
     }
-    var unused =
-        attempt.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.complete(value);
-                return;
-              }
-              Throwable cause = CompletionCause.of(failure);
-              long pauseMs = pauseMs(number);
-              if (!isRetriable(cause) || closed) {
-                result.completeExceptionally(cause);
-              } else if (passedMs(beganAt) + pauseMs > timeoutMs) {
-                result.completeExceptionally(
-                    new TimeoutException(
-                        "%s failed for %d ms; last error: %s"
-                            .formatted(what, timeoutMs, cause.getMessage()),
-                        cause));
-              } else {
-                schedule(pauseMs, () -> attempt(what, call, result, beganAt, number + 1), result);
-              }
-            });
+    Callbacks.onComplete(
+        attempt,
+        (value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+            return;
+          }
+          Throwable cause = CompletionCause.of(failure);
+          long pauseMs = pauseMs(number);
+          if (!isRetriable(cause) || closed) {
+            result.completeExceptionally(cause);
+          } else if (passedMs(beganAt) + pauseMs > timeoutMs) {
+            result.completeExceptionally(
+                new TimeoutException(
+                    "%s failed for %d ms; last error: %s"
+                        .formatted(what, timeoutMs, cause.getMessage()),
+                    cause));
+          } else {
+            schedule(pauseMs, () -> attempt(what, call, result, beganAt, number + 1), result);
+          }
+        });
   }
 
   /** The clock of the timeouts. */

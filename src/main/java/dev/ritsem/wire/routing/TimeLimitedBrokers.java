@@ -1,6 +1,7 @@
 package dev.ritsem.wire.routing;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,7 +43,7 @@ public final class TimeLimitedBrokers implements BrokerClient {
         .whenComplete(
             (value, failure) -> {
               if (failure instanceof TimeoutException && silent.add(broker)) {
-                var unused = response.whenComplete((late, gone) -> silent.remove(broker));
+                Callbacks.onComplete(response, (late, gone) -> silent.remove(broker));
               }
             });
   }

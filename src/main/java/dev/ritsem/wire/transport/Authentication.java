@@ -1,5 +1,6 @@
 package dev.ritsem.wire.transport;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,10 +38,9 @@ final class Authentication implements FrameConnection.Receiver, ConnectionSecuri
   }
 
   void begin(ConnectionSecurity security, BrokerAddress broker) {
-    var unused =
-        security
-            .authenticate(this, broker)
-            .whenComplete((done, failure) -> connection.execute(() -> end(failure)));
+    Callbacks.onComplete(
+        security.authenticate(this, broker),
+        (done, failure) -> connection.execute(() -> end(failure)));
   }
 
   private void end(@Nullable Throwable failure) {

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.transport;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.util.SplittableRandom;
@@ -121,7 +122,7 @@ public final class BrokerConnection {
     if (open == null) {
       closed.complete(null);
     } else {
-      var unused = open.ended.thenRun(() -> closed.complete(null));
+      Callbacks.logFailure(open.ended.thenRun(() -> closed.complete(null)));
       open.frames.close();
     }
   }
@@ -228,15 +229,15 @@ public final class BrokerConnection {
         new PendingCall(ApiKeys.API_VERSIONS, request, version, options.deadlineNanos(request));
     calls.send(call, version, opened.frames);
     watch();
-    var unused =
-        call.answer.whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                connectFailed("API version negotiation failed: " + BrokerConnector.reason(failure));
-              } else {
-                onVersions(opened, version, (ApiVersionsResponseData) answer);
-              }
-            });
+    Callbacks.onComplete(
+        call.answer,
+        (answer, failure) -> {
+          if (failure != null) {
+            connectFailed("API version negotiation failed: " + BrokerConnector.reason(failure));
+          } else {
+            onVersions(opened, version, (ApiVersionsResponseData) answer);
+          }
+        });
   }
 
   private void onVersions(Socket opened, short requested, ApiVersionsResponseData offered) {

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.transport;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -48,15 +49,14 @@ public record BrokerConnector(
    * @param connectMsMax for each address
    */
   public void dial(BrokerAddress broker, int connectMsMax, FrameConnection connection) {
-    var unused =
+    Callbacks.onComplete(
         connect(broker, connectMsMax, connection.eventLoop())
-            .thenAccept(channel -> open(broker, channel, connection))
-            .whenComplete(
-                (opened, failure) -> {
-                  if (failure != null) {
-                    connection.close(reason(failure));
-                  }
-                });
+            .thenAccept(channel -> open(broker, channel, connection)),
+        (opened, failure) -> {
+          if (failure != null) {
+            connection.close(reason(failure));
+          }
+        });
   }
 
   private void open(BrokerAddress broker, Channel channel, FrameConnection connection) {
@@ -77,17 +77,16 @@ public record BrokerConnector(
       BrokerAddress broker, int connectMsMax, EventLoop loop) {
     CompletableFuture<Channel> connected = new CompletableFuture<>();
     Bootstrap bootstrap = bootstrap(connectMsMax, loop);
-    var unused =
-        CompletableFuture.supplyAsync(() -> addresses(broker), resolver)
-            .whenCompleteAsync(
-                (found, failure) -> {
-                  if (failure != null) {
-                    connected.completeExceptionally(failure);
-                  } else {
-                    connect(bootstrap, new ArrayDeque<>(found), connected, null);
-                  }
-                },
-                loop);
+    Callbacks.onComplete(
+        CompletableFuture.supplyAsync(() -> addresses(broker), resolver),
+        (found, failure) -> {
+          if (failure != null) {
+            connected.completeExceptionally(failure);
+          } else {
+            connect(bootstrap, new ArrayDeque<>(found), connected, null);
+          }
+        },
+        loop);
     return connected;
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group;
 
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.Coordinators;
 import dev.ritsem.broker.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.broker.coordinator.group.share.ShareGroup;
@@ -97,27 +98,25 @@ public final class GroupMetrics implements MetricsSource {
    */
   @Override
   public void sample() {
-    coordinators
-        .collect(GroupStateMachine::sample)
-        .whenComplete(
-            (groups, failure) -> {
-              if (groups == null) {
-                log.debug("Failed to sample group metrics", failure);
-              } else {
-                Map<String, GroupRow> rows = new LinkedHashMap<>();
-                groups.stream()
-                    .filter(
-                        group ->
-                            group.listing().groupId().length() <= MetricTable.LABEL_CHARACTERS_MAX)
-                    .limit(GROUPS_MAX)
-                    .map(this::row)
-                    .forEach(row -> rows.put(row.id(), row));
-                single = rows;
-                Map<MetricName, Long> counts = new LinkedHashMap<>();
-                count(groups, counts);
-                show(counts);
-              }
-            });
+    Callbacks.onComplete(
+        coordinators.collect(GroupStateMachine::sample),
+        (groups, failure) -> {
+          if (groups == null) {
+            log.debug("Failed to sample group metrics", failure);
+          } else {
+            Map<String, GroupRow> rows = new LinkedHashMap<>();
+            groups.stream()
+                .filter(
+                    group -> group.listing().groupId().length() <= MetricTable.LABEL_CHARACTERS_MAX)
+                .limit(GROUPS_MAX)
+                .map(this::row)
+                .forEach(row -> rows.put(row.id(), row));
+            single = rows;
+            Map<MetricName, Long> counts = new LinkedHashMap<>();
+            count(groups, counts);
+            show(counts);
+          }
+        });
   }
 
   @Override

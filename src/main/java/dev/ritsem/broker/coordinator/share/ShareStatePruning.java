@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.share;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.Coordinators;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.RewriteShareState;
@@ -63,15 +64,14 @@ public final class ShareStatePruning implements Runnable {
   @Override
   public void run() {
     if (isRunning.compareAndSet(false, true)) {
-      var unused =
-          CompletableFuture.runAsync(() -> led().forEach(this::prune), blockingIo)
-              .whenComplete(
-                  (done, fault) -> {
-                    isRunning.set(false);
-                    if (fault != null) {
-                      logger.warn("Failed to prune old share state; retrying later", fault);
-                    }
-                  });
+      Callbacks.onComplete(
+          CompletableFuture.runAsync(() -> led().forEach(this::prune), blockingIo),
+          (done, fault) -> {
+            isRunning.set(false);
+            if (fault != null) {
+              logger.warn("Failed to prune old share state; retrying later", fault);
+            }
+          });
     }
   }
 
@@ -121,16 +121,17 @@ public final class ShareStatePruning implements Runnable {
 
   private void delete(Partition partition, long before) {
     CompletionStage<DeleteRecordsResult> deleted = partition.deleteRecords(before);
-    deleted.thenAccept(
-        result -> {
-          logger.debug(
-              "{}: deleted the records before offset {}: {}",
-              partition.id().topicPartition(),
-              before,
-              result.error());
-          if (result.error() == ErrorCode.NONE) {
-            metrics.pruned(partition.id().partition(), before);
-          }
-        });
+    Callbacks.logFailure(
+        deleted.thenAccept(
+            result -> {
+              logger.debug(
+                  "{}: deleted the records before offset {}: {}",
+                  partition.id().topicPartition(),
+                  before,
+                  result.error());
+              if (result.error() == ErrorCode.NONE) {
+                metrics.pruned(partition.id().partition(), before);
+              }
+            }));
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.time.Clock;
@@ -102,16 +103,15 @@ public final class TransactionCoordinator {
   }
 
   private void fetch(ResponseCallback<?> reply, LongConsumer fetched) {
-    producerIds
-        .get()
-        .whenComplete(
-            (id, failure) -> {
-              if (id != null) {
-                fetched.accept(id);
-              } else {
-                refuse(reply, failure);
-              }
-            });
+    Callbacks.onComplete(
+        producerIds.get(),
+        (id, failure) -> {
+          if (id != null) {
+            fetched.accept(id);
+          } else {
+            refuse(reply, failure);
+          }
+        });
   }
 
   private static void refuse(ResponseCallback<?> reply, @Nullable Throwable failure) {

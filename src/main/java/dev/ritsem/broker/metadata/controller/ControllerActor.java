@@ -19,6 +19,7 @@ import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
@@ -341,15 +342,14 @@ public final class ControllerActor
       return Effect()
           .reply(ask.replyTo(), rejection(ask, ErrorCode.UNSUPPORTED_VERSION, why, image));
     }
-    request
-        .apply(QuorumNode.start(context.getSystem()))
-        .whenComplete(
-            (status, failure) ->
-                ask.replyTo()
-                    .tell(
-                        status == null
-                            ? quorumRejection(ask, failure, image)
-                            : reply(ask, status, image)));
+    Callbacks.onComplete(
+        request.apply(QuorumNode.start(context.getSystem())),
+        (status, failure) ->
+            ask.replyTo()
+                .tell(
+                    status == null
+                        ? quorumRejection(ask, failure, image)
+                        : reply(ask, status, image)));
     return Effect().noReply();
   }
 
@@ -411,7 +411,8 @@ public final class ControllerActor
   private ReplyEffect<MetadataEvent, ClusterImage> askPolicies(
       Ask<?> ask, PolicyVerdicts verdicts) {
     ActorRef<Command> self = context.getSelf();
-    verdicts.completed().thenAccept(checked -> self.tell(new PolicyChecked<>(ask, checked)));
+    Callbacks.logFailure(
+        verdicts.completed().thenAccept(checked -> self.tell(new PolicyChecked<>(ask, checked))));
     return Effect().noReply();
   }
 

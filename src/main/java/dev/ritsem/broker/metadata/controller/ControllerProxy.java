@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImageArrivals;
@@ -92,17 +93,17 @@ public final class ControllerProxy implements Controller {
                   + " pending requests; try again later."));
     }
     CompletableFuture<R> answered = new CompletableFuture<>();
-    AskPattern.<Command, ControllerReply<R>>ask(
+    Callbacks.onComplete(
+        AskPattern.<Command, ControllerReply<R>>ask(
             controller,
             replyTo -> new ControllerActor.Ask<>(request, replyTo, client),
             timeout,
-            system.scheduler())
-        .whenCompleteAsync(
-            (reply, failure) -> {
-              inFlight.decrementAndGet();
-              complete(answered, reply, timeout);
-            },
-            system.executionContext());
+            system.scheduler()),
+        (reply, failure) -> {
+          inFlight.decrementAndGet();
+          complete(answered, reply, timeout);
+        },
+        system.executionContext());
     return answered;
   }
 
@@ -123,7 +124,8 @@ public final class ControllerProxy implements Controller {
       return;
     }
     // The change is committed, so a late image only delays the response.
-    awaitImage(reply.imageVersion()).whenComplete((image, late) -> answered.complete(value));
+    Callbacks.onComplete(
+        awaitImage(reply.imageVersion()), (image, late) -> answered.complete(value));
   }
 
   private CompletionStage<ClusterImage> awaitImage(long version) {

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.quorum.QuorumStatus.VoterStatus;
 import dev.ritsem.broker.metadata.quorum.WriterEpoch.Confirmed;
@@ -202,14 +203,14 @@ final class QuorumWriter extends AbstractBehavior<WriterCommand> {
   }
 
   private static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
-    CompletableFuture<T> unused =
-        from.whenComplete(
-            (@Nullable T value, @Nullable Throwable failure) -> {
-              if (failure == null) {
-                to.complete(value);
-              } else {
-                to.completeExceptionally(failure);
-              }
-            });
+    Callbacks.onComplete(
+        from,
+        (@Nullable T value, @Nullable Throwable failure) -> {
+          if (failure == null) {
+            to.complete(value);
+          } else {
+            to.completeExceptionally(failure);
+          }
+        });
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.fetch;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.record.RecordsSlice;
@@ -64,7 +65,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
     }
     earlierEnded = earlier.ended;
     earlier.loop.execute(() -> earlier.close("the follower has reconnected"));
-    CompletableFuture<Void> unused = earlierEnded.thenRun(() -> loop.execute(() -> open(onOpen)));
+    Callbacks.logFailure(earlierEnded.thenRun(() -> loop.execute(() -> open(onOpen))));
   }
 
   private void open(Runnable onOpen) {
@@ -110,7 +111,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
     if (onEnd != null) {
       onEnd.run();
     }
-    CompletableFuture<Void> unused = earlierEnded.thenRun(() -> ended.complete(null));
+    Callbacks.logFailure(earlierEnded.thenRun(() -> ended.complete(null)));
   }
 
   // Called by the session.

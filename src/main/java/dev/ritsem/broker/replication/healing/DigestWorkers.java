@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.DigestReading;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogSettings;
@@ -244,7 +245,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   }
 
   private void await(Compute job, LogWorkers.Started<DigestReading> work) {
-    CompletableFuture<Void> unused = job.reply().thenRun(work::cancel);
+    Callbacks.onSuccess(job.reply(), work::cancel);
     getContext()
         .pipeToSelf(
             work.end()

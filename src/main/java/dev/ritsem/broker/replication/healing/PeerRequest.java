@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.healing;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.replication.fetch.FollowedPartition;
 import dev.ritsem.broker.replication.fetch.FollowerFetchListener;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
@@ -34,8 +35,8 @@ final class PeerRequest<T> implements FollowerFetchListener {
       T unanswered) {
     PeerRequest<T> request = new PeerRequest<>(reader, unanswered);
     FollowedPartition link = peer.follow(fetch.topicId(), fetch.partition(), request);
-    CompletableFuture<Void> unusedFetch = request.connected.thenRun(() -> link.fetch(fetch));
-    CompletableFuture<Void> unusedEnd = request.result.thenRun(link::cancel);
+    Callbacks.onSuccess(request.connected, () -> link.fetch(fetch));
+    Callbacks.onSuccess(request.result, link::cancel);
     return request.result;
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.directory.PartitionDirectory;
@@ -138,13 +139,14 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   private static void setAside(ReplicaDirectory directory, PartitionDirectory stray) {
-    directory
-        .setAsideLater(stray)
-        .exceptionally(
-            fault -> {
-              logger.warn("Cannot set the stray partition {} aside", stray.path(), fault);
-              return null;
-            });
+    Callbacks.logFailure(
+        directory
+            .setAsideLater(stray)
+            .exceptionally(
+                fault -> {
+                  logger.warn("Cannot set the stray partition {} aside", stray.path(), fault);
+                  return null;
+                }));
   }
 
   @Override

@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.LogWork;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
@@ -172,10 +173,9 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   /** After a failure of this actor, or a stop of its parent, the work counts as cancelled. */
   private Behavior<Command> onPostStop() {
     if (!parts.done().isDone()) {
-      CompletionStage<Void> unused =
-          unfinished
-              .thenAcceptAsync(work -> work.ifPresent(LogWork::abandon), parts.blockingIo())
-              .whenComplete((nothing, fault) -> end(/* done= */ false, fault));
+      Callbacks.onComplete(
+          unfinished.thenAcceptAsync(work -> work.ifPresent(LogWork::abandon), parts.blockingIo()),
+          (nothing, fault) -> end(/* done= */ false, fault));
     }
     return this;
   }

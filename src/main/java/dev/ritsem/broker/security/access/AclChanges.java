@@ -2,6 +2,7 @@ package dev.ritsem.broker.security.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.metadata.access.AclDeletion;
 import dev.ritsem.broker.metadata.access.AclFilter;
 import dev.ritsem.broker.metadata.access.AclRecord;
@@ -51,17 +52,13 @@ final class AclChanges {
       }
     }
     if (!records.isEmpty()) {
-      controller
-          .onBehalfOf(client)
-          .ask(new CreateAclRecords(records))
-          .whenComplete(
-              (created, failure) -> {
-                AclCreateResult result =
-                    created == null
-                        ? new AclCreateResult(exception(failure))
-                        : AclCreateResult.SUCCESS;
-                open.forEach(one -> one.complete(result));
-              });
+      Callbacks.onComplete(
+          controller.onBehalfOf(client).ask(new CreateAclRecords(records)),
+          (created, failure) -> {
+            AclCreateResult result =
+                created == null ? new AclCreateResult(exception(failure)) : AclCreateResult.SUCCESS;
+            open.forEach(one -> one.complete(result));
+          });
     }
     return results;
   }
@@ -82,19 +79,17 @@ final class AclChanges {
       }
     }
     if (!valid.isEmpty()) {
-      controller
-          .onBehalfOf(client)
-          .ask(new DeleteAclRecords(valid))
-          .whenComplete(
-              (deletions, failure) -> {
-                for (int i = 0; i < open.size(); i++) {
-                  open.get(i)
-                      .complete(
-                          deletions == null
-                              ? new AclDeleteResult(exception(failure))
-                              : result(deletions.get(i)));
-                }
-              });
+      Callbacks.onComplete(
+          controller.onBehalfOf(client).ask(new DeleteAclRecords(valid)),
+          (deletions, failure) -> {
+            for (int i = 0; i < open.size(); i++) {
+              open.get(i)
+                  .complete(
+                      deletions == null
+                          ? new AclDeleteResult(exception(failure))
+                          : result(deletions.get(i)));
+            }
+          });
     }
     return results;
   }

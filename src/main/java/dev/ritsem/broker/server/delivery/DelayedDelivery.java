@@ -5,6 +5,7 @@ import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.log.config.TopicSettings;
@@ -203,18 +204,17 @@ public final class DelayedDelivery {
       return;
     }
     try {
-      partition
-          .step()
-          .whenComplete(
-              (nextMs, failure) -> {
-                if (failure != null) {
-                  retry(key, partition, failure);
-                } else if (nextMs == DelayedPartition.ENDED) {
-                  running.remove(key);
-                } else {
-                  scheduler.accept(nextMs, () -> step(key, partition));
-                }
-              });
+      Callbacks.onComplete(
+          partition.step(),
+          (nextMs, failure) -> {
+            if (failure != null) {
+              retry(key, partition, failure);
+            } else if (nextMs == DelayedPartition.ENDED) {
+              running.remove(key);
+            } else {
+              scheduler.accept(nextMs, () -> step(key, partition));
+            }
+          });
     } catch (RuntimeException e) {
       retry(key, partition, e);
     }

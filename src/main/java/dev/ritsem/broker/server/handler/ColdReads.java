@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
@@ -77,9 +78,9 @@ public final class ColdReads {
       reads.add(CompletableFuture.runAsync(() -> wanted.forEach(ColdReads::readAhead), blockingIo));
     }
     // Also after a failure: the request needs a response, and reading fails the same way.
-    CompletableFuture<Void> unused =
-        CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-            .whenComplete((nothing, failure) -> eventLoop.execute(next));
+    Callbacks.onComplete(
+        CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)),
+        (nothing, failure) -> eventLoop.execute(next));
   }
 
   private static void readAhead(ColdRead read) {

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Reply;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -21,17 +22,16 @@ public final class ResponseSender {
       Function<T, ApiMessage> answer,
       Function<Refusal, ApiMessage> refused,
       Reply reply) {
-    result
-        .handle(
+    Callbacks.onComplete(
+        result.handle(
             (value, failure) ->
-                value == null ? refused.apply(Refusal.of(failure)) : answer.apply(value))
-        .whenComplete(
-            (response, fault) -> {
-              if (response == null) {
-                reply.closeConnection("the request failed: " + fault);
-              } else {
-                reply.send(response);
-              }
-            });
+                value == null ? refused.apply(Refusal.of(failure)) : answer.apply(value)),
+        (response, fault) -> {
+          if (response == null) {
+            reply.closeConnection("the request failed: " + fault);
+          } else {
+            reply.send(response);
+          }
+        });
   }
 }

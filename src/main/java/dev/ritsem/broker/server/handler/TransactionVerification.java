@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class TransactionVerification {
       settle(guards, null, fault);
       return;
     }
-    verdicts.whenComplete((answers, fault) -> settle(guards, answers, fault));
+    Callbacks.onComplete(verdicts, (answers, fault) -> settle(guards, answers, fault));
   }
 
   private static void settle(

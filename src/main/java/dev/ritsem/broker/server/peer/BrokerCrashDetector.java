@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.peer;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.liveness.BrokerLivenessListener;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
@@ -86,10 +87,9 @@ public final class BrokerCrashDetector {
     if (current == null || current.epoch() != broker.epoch() || address == null) {
       return;
     }
-    var unused =
-        dialler
-            .connect(address, CONNECT_MS_MAX, loop)
-            .whenComplete((channel, failure) -> onDialled(broker, loop, pauseMs, channel, failure));
+    Callbacks.onComplete(
+        dialler.connect(address, CONNECT_MS_MAX, loop),
+        (channel, failure) -> onDialled(broker, loop, pauseMs, channel, failure));
   }
 
   private void onDialled(

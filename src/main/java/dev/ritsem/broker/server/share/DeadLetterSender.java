@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.share;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
 import java.util.List;
@@ -61,7 +62,7 @@ final class DeadLetterSender {
     CompletionStage<Integer> done =
         CompletableFuture.supplyAsync(() -> write(letters), parts.blockingIo())
             .thenCompose(count -> count);
-    done.whenComplete((count, fault) -> ended(letters, count, fault, retryMs));
+    Callbacks.onComplete(done, (count, fault) -> ended(letters, count, fault, retryMs));
   }
 
   private CompletionStage<Integer> write(List<GivenUpRecord> letters) {

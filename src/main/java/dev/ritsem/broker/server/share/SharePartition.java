@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
@@ -154,26 +155,26 @@ public final class SharePartition {
     LogView log = partition.view().log();
     CompletableFuture<Void> opening = log == null ? null : log.opening(log.logStartOffset());
     if (opening != null) {
-      CompletableFuture<Void> unused = opening.thenRunAsync(this::load, parts.blockingIo());
+      Callbacks.logFailure(opening.thenRunAsync(this::load, parts.blockingIo()));
       return;
     }
-    parts
-        .persister()
-        .read(key, leaderEpoch)
-        .thenComposeAsync(this::withStart, parts.blockingIo())
-        .whenComplete(
-            (loaded, fault) -> {
-              if (loaded != null) {
-                loaded(loaded);
-              } else {
-                ErrorCode error = SharePersister.errorOf(fault);
-                if (SharePersister.isTemporary(error)) {
-                  parts.timer().runIn(BACKOFF.pauseMs(1), this::load);
-                } else {
-                  fail(error);
-                }
-              }
-            });
+    Callbacks.onComplete(
+        parts
+            .persister()
+            .read(key, leaderEpoch)
+            .thenComposeAsync(this::withStart, parts.blockingIo()),
+        (loaded, fault) -> {
+          if (loaded != null) {
+            loaded(loaded);
+          } else {
+            ErrorCode error = SharePersister.errorOf(fault);
+            if (SharePersister.isTemporary(error)) {
+              parts.timer().runIn(BACKOFF.pauseMs(1), this::load);
+            } else {
+              fail(error);
+            }
+          }
+        });
   }
 
   /** Whether this broker still leads in the epoch of this object. */
@@ -413,12 +414,9 @@ public final class SharePartition {
       }
       write = core.takeWrite();
     }
-    parts
-        .persister()
-        .write(key, stateEpoch, leaderEpoch, write)
-        .whenComplete(
-            (done, fault) ->
-                written(fault == null ? ErrorCode.NONE : SharePersister.errorOf(fault)));
+    Callbacks.onComplete(
+        parts.persister().write(key, stateEpoch, leaderEpoch, write),
+        (done, fault) -> written(fault == null ? ErrorCode.NONE : SharePersister.errorOf(fault)));
   }
 
   private void written(ErrorCode error) {

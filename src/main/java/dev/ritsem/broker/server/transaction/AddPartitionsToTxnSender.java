@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.transaction;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.server.transaction.BrokerBatches.Batch;
@@ -141,17 +142,16 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   private void send(Batch<Question> batch) {
     AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
     batch.items().forEach(question -> request.transactions().add(question.transaction()));
-    brokers
-        .send(batch.to(), ApiKeys.ADD_PARTITIONS_TO_TXN, request)
-        .whenComplete(
-            (response, failure) -> {
-              synchronized (batches) {
-                batches.ended(batch);
-              }
-              waitingCount.addAndGet(-batch.items().size());
-              answer(batch.items(), response);
-              sendWaiting();
-            });
+    Callbacks.onComplete(
+        brokers.send(batch.to(), ApiKeys.ADD_PARTITIONS_TO_TXN, request),
+        (response, failure) -> {
+          synchronized (batches) {
+            batches.ended(batch);
+          }
+          waitingCount.addAndGet(-batch.items().size());
+          answer(batch.items(), response);
+          sendWaiting();
+        });
   }
 
   // By place and not by transactional id: a producer may have two questions in one request.

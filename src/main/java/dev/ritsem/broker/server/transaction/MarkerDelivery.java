@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.transaction.PendingMarkers;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -167,10 +168,9 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
 
   private void send(Batch<Marker> batch) {
     ActorRef<Command> self = getContext().getSelf();
-    parts
-        .brokers()
-        .send(batch.to(), ApiKeys.WRITE_TXN_MARKERS, request(batch.items()))
-        .whenComplete((response, failure) -> self.tell(new Answered(batch, errors(response))));
+    Callbacks.onComplete(
+        parts.brokers().send(batch.to(), ApiKeys.WRITE_TXN_MARKERS, request(batch.items())),
+        (response, failure) -> self.tell(new Answered(batch, errors(response))));
   }
 
   private static WriteTxnMarkersRequestData request(List<Marker> markers) {
@@ -223,10 +223,9 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
 
   private void askVersion() {
     ActorRef<Command> self = getContext().getSelf();
-    parts
-        .committedVersion()
-        .get()
-        .whenComplete((version, failure) -> self.tell(new VersionAnswered(version)));
+    Callbacks.onComplete(
+        parts.committedVersion().get(),
+        (version, failure) -> self.tell(new VersionAnswered(version)));
   }
 
   private void armTimer() {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier.metadata;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
@@ -119,17 +120,17 @@ final class MetadataReader {
       timer.afterMs(TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1, () -> step(loop));
       return;
     }
-    request(loop, image, due)
-        .whenCompleteAsync(
-            (done, failure) -> {
-              if (failure != null) {
-                String reason = "cannot be read: " + CompletionCause.of(failure);
-                due.forEach(one -> failed(one, reason));
-              }
-              wake(); // positions may have changed their phase
-              step(loop);
-            },
-            executor);
+    Callbacks.onComplete(
+        request(loop, image, due),
+        (done, failure) -> {
+          if (failure != null) {
+            String reason = "cannot be read: " + CompletionCause.of(failure);
+            due.forEach(one -> failed(one, reason));
+          }
+          wake(); // positions may have changed their phase
+          step(loop);
+        },
+        executor);
   }
 
   private static boolean isDue(Position position, long now) {

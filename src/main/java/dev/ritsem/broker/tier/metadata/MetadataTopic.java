@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier.metadata;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Timers;
@@ -96,9 +97,9 @@ final class MetadataTopic {
     NewTopic wanted =
         new NewTopic(
             NAME, settings.partitions(), settings.replicationFactor(), settings.topicConfigs());
-    controller
-        .ask(new CreateTopics(List.of(wanted), false), CREATION_LIMIT)
-        .whenComplete((results, failure) -> created(results, failure, attempt));
+    Callbacks.onComplete(
+        controller.ask(new CreateTopics(List.of(wanted), false), CREATION_LIMIT),
+        (results, failure) -> created(results, failure, attempt));
   }
 
   private void created(

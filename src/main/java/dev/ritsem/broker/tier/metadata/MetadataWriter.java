@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier.metadata;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
@@ -135,7 +136,7 @@ final class MetadataWriter {
     synchronized (this) {
       unplaced.add(write);
     }
-    var unused = write.done.whenComplete((ok, failure) -> open.remove(write));
+    Callbacks.onComplete(write.done, (ok, failure) -> open.remove(write));
     if (topic.image() == null) {
       topic.create();
     }
@@ -182,9 +183,10 @@ final class MetadataWriter {
       repeat(partition, batch, "has no leader");
       return;
     }
-    append(leader, image, partition, batch)
-        .whenCompleteAsync(
-            (response, failure) -> onResponse(partition, batch, response, failure), executor);
+    Callbacks.onComplete(
+        append(leader, image, partition, batch),
+        (response, failure) -> onResponse(partition, batch, response, failure),
+        executor);
   }
 
   // Also what a request throws is a failure, after which the batch is repeated.
@@ -252,10 +254,10 @@ final class MetadataWriter {
     for (int i = 0; i < batch.size(); i++) {
       CompletableFuture<Void> done = batch.get(i).done;
       if (error == ErrorCode.NONE) {
-        var unused =
+        Callbacks.logFailure(
             progress
                 .whenRead(batch.get(i).id, result.baseOffset() + i)
-                .thenRunAsync(() -> done.complete(null), executor);
+                .thenRunAsync(() -> done.complete(null), executor));
       } else {
         done.completeExceptionally(
             new RemoteStorageException(

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.browse;
 
 import akka.stream.Attributes;
 import akka.stream.Materializer;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CoreStage;
@@ -120,7 +121,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   private PolledGroupMember run() {
     start(materializer, Attributes.name("http-consumer"));
-    var unused = ended().whenComplete((done, failure) -> calls().end(reasonOf(failure)));
+    Callbacks.onComplete(ended(), (done, failure) -> calls().end(reasonOf(failure)));
     return this;
   }
 
@@ -326,10 +327,8 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       revoked.forEach(this::forget);
       last.keySet().removeAll(positions.keySet());
       // If the commit fails, the next owner reads the records again.
-      var unused =
-          commit(last)
-              .whenComplete(
-                  (done, failure) -> calls().tell(core -> revoked.forEach(core::released)));
+      Callbacks.onComplete(
+          commit(last), (done, failure) -> calls().tell(core -> revoked.forEach(core::released)));
     }
   }
 

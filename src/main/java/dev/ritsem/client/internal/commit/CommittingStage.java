@@ -11,6 +11,7 @@ import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
 import akka.stream.stage.TimerGraphStageLogic;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.CommitterSettings;
 import dev.ritsem.client.ConsumerMessage.Committable;
@@ -161,8 +162,7 @@ public final class CommittingStage<I, O> extends GraphStage<FlowShape<I, O>> {
               commits.add(source.commit(records, settings.order()).toCompletableFuture()));
       CompletionStage<Void> all =
           CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
-      var unused =
-          all.whenComplete((done, failure) -> settled.invoke(new Settled<>(flight, failure)));
+      Callbacks.onComplete(all, (done, failure) -> settled.invoke(new Settled<>(flight, failure)));
     }
 
     private void onSettled(Settled<O> commit) {

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.diagnostics;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Located;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.calls.RitsemCalls.VerifyRequest;
@@ -122,16 +123,15 @@ public final class ClusterVerification {
 
   private void send(int broker) {
     VerifyRequest request = new VerifyRequest(topic, !statuses.containsKey(broker));
-    var unused =
+    Callbacks.onComplete(
         reader
             .call(broker, RitsemCalls.VERIFY_REPLICAS, request)
-            .thenAccept(status -> update(broker, status))
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    giveUp(broker, ClusterReader.reason(failure, "the user", AclOperation.ALTER));
-                  }
-                });
+            .thenAccept(status -> update(broker, status)),
+        (done, failure) -> {
+          if (failure != null) {
+            giveUp(broker, ClusterReader.reason(failure, "the user", AclOperation.ALTER));
+          }
+        });
   }
 
   private synchronized void update(int broker, VerificationStatus status) {

@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
 import akka.stream.Attributes;
 import akka.stream.Materializer;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.KeyedTopic.Appended;
@@ -126,7 +127,7 @@ public final class KeyedClient {
     }
     // Not a dependent stage, because cancelling that would skip the release of the bytes.
     CompletableFuture<R> outcome = new CompletableFuture<>();
-    var unused =
+    Callbacks.logFailure(
         calls
             .ask(call)
             .handle(
@@ -136,7 +137,7 @@ public final class KeyedClient {
                       ? outcome.complete(result)
                       : outcome.completeExceptionally(
                           new CompletionException(toFailure.apply(CompletionCause.of(failure))));
-                });
+                }));
     return outcome;
   }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
 import akka.dispatch.Futures;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,12 +57,12 @@ final class EntityCalls {
   /** Converts a stage, so that Akka reports the cause of a failure and not its wrapper. */
   static <R> Future<R> toScala(CompletionStage<R> stage) {
     Promise<R> promise = Futures.promise();
-    var unused =
+    Callbacks.logFailure(
         stage.handle(
             (result, failure) ->
                 failure == null
                     ? promise.success(result)
-                    : promise.failure(CompletionCause.of(failure)));
+                    : promise.failure(CompletionCause.of(failure))));
     return promise.future();
   }
 }

@@ -8,6 +8,7 @@ import akka.stream.Inlet;
 import akka.stream.SinkShape;
 import akka.stream.stage.AbstractGraphStageWithMaterializedValue;
 import akka.stream.stage.GraphStageLogic;
+import dev.ritsem.base.concurrent.Callbacks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -70,16 +71,15 @@ public final class ProducerSinkStage<K, V>
     @Override
     public void postStop() {
       Throwable cause = failure != null ? failure : new AbruptStageTerminationException(this);
-      var unused =
-          closeTransport()
-              .whenComplete(
-                  (closed, broken) -> {
-                    if (completed) {
-                      done.complete(Done.getInstance());
-                    } else {
-                      done.completeExceptionally(cause);
-                    }
-                  });
+      Callbacks.onComplete(
+          closeTransport(),
+          (closed, broken) -> {
+            if (completed) {
+              done.complete(Done.getInstance());
+            } else {
+              done.completeExceptionally(cause);
+            }
+          });
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.sink;
 
 import akka.stream.stage.AsyncCallback;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.commit.OffsetCommitter;
@@ -45,15 +46,13 @@ record SourceMembers(List<Member> members, @Nullable Throwable failure) {
                     .memberOf(partitions, outdated)
                     .thenApply(member -> new Member(source, member))
                     .toCompletableFuture()));
-    var unused =
-        CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-            .whenComplete(
-                (done, failure) ->
-                    answered.invoke(
-                        failure == null
-                            ? new SourceMembers(
-                                all.stream().map(CompletableFuture::join).toList(), null)
-                            : new SourceMembers(List.of(), CompletionCause.of(failure))));
+    Callbacks.onComplete(
+        CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)),
+        (done, failure) ->
+            answered.invoke(
+                failure == null
+                    ? new SourceMembers(all.stream().map(CompletableFuture::join).toList(), null)
+                    : new SourceMembers(List.of(), CompletionCause.of(failure))));
   }
 
   /** Why the offsets cannot be committed; null if every source still has its partitions. */

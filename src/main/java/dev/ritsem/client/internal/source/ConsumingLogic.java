@@ -8,6 +8,7 @@ import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.ConsumerMetrics;
 import dev.ritsem.client.Control;
 import dev.ritsem.client.internal.ClientConfig;
@@ -248,7 +249,7 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
     end(new SourceControl.Stop());
     if (!(cause instanceof SubscriptionWithCancelException.NonFailureCancellation)) {
       // The rest will not be committed, but what was processed before the failure is.
-      var unused = committer.flush().thenCompose(sent -> control.shutdown());
+      Callbacks.onSuccess(committer.flush(), () -> control.shutdown());
     }
   }
 
@@ -280,8 +281,8 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
       return;
     }
     OutgoingRequest leaveRequest = pump.core().leave();
-    var unused =
-        pump.close(leaveRequest == null ? List.of() : List.of(leaveRequest))
-            .whenComplete((done, broken) -> control.onShutdown());
+    Callbacks.onComplete(
+        pump.close(leaveRequest == null ? List.of() : List.of(leaveRequest)),
+        (done, broken) -> control.onShutdown());
   }
 }

@@ -9,6 +9,7 @@ import akka.stream.SubscriptionWithCancelException;
 import akka.stream.stage.AbstractGraphStageWithMaterializedValue;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.Acknowledgement;
 import dev.ritsem.client.ConsumerMetrics;
 import dev.ritsem.client.Control;
@@ -275,8 +276,7 @@ public final class ShareStage<K, V>
         control.onShutdown();
         return;
       }
-      var unused =
-          pump.close(pump.core().leave()).whenComplete((done, broken) -> control.onShutdown());
+      Callbacks.onComplete(pump.close(pump.core().leave()), (done, broken) -> control.onShutdown());
     }
   }
 

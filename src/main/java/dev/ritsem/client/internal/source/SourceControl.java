@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.source;
 
 import akka.Done;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.ConsumerMetrics;
 import dev.ritsem.client.Control;
 import dev.ritsem.client.StartAt;
@@ -137,7 +138,7 @@ final class SourceControl implements Control {
   private <T> CompletionStage<T> ask(Command command, CompletableFuture<T> answer) {
     Object key = new Object();
     open.put(key, answer);
-    var unused = answer.whenComplete((result, failure) -> open.remove(key));
+    Callbacks.onComplete(answer, (result, failure) -> open.remove(key));
     stage.accept(command);
     if (shutdown.isDone()) {
       answer.completeExceptionally(new SourceEndedException());

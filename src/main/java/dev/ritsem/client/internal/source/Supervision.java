@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.source;
 
 import akka.Done;
 import akka.stream.stage.AsyncCallback;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.AssignmentHandler;
 import dev.ritsem.client.AssignmentStart;
 import dev.ritsem.client.internal.ClientConfig;
@@ -88,15 +89,14 @@ final class Supervision<A> {
   private void askForStarts(List<AssignedPartition> asked) {
     CompletionStage<Map<TopicPartition, AssignmentStart<A>>> assigned =
         handler.onAssigned(names(asked));
-    var unused =
-        assigned.whenComplete(
-            (starts, failure) -> answers.invoke(new Starts<>(asked, starts, failure)));
+    Callbacks.onComplete(
+        assigned, (starts, failure) -> answers.invoke(new Starts<>(asked, starts, failure)));
   }
 
   private void askToRelease(List<AssignedPartition> asked) {
     CompletionStage<Done> agreed = handler.onRevoked(names(asked));
     // A handler that fails has nothing more to do with the partition either.
-    var unused = agreed.whenComplete((done, failure) -> answers.invoke(new Released<>(asked)));
+    Callbacks.onComplete(agreed, (done, failure) -> answers.invoke(new Released<>(asked)));
   }
 
   private static Set<TopicPartition> names(List<AssignedPartition> partitions) {

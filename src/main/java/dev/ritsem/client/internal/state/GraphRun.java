@@ -4,6 +4,7 @@ import akka.NotUsed;
 import akka.stream.Attributes;
 import akka.stream.Materializer;
 import akka.stream.javadsl.RunnableGraph;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.Topic;
@@ -55,13 +56,11 @@ public final class GraphRun implements Attributes.Attribute {
           throw misplaced(stage);
         }
       }
-      var unused =
-          CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
-              .thenRun(
-                  () ->
-                      result.complete(
-                          BatchResult.merge(
-                              outcomes.stream().map(CompletableFuture::join).toList())));
+      Callbacks.onSuccess(
+          CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new)),
+          () ->
+              result.complete(
+                  BatchResult.merge(outcomes.stream().map(CompletableFuture::join).toList())));
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }
@@ -102,13 +101,13 @@ public final class GraphRun implements Attributes.Attribute {
 
   private void await(CompletableFuture<BatchResult> outcome) {
     outcomes.add(outcome);
-    var unused =
-        outcome.whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              }
-            });
+    Callbacks.onComplete(
+        outcome,
+        (done, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   private static IllegalStateException misplaced(GraphPartStage<?, ?, ?> stage) {

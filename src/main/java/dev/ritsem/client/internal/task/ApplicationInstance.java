@@ -7,6 +7,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.stream.ActorAttributes;
 import akka.stream.Attributes;
 import akka.stream.Materializer;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.client.internal.ClientConfig;
@@ -116,14 +117,14 @@ public final class ApplicationInstance {
               startChild(table, instance.storeAccess());
               loaded.add(table.loaded());
             });
-    var unused =
-        CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> member.tell(StreamsMemberCore::join));
+    Callbacks.onSuccess(
+        CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new)),
+        () -> member.tell(StreamsMemberCore::join));
   }
 
   private void startChild(InstanceStage<?> child, Attributes attributes) {
     child.start(attributes);
-    var unused = child.ended().whenComplete((done, failure) -> member.drain(failure));
+    Callbacks.onComplete(child.ended(), (done, failure) -> member.drain(failure));
   }
 
   public CompletionStage<byte[]> ask(StateQuery query) {

@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.task;
 
 import akka.Done;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.state.TaskStatus;
 import java.util.HashMap;
@@ -76,19 +77,18 @@ final class MemberStage extends InstanceStage<StreamsMemberCore> {
     TaskStage task =
         new TaskStage(instance, partition, status -> tell(core -> onStatus(core, status)));
     task.start(instance.storeAccess());
-    var unused =
-        task.ended()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    drain(failure);
-                  }
-                  tell(
-                      core -> {
-                        tasks.remove(partition);
-                        core.tasks().onClosed(partition);
-                      });
-                });
+    Callbacks.onComplete(
+        task.ended(),
+        (done, failure) -> {
+          if (failure != null) {
+            drain(failure);
+          }
+          tell(
+              core -> {
+                tasks.remove(partition);
+                core.tasks().onClosed(partition);
+              });
+        });
     return task;
   }
 

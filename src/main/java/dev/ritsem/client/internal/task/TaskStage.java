@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.state.BatchResult;
@@ -41,18 +42,17 @@ final class TaskStage extends InstanceStage<TaskCore> {
   }
 
   private void process(TaskBatch batch, Consumer<BatchResult> done) {
-    var unused =
+    Callbacks.onComplete(
         instance
             .blueprint()
-            .run(batch, instance.globalTables(), instance.storeAccess(), instance.materializer())
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure == null) {
-                    tell(core -> done.accept(result));
-                  } else {
-                    tell(core -> stop(failed(batch, CompletionCause.of(failure))));
-                  }
-                });
+            .run(batch, instance.globalTables(), instance.storeAccess(), instance.materializer()),
+        (result, failure) -> {
+          if (failure == null) {
+            tell(core -> done.accept(result));
+          } else {
+            tell(core -> stop(failed(batch, CompletionCause.of(failure))));
+          }
+        });
   }
 
   /** Names the input, so that the user can find or skip the record. */

@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.transport;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerAddress;
@@ -61,22 +62,21 @@ public final class ConnectedBrokers implements BrokerClient {
     AtomicInteger left = new AtomicInteger(servers.size());
     CompletableFuture<Void> found = new CompletableFuture<>();
     for (BrokerAddress server : servers) {
-      var unused =
-          send(server, ApiKeys.METADATA, BROKERS, ApiKeys.METADATA.latestVersion(false))
-              .whenComplete(
-                  (response, failure) -> {
-                    if (failure == null && !live.isEmpty()) {
-                      if (!found.isDone()) {
-                        responding = server;
-                      }
-                      found.complete(null);
-                    } else if (left.decrementAndGet() == 0) {
-                      found.completeExceptionally(
-                          failure == null
-                              ? new BrokerNotAvailableException("the cluster has no broker")
-                              : CompletionCause.of(failure));
-                    }
-                  });
+      Callbacks.onComplete(
+          send(server, ApiKeys.METADATA, BROKERS, ApiKeys.METADATA.latestVersion(false)),
+          (response, failure) -> {
+            if (failure == null && !live.isEmpty()) {
+              if (!found.isDone()) {
+                responding = server;
+              }
+              found.complete(null);
+            } else if (left.decrementAndGet() == 0) {
+              found.completeExceptionally(
+                  failure == null
+                      ? new BrokerNotAvailableException("the cluster has no broker")
+                      : CompletionCause.of(failure));
+            }
+          });
     }
     return found;
   }

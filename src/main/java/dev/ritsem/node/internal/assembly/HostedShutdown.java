@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.pattern.Patterns;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.replication.dispatch.EventLoopsSetup;
 import dev.ritsem.wire.transport.EventLoops;
@@ -62,7 +63,7 @@ final class HostedShutdown implements NodeShutdown {
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "ritsem-node", this::run);
     // If an actor would not leave its event loop: without the loop the system could not end.
-    var unused = system.getWhenTerminated().thenCompose(end -> loops.close(LOOPS_LIMIT));
+    Callbacks.logFailure(system.getWhenTerminated().thenCompose(end -> loops.close(LOOPS_LIMIT)));
   }
 
   @Override
@@ -114,13 +115,14 @@ final class HostedShutdown implements NodeShutdown {
 
   private CompletionStage<Done> end(Supplier<CompletionStage<Void>> steps) {
     if (begun.compareAndSet(false, true)) {
-      steps
-          .get()
-          .thenCompose(done -> stopActors())
-          .thenCompose(done -> endLoops())
-          .thenRun(() -> releases.forEach(Runnable::run))
-          .thenRun(locked::close)
-          .whenComplete(this::finish);
+      Callbacks.onComplete(
+          steps
+              .get()
+              .thenCompose(done -> stopActors())
+              .thenCompose(done -> endLoops())
+              .thenRun(() -> releases.forEach(Runnable::run))
+              .thenRun(locked::close),
+          this::finish);
     }
     return finished.copy();
   }

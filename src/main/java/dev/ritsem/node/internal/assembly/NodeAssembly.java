@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
@@ -226,9 +227,11 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       NodeShutdown shutdown) {
     BrokerId nodeId = NodeIdentity.nodeId(settings);
     boolean clustered = ClusterSettings.clustered(settings, nodeId);
-    Escalation.install(system, restarts, shutdown, clustered).thenAccept(failedActor::complete);
+    Callbacks.logFailure(
+        Escalation.install(system, restarts, shutdown, clustered)
+            .thenAccept(failedActor::complete));
     try {
-      shutdown.finished().whenComplete((done, failure) -> abort());
+      Callbacks.onComplete(shutdown.finished(), (done, failure) -> abort());
       SocketServer server = bound.get();
       shutdown.onUnbind("sockets", () -> done(server.stop(ANSWER_LIMIT)));
       shutdown.onEnd(server::closeSecured);

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.wire.transport.EventLoops;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class OwnSystemShutdown implements NodeShutdown {
   OwnSystemShutdown(
       ActorSystem<?> system, EventLoops loops, LogDirectories locked, Duration systemLimit) {
     this.phases = CoordinatedShutdown.get(system);
-    system.getWhenTerminated().thenAccept(terminated::complete);
+    Callbacks.logFailure(system.getWhenTerminated().thenAccept(terminated::complete));
     CompletableFuture<Done> ended = terminated.copy();
     // The cluster may begin the shutdown as well, so the time counts from the phase on.
     add(
@@ -60,17 +61,17 @@ final class OwnSystemShutdown implements NodeShutdown {
               Done.getInstance(), systemLimit.toMillis(), TimeUnit.MILLISECONDS);
           return CompletableFuture.completedFuture(Done.getInstance());
         });
-    var unused =
+    Callbacks.onComplete(
         ended
             .thenCompose(done -> loops.close(LOOPS_LIMIT))
             .thenRun(() -> releases.forEach(Runnable::run))
-            .thenRun(() -> unlock(locked))
-            .whenComplete(this::finish);
+            .thenRun(() -> unlock(locked)),
+        this::finish);
   }
 
   /** Actors that have not ended may still write, so the lock stays until then. */
   private void unlock(LogDirectories locked) {
-    var unused = terminated.thenRun(locked::close);
+    Callbacks.logFailure(terminated.thenRun(locked::close));
   }
 
   private void finish(@Nullable Void nothing, @Nullable Throwable failure) {

@@ -9,6 +9,7 @@ import akka.cluster.typed.Down;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
@@ -237,7 +238,7 @@ public final class ClusteredControl implements NodeControl {
                 follower,
                 parts.clock()));
     heartbeats.renew(session);
-    session.lost().thenAccept(this::onSessionLost);
+    Callbacks.onSuccess(session.lost(), this::onSessionLost);
     DiskWatch.start(system, parts.directories().paths().get(0), () -> session.leave(LEAVE_LIMIT));
   }
 

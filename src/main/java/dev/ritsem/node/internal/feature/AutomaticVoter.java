@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.metadata.controller.ChangeVoters;
 import dev.ritsem.broker.metadata.quorum.VoterChange;
@@ -26,19 +27,18 @@ final class AutomaticVoter {
   }
 
   void join() {
-    node.controller()
-        .ask(new ChangeVoters(new VoterChange(node.nodeId(), ANY_DISK, true)))
-        .whenComplete(
-            (status, failure) -> {
-              if (failure == null) {
-                log.info("This node is now a voter in the metadata quorum");
-              } else if (!isVoter(failure)) {
-                log.info("Not a voter yet: {}", CompletionCause.of(failure).getMessage());
-                node.system()
-                    .scheduler()
-                    .scheduleOnce(PAUSE, this::join, node.system().executionContext());
-              }
-            });
+    Callbacks.onComplete(
+        node.controller().ask(new ChangeVoters(new VoterChange(node.nodeId(), ANY_DISK, true))),
+        (status, failure) -> {
+          if (failure == null) {
+            log.info("This node is now a voter in the metadata quorum");
+          } else if (!isVoter(failure)) {
+            log.info("Not a voter yet: {}", CompletionCause.of(failure).getMessage());
+            node.system()
+                .scheduler()
+                .scheduleOnce(PAUSE, this::join, node.system().executionContext());
+          }
+        });
   }
 
   private static boolean isVoter(Throwable failure) {

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
@@ -155,7 +156,7 @@ public final class BalanceFeature implements Feature {
         hot = List.of();
         return;
       }
-      var unused =
+      Callbacks.logFailure(
           cluster
               .traffic(activeBrokers(image))
               .thenAcceptAsync(
@@ -175,27 +176,25 @@ public final class BalanceFeature implements Feature {
                         "Hot partition detection failed; retrying in a minute: {}",
                         CompletionCause.of(failure).getMessage());
                     return null;
-                  });
+                  }));
     }
 
     void wake() {
       if (busy.compareAndSet(false, true)) {
-        var unused =
-            CompletableFuture.supplyAsync(this::next, thread)
-                .thenCompose(stage -> stage)
-                .whenComplete(
-                    (goesOn, failure) -> {
-                      busy.set(false);
-                      if (failure == null && goesOn) {
-                        node.timers().afterMs(STEP_INTERVAL.toMillis(), this::wake);
-                      }
-                      if (failure != null) {
-                        log.info(
-                            "The balancer will retry in {} s: {}",
-                            INTERVAL.toSeconds(),
-                            CompletionCause.of(failure).getMessage());
-                      }
-                    });
+        Callbacks.onComplete(
+            CompletableFuture.supplyAsync(this::next, thread).thenCompose(stage -> stage),
+            (goesOn, failure) -> {
+              busy.set(false);
+              if (failure == null && goesOn) {
+                node.timers().afterMs(STEP_INTERVAL.toMillis(), this::wake);
+              }
+              if (failure != null) {
+                log.info(
+                    "The balancer will retry in {} s: {}",
+                    INTERVAL.toSeconds(),
+                    CompletionCause.of(failure).getMessage());
+              }
+            });
       }
     }
 

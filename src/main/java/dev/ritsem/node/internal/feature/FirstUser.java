@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsCatalogue.Section;
 import dev.ritsem.base.config.SettingsException;
@@ -69,21 +70,20 @@ final class FirstUser {
     }
     String names =
         users.stream().map(ScramRecord::user).distinct().collect(Collectors.joining(", "));
-    var unused =
+    Callbacks.onComplete(
         node.cluster()
             .controller()
-            .ask(new CreateFirstScramCredential(users.get(0), users.subList(1, users.size())))
-            .whenComplete(
-                (created, failure) -> {
-                  if (failure == null && !created.isEmpty()) {
-                    log.info("Created the initial users of the cluster: {}", names);
-                  } else if (failure != null) {
-                    log.error(
-                        "Cannot create the initial users {}; restart the node to retry: {}",
-                        names,
-                        failure.getMessage());
-                  }
-                });
+            .ask(new CreateFirstScramCredential(users.get(0), users.subList(1, users.size()))),
+        (created, failure) -> {
+          if (failure == null && !created.isEmpty()) {
+            log.info("Created the initial users of the cluster: {}", names);
+          } else if (failure != null) {
+            log.error(
+                "Cannot create the initial users {}; restart the node to retry: {}",
+                names,
+                failure.getMessage());
+          }
+        });
   }
 
   static ScramRecord read(String text) {

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
@@ -80,7 +81,7 @@ public final class InternalTopicsFeature implements Feature {
         "Increasing the replication factor of internal topic {} to {}",
         topic.topic(),
         topic.replicas());
-    var unused =
+    Callbacks.logFailure(
         node.controller()
             .ask(request)
             .exceptionally(
@@ -92,6 +93,6 @@ public final class InternalTopicsFeature implements Feature {
                       INTERVAL.toSeconds(),
                       CompletionCause.of(failure).getMessage());
                   return null;
-                });
+                }));
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.node.internal.feature;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Backoff;
@@ -250,7 +251,7 @@ final class NodeServiceContext implements ServiceContext {
 
   @Override
   public void every(Duration interval, Runnable task) {
-    var unused = served.thenRun(() -> node.every(interval, task));
+    Callbacks.onSuccess(served, () -> node.every(interval, task));
   }
 
   @Override

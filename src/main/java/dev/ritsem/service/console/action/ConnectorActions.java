@@ -1,6 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.base.ShellWords;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
@@ -201,13 +202,13 @@ final class ConnectorActions {
     FutureTask<?> task = new FutureTask<>(() -> result.completeAsync(work, Runnable::run));
     // Completing the result runs its dependent stages, which must not find their thread
     // interrupted.
-    var unused =
-        result.whenComplete(
-            (value, failure) -> {
-              if (failure instanceof TimeoutException) {
-                task.cancel(true);
-              }
-            });
+    Callbacks.onComplete(
+        result,
+        (value, failure) -> {
+          if (failure instanceof TimeoutException) {
+            task.cancel(true);
+          }
+        });
     threads.execute(task);
     return result;
   }

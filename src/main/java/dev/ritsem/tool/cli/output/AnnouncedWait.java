@@ -1,5 +1,6 @@
 package dev.ritsem.tool.cli.output;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ public final class AnnouncedWait {
   /** Does work that waits itself; its requests have the limit. */
   public <T> T during(Supplier<T> work) {
     CompletableFuture<Boolean> lasting = new CompletableFuture<>();
-    CompletableFuture<Void> unused =
+    Callbacks.logFailure(
         lasting
             .completeOnTimeout(true, SILENT_MS, TimeUnit.MILLISECONDS)
             .thenAccept(
@@ -46,7 +47,7 @@ public final class AnnouncedWait {
                   if (late) {
                     announce();
                   }
-                });
+                }));
     try {
       return work.get();
     } finally {

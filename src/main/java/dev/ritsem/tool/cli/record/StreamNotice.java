@@ -1,5 +1,6 @@
 package dev.ritsem.tool.cli.record;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.topic.TopicReport;
 import java.time.Duration;
@@ -89,12 +90,9 @@ final class StreamNotice {
     Runnable check =
         () -> {
           if (waits.getAsBoolean()) {
-            var unused =
-                session
-                    .admin()
-                    .describeTopics(List.of(topic))
-                    .thenApply(this::partitions)
-                    .thenAccept(examine);
+            Callbacks.onSuccess(
+                session.admin().describeTopics(List.of(topic)).thenApply(this::partitions),
+                examine);
           }
         };
     var unused =

@@ -1,5 +1,6 @@
 package dev.ritsem.tool.cli.topic;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.tool.cli.command.ExitCode;
@@ -97,13 +98,13 @@ public final class PartialResponses {
     CompletableFuture<Void> first = new CompletableFuture<>();
     AtomicInteger left = new AtomicInteger(responses.size());
     for (CompletableFuture<T> response : responses) {
-      var unused =
-          response.whenComplete(
-              (value, failure) -> {
-                if (left.decrementAndGet() == 0 || failure == null) {
-                  first.complete(null);
-                }
-              });
+      Callbacks.onComplete(
+          response,
+          (value, failure) -> {
+            if (left.decrementAndGet() == 0 || failure == null) {
+              first.complete(null);
+            }
+          });
     }
     if (begun || responses.isEmpty()) {
       first.complete(null);

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.consumer;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.limit.PatternThread;
@@ -75,30 +76,30 @@ public final class TopicPatterns implements TopicMatcher {
             : match(regex, heartbeat.mayDescribe()).thenApply(heartbeat::with);
     CompletableFuture<Void> passedOn = new CompletableFuture<>();
     CompletableFuture<Void> before = waiting.put(sender, passedOn);
-    (before == null ? ready : before.thenCombine(ready, (earlier, next) -> next))
-        .whenComplete(
-            (next, fault) -> {
-              if (next == null) {
-                heartbeat.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null);
-              } else {
-                groups.accept(next);
-              }
-              waiting.remove(sender, passedOn);
-              passedOn.complete(null);
-            });
+    Callbacks.onComplete(
+        (before == null ? ready : before.thenCombine(ready, (earlier, next) -> next)),
+        (next, fault) -> {
+          if (next == null) {
+            heartbeat.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null);
+          } else {
+            groups.accept(next);
+          }
+          waiting.remove(sender, passedOn);
+          passedOn.complete(null);
+        });
   }
 
   @Override
   public void match(String groupId, Set<String> patterns, Predicate<String> mayDescribe) {
     List<CompletableFuture<PatternMatch>> matches =
         patterns.stream().map(regex -> match(regex, mayDescribe).toCompletableFuture()).toList();
-    CompletableFuture<Void> unused =
+    Callbacks.logFailure(
         CompletableFuture.allOf(matches.toArray(CompletableFuture<?>[]::new))
             .thenRun(
                 () ->
                     groups.accept(
                         new PatternsMatched(
-                            groupId, matches.stream().map(CompletableFuture::join).toList())));
+                            groupId, matches.stream().map(CompletableFuture::join).toList()))));
   }
 
   private CompletionStage<PatternMatch> match(String regex, Predicate<String> mayDescribe) {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.metadata.access.ScramAlteration;
 import dev.ritsem.broker.metadata.access.ScramRecord;
 import dev.ritsem.broker.metadata.access.ScramRequest.AlterScramCredentials;
@@ -63,23 +64,22 @@ public final class AlterUserScramCredentialsHandler
       reply.send(response(refused));
       return;
     }
-    controller
-        .onBehalfOf(context.access().client())
-        .ask(new AlterScramCredentials(alterations))
-        .whenComplete(
-            (done, failure) -> {
-              List<ScramResult> results = new ArrayList<>(refused);
-              if (done == null) {
-                Refusal refusal = Refusal.of(failure);
-                alterations.forEach(
-                    one ->
-                        results.add(
-                            new ScramResult(one.user(), refusal.error(), refusal.message())));
-              } else {
-                results.addAll(done);
-              }
-              reply.send(response(results));
-            });
+    Callbacks.onComplete(
+        controller
+            .onBehalfOf(context.access().client())
+            .ask(new AlterScramCredentials(alterations)),
+        (done, failure) -> {
+          List<ScramResult> results = new ArrayList<>(refused);
+          if (done == null) {
+            Refusal refusal = Refusal.of(failure);
+            alterations.forEach(
+                one ->
+                    results.add(new ScramResult(one.user(), refusal.error(), refusal.message())));
+          } else {
+            results.addAll(done);
+          }
+          reply.send(response(results));
+        });
   }
 
   private static void add(

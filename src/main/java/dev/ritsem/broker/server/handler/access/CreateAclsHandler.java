@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
@@ -54,9 +55,8 @@ public final class CreateAclsHandler implements RequestHandler<CreateAclsRequest
       var created = storing.createAcls(context, valid);
       for (int i = 0; i < valid.size(); i++) {
         int place = places.get(i);
-        created
-            .get(i)
-            .whenComplete((result, failure) -> results.put(place, result(result, failure)));
+        Callbacks.onComplete(
+            created.get(i), (result, failure) -> results.put(place, result(result, failure)));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.access;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.KafkaRequests;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -42,9 +43,8 @@ public final class DeleteAclsHandler implements RequestHandler<DeleteAclsRequest
       var deleted = storing.deleteAcls(context, filters);
       for (int i = 0; i < filters.size(); i++) {
         int place = i;
-        deleted
-            .get(i)
-            .whenComplete((result, failure) -> results.put(place, result(result, failure)));
+        Callbacks.onComplete(
+            deleted.get(i), (result, failure) -> results.put(place, result(result, failure)));
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.cluster;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -74,23 +75,21 @@ public final class PushTelemetryHandler implements RequestHandler<PushTelemetryR
     // The frame's memory is used again after this method.
     byte[] metrics = new byte[request.metrics().remaining()];
     request.metrics().duplicate().get(metrics);
-    var unused =
-        receiver
-            .receive(
-                new ClientMetricsReceiver.Request(
-                    instance,
-                    context.connection().owner(),
-                    client,
-                    request.compressionType(),
-                    ByteBuffer.wrap(metrics),
-                    subscription.intervalMs()))
-            .whenComplete(
-                (error, failure) -> {
-                  if (failure == null) {
-                    reply.send(new PushTelemetryResponseData().setErrorCode(error.code()));
-                  } else {
-                    reply.closeConnection("its metrics cannot be read: " + failure);
-                  }
-                });
+    Callbacks.onComplete(
+        receiver.receive(
+            new ClientMetricsReceiver.Request(
+                instance,
+                context.connection().owner(),
+                client,
+                request.compressionType(),
+                ByteBuffer.wrap(metrics),
+                subscription.intervalMs())),
+        (error, failure) -> {
+          if (failure == null) {
+            reply.send(new PushTelemetryResponseData().setErrorCode(error.code()));
+          } else {
+            reply.closeConnection("its metrics cannot be read: " + failure);
+          }
+        });
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.broker.server.Reply;
@@ -57,16 +58,17 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
   private void delete(NamedGroups.Part<DeletableGroupResult> part) {
     CoordinatorReply<ErrorCode, DeletableGroupResult> result =
         part.with(error -> result(part.id(), new Refusal(error, null)));
-    before
-        .apply(part.id())
-        .thenAccept(
-            error -> {
-              if (error == ErrorCode.NONE) {
-                groups.tell(new DeleteGroup(part.id(), result));
-              } else {
-                result.refuse(error, null);
-              }
-            });
+    Callbacks.logFailure(
+        before
+            .apply(part.id())
+            .thenAccept(
+                error -> {
+                  if (error == ErrorCode.NONE) {
+                    groups.tell(new DeleteGroup(part.id(), result));
+                  } else {
+                    result.refuse(error, null);
+                  }
+                }));
   }
 
   private static DeleteGroupsResponseData response(List<DeletableGroupResult> deleted) {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareState;
@@ -73,7 +74,7 @@ public final class DescribeShareGroupOffsetsHandler
             part -> {
               DescribeShareGroupOffsetsRequestGroup group = request.groups().get(part.place());
               if (isDenied(group.topics(), permissions)) {
-                describe(group, Map.of(), permissions).thenAccept(part::put);
+                Callbacks.logFailure(describe(group, Map.of(), permissions).thenAccept(part::put));
                 return;
               }
               groups.tell(

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.group;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
@@ -85,20 +86,20 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
         WireException refusal = RequestAccess.refusal(AclOperation.DESCRIBE, type);
         answer.refuse(refusal.error(), refusal.getMessage());
       } else {
-        locate(request.keyType(), keys.get(place))
-            .whenComplete(
-                (broker, failure) -> {
-                  if (broker == null) {
-                    Refusal refusal = Refusal.of(failure);
-                    answer.refuse(refusal.error(), refusal.message());
-                  } else if (isSilent.test(broker.id())) {
-                    answer.refuse(
-                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "Broker %s is not responding.".formatted(broker.id()));
-                  } else {
-                    answer.send(broker);
-                  }
-                });
+        Callbacks.onComplete(
+            locate(request.keyType(), keys.get(place)),
+            (broker, failure) -> {
+              if (broker == null) {
+                Refusal refusal = Refusal.of(failure);
+                answer.refuse(refusal.error(), refusal.message());
+              } else if (isSilent.test(broker.id())) {
+                answer.refuse(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "Broker %s is not responding.".formatted(broker.id()));
+              } else {
+                answer.send(broker);
+              }
+            });
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
@@ -111,7 +112,7 @@ public final class ShareGroupHeartbeatHandler
             states.initialize(request.groupId(), uninitialized, key -> ShareState.NO_OFFSET);
         if (!isRepeated) {
           isRepeated = true;
-          created.whenComplete((errors, fault) -> tell(result.memberEpoch(), null));
+          Callbacks.onComplete(created, (errors, fault) -> tell(result.memberEpoch(), null));
           return;
         }
         // The share coordinator may still be loading. The next heartbeat comes soon and sees more.

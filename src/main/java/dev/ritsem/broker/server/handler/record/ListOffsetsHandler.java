@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.record;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.read.LogView;
@@ -97,9 +98,9 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     if (searches.isEmpty()) {
       reply.send(response);
     } else {
-      CompletableFuture<Void> unused =
+      Callbacks.logFailure(
           CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new))
-              .thenRun(() -> reply.send(response));
+              .thenRun(() -> reply.send(response)));
     }
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -491,15 +492,15 @@ final class ProduceOperation {
       String message = rejection.getMessage();
       CompletableFuture<Void> confirmed =
           claim == null ? CompletableFuture.completedFuture(null) : confirmation.confirm(claim);
-      var unused =
-          confirmed.whenComplete(
-              (nothing, failure) -> {
-                if (failure == null) {
-                  reject(error, message, named);
-                } else {
-                  reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, List.of());
-                }
-              });
+      Callbacks.onComplete(
+          confirmed,
+          (nothing, failure) -> {
+            if (failure == null) {
+              reject(error, message, named);
+            } else {
+              reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, List.of());
+            }
+          });
     }
 
     @Override

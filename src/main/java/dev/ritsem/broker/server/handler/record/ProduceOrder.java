@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.record;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -44,7 +45,7 @@ final class ProduceOrder {
   }
 
   private void continueAfter(CompletionStage<?> end, Task waiting, ArrayDeque<Task> queue) {
-    var unused = end.whenComplete((done, failure) -> schedule(waiting, queue));
+    Callbacks.onComplete(end, (done, failure) -> schedule(waiting, queue));
   }
 
   private void schedule(Task task, ArrayDeque<Task> queue) {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -80,24 +81,25 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
         PartitionData part = new PartitionData().setPartitionIndex(partition.partitionIndex());
         answer.partitions().add(part);
         open.incrementAndGet();
-        acknowledgements
-            .apply(
-                new SharePartitionKey(
-                    request.groupId(),
-                    WireIds.topicId(topic.topicId()),
-                    partition.partitionIndex()),
-                request.memberId(),
-                permissions,
-                partition.acknowledgementBatches(),
-                batch ->
-                    new ShareAcknowledgements.Batch(
-                        batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()),
-                request.isRenewAck())
-            .thenAccept(
-                error -> {
-                  part.setErrorCode(error.code());
-                  completed.run();
-                });
+        Callbacks.logFailure(
+            acknowledgements
+                .apply(
+                    new SharePartitionKey(
+                        request.groupId(),
+                        WireIds.topicId(topic.topicId()),
+                        partition.partitionIndex()),
+                    request.memberId(),
+                    permissions,
+                    partition.acknowledgementBatches(),
+                    batch ->
+                        new ShareAcknowledgements.Batch(
+                            batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()),
+                    request.isRenewAck())
+                .thenAccept(
+                    error -> {
+                      part.setErrorCode(error.code());
+                      completed.run();
+                    }));
       }
     }
     completed.run();

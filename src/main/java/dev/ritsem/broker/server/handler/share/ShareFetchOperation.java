@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.log.disk.LogIoException;
@@ -158,27 +159,28 @@ final class ShareFetchOperation {
 
   private void acknowledge(SharePartitionKey key, FetchPartition partition) {
     openAcknowledgements++;
-    parts
-        .acknowledgements()
-        .apply(
-            key,
-            request.memberId(),
-            permissions,
-            partition.acknowledgementBatches(),
-            batch ->
-                new ShareAcknowledgements.Batch(
-                    batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()),
-            request.isRenewAck())
-        .thenAcceptAsync(
-            error -> {
-              openAcknowledgements--;
-              answer(key).setAcknowledgeErrorCode(error.code());
-              if (isLeaderElsewhere(error)) {
-                addLeader(key, answer(key));
-              }
-              sendIfComplete();
-            },
-            context.connection().eventLoop());
+    Callbacks.logFailure(
+        parts
+            .acknowledgements()
+            .apply(
+                key,
+                request.memberId(),
+                permissions,
+                partition.acknowledgementBatches(),
+                batch ->
+                    new ShareAcknowledgements.Batch(
+                        batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()),
+                request.isRenewAck())
+            .thenAcceptAsync(
+                error -> {
+                  openAcknowledgements--;
+                  answer(key).setAcknowledgeErrorCode(error.code());
+                  if (isLeaderElsewhere(error)) {
+                    addLeader(key, answer(key));
+                  }
+                  sendIfComplete();
+                },
+                context.connection().eventLoop()));
   }
 
   private void begin() {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.topic;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -95,10 +96,11 @@ public final class InternalTopicCreation {
       }
     }
     if (!missing.isEmpty()) {
-      controller
-          .ask(
-              new CreateTopics(missing, false, context.mutationClient(ANY_VERSION)), CREATION_LIMIT)
-          .whenComplete((results, failure) -> ended(missing, results, failure));
+      Callbacks.onComplete(
+          controller.ask(
+              new CreateTopics(missing, false, context.mutationClient(ANY_VERSION)),
+              CREATION_LIMIT),
+          (results, failure) -> ended(missing, results, failure));
     }
     return failures.isEmpty()
         ? null

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.transaction;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.transaction.AddPartitions;
@@ -52,16 +53,15 @@ public final class AddOffsetsToTxnHandler implements RequestHandler<AddOffsetsTo
         .require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId());
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     short version = context.version();
-    groupCoordinators
-        .locate(request.groupId())
-        .whenComplete(
-            (broker, failure) -> {
-              if (broker == null) {
-                reply.send(failed(Refusal.of(failure).error(), version));
-              } else {
-                add(request, version, reply);
-              }
-            });
+    Callbacks.onComplete(
+        groupCoordinators.locate(request.groupId()),
+        (broker, failure) -> {
+          if (broker == null) {
+            reply.send(failed(Refusal.of(failure).error(), version));
+          } else {
+            add(request, version, reply);
+          }
+        });
   }
 
   private void add(AddOffsetsToTxnRequestData request, short version, Reply reply) {

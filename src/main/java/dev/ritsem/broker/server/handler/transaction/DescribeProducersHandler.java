@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.transaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.metadata.topic.TopicNames;
 import dev.ritsem.broker.server.Reply;
@@ -74,20 +75,18 @@ public final class DescribeProducersHandler
     try {
       TopicNames.validate(part.topic());
       permissions.require(part.topic());
-      partitions
-          .byName(part.topic(), part.answer().partitionIndex())
-          .producers()
-          .whenComplete(
-              (producers, failure) -> {
-                if (producers == null) {
-                  refuse(part, Refusal.of(failure));
-                } else {
-                  part.answer()
-                      .setActiveProducers(
-                          producers.stream().map(DescribeProducersHandler::state).toList());
-                }
-                described.put(place, part);
-              });
+      Callbacks.onComplete(
+          partitions.byName(part.topic(), part.answer().partitionIndex()).producers(),
+          (producers, failure) -> {
+            if (producers == null) {
+              refuse(part, Refusal.of(failure));
+            } else {
+              part.answer()
+                  .setActiveProducers(
+                      producers.stream().map(DescribeProducersHandler::state).toList());
+            }
+            described.put(place, part);
+          });
     } catch (WireException refused) {
       refuse(part, Refusal.of(refused));
       described.put(place, part);

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.transaction;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.TransactionEnds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -139,17 +140,17 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
     }
 
     private void start(Part part) {
-      write(part, context)
-          .whenComplete(
-              (error, fault) -> {
-                ErrorCode result = error == null ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
-                part.answer().setErrorCode(result.code());
-                if (unfinished.decrementAndGet() == 0) {
-                  done.run();
-                } else {
-                  addRoom(1);
-                }
-              });
+      Callbacks.onComplete(
+          write(part, context),
+          (error, fault) -> {
+            ErrorCode result = error == null ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
+            part.answer().setErrorCode(result.code());
+            if (unfinished.decrementAndGet() == 0) {
+              done.run();
+            } else {
+              addRoom(1);
+            }
+          });
     }
   }
 }

@@ -6,13 +6,13 @@ import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.command.FormatOption;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.connection.ToolActorSystem;
 import dev.ritsem.tool.cli.node.demo.DemoNode;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.JsonOutput;
 import dev.ritsem.tool.cli.output.LogOutput;
+import dev.ritsem.tool.cli.output.OutputOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
 final class EmbeddedStart extends RitsemCommand {
   private static final double NANOS_PER_MS = 1e6;
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption format = new OutputOption();
 
   @Option(
       names = "--rounds",
@@ -117,7 +117,7 @@ final class EmbeddedStart extends RitsemCommand {
     Arrays.sort(warm);
     double medianMs = warm[warm.length / 2] / NANOS_PER_MS;
     double longestMs = warm[warm.length - 1] / NANOS_PER_MS;
-    if (format.json()) {
+    if (!format.isTable()) {
       JsonOutput.print(
           out(),
           new JsonObject()

@@ -66,12 +66,12 @@ final class Keepalive {
    * @return whether that ended a rest: then {@link #nextCheckMs} has become shorter
    */
   boolean carriedRecords() {
-    boolean fromIdle = msSince(lastRecordsNanos) >= PATIENT_AFTER_MS;
+    boolean rested = msSince(lastRecordsNanos) >= PATIENT_AFTER_MS;
     lastRecordsNanos = clock.nanoTime();
-    if (fromIdle) {
+    if (rested) {
       received();
     }
-    return fromIdle;
+    return rested;
   }
 
   /** Whether this side has stopped reading: then silence proves nothing about the other side. */

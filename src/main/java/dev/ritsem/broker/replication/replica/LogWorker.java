@@ -48,12 +48,12 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
       LongUnaryOperator restMs,
       CompletableFuture<Boolean> done) {}
 
-  /** After this time a idleState worker looks whether the limit has changed. */
+  /** After this time a resting worker looks whether the limit has changed. */
   private static final long REST_MS_MAX = 1_000;
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
-  private @Nullable LogWork idleState;
+  private @Nullable LogWork resting;
   private boolean cancelled;
 
   /** The work, once nothing runs on it any more; empty if it needs no abandoning. */
@@ -105,7 +105,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   }
 
   private Behavior<Command> step(LogWork work) {
-    idleState = null;
+    resting = null;
     if (cancelled) {
       return abandon(work, null);
     }
@@ -141,7 +141,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     if (restMs <= 0 || cancelled) {
       return step(work);
     }
-    idleState = work;
+    resting = work;
     timers.startSingleTimer(
         StepDue.class,
         new StepDue(work, restMs <= REST_MS_MAX),
@@ -152,7 +152,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   private Behavior<Command> onCancel(Cancel cancel) {
     cancelled = true;
     timers.cancelAll();
-    return idleState == null ? this : step(idleState);
+    return resting == null ? this : step(resting);
   }
 
   private Behavior<Command> abandon(LogWork work, @Nullable Throwable cause) {

@@ -15,6 +15,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterOperations;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.settings.AdminKeys;
+import dev.ritsem.client.internal.settings.ConnectionKeys;
 import dev.ritsem.client.internal.transport.ConnectedBrokers;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.NetworkException;
@@ -54,29 +56,30 @@ public final class ClusterSession implements AutoCloseable {
   private final ConnectionOptions options;
   private final ConnectionNotices notices;
   private @Nullable ActorSystem<Void> system;
-  private final Function<Map<String, String>, AdminConnection> connect;
+  private final Lazy<AdminConnection> connection;
 
-  /** Streams use it too, to look schemas up. */
-  private final Lazy<AdminConnection> connection = new Lazy<>(this::connect);
+  /** Notices when a broker closes it, and does not wait for one broker on behalf of another. */
+  private final Lazy<AdminConnection> lasting =
+      new Lazy<>(() -> AdminConnection.open(properties()));
 
-  private final Lazy<Admin> admin = new Lazy<>(() -> connection.get().admin());
+  private final Lazy<Admin> admin = new Lazy<>(() -> connection().admin());
   private final Lazy<ClusterOperations> operations =
-      new Lazy<>(() -> new ClusterOperations(connection.get()));
+      new Lazy<>(() -> new ClusterOperations(connection()));
 
   /** One for the whole command, because it compares lag with its earlier readings. */
   private final Lazy<ClusterMonitor> monitor = new Lazy<>(() -> operations().newMonitor());
 
-  private ClusterSession(
-      ConnectionOptions options, Function<Map<String, String>, AdminConnection> connect) {
+  private ClusterSession(ConnectionOptions options, boolean isShortLived) {
     ToolLog.reduce();
     this.options = options;
-    this.connect = connect;
+    this.connection =
+        isShortLived ? new Lazy<>(() -> AdminConnection.openShortLived(properties())) : lasting;
     this.notices = new ConnectionNotices(options.err());
   }
 
   /** A session that has not contacted its cluster yet; see {@link #requireBroker}. */
   public static ClusterSession prepare(ConnectionOptions options) {
-    return new ClusterSession(options, AdminConnection::openShortLived);
+    return new ClusterSession(options, /* isShortLived= */ true);
   }
 
   /**
@@ -96,7 +99,7 @@ public final class ClusterSession implements AutoCloseable {
    * @throws ToolException if no bootstrap server responds
    */
   public static ClusterSession openForDiagnostics(ConnectionOptions options) {
-    ClusterSession session = new ClusterSession(options, AdminConnection::open);
+    ClusterSession session = new ClusterSession(options, /* isShortLived= */ false);
     session.requireBroker();
     try {
       session.await(session.connection.get().findRespondingBroker());
@@ -115,8 +118,15 @@ public final class ClusterSession implements AutoCloseable {
     BootstrapCheck.run(options);
   }
 
-  private AdminConnection connect() {
-    return connect.apply(ClientSettingsFile.known(AdminKeys.ALL, options.adminProperties()));
+  private AdminConnection connection() {
+    return connection.get();
+  }
+
+  private Map<String, String> properties() {
+    Map<String, String> properties =
+        ClientSettingsFile.known(AdminKeys.ALL, options.adminProperties());
+    properties.putIfAbsent(ConnectionKeys.CLIENT_ID.name(), "ritsem-tool");
+    return properties;
   }
 
   public ActorSystem<Void> system() {
@@ -156,7 +166,7 @@ public final class ClusterSession implements AutoCloseable {
   /** Connects with the first request. */
   private BrokerClient brokers() {
     return (broker, api, request, version) ->
-        connection.get().brokers().send(broker, api, request, version);
+        lasting.get().brokers().send(broker, api, request, version);
   }
 
   public ClusterState state() {
@@ -312,7 +322,9 @@ public final class ClusterSession implements AutoCloseable {
 
   @Override
   public void close() {
-    connection.ifCreated().ifPresent(AdminConnection::close);
+    Stream.of(connection, lasting)
+        .distinct()
+        .forEach(one -> one.ifCreated().ifPresent(AdminConnection::close));
     if (system != null) {
       ToolActorSystem.stop(system);
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -187,6 +188,48 @@ class RestConsumersTest {
     write("later", 0, 3);
 
     assertThat(read(consumer, 3)).containsExactlyInAnyOrder(0, 1, 2);
+    rest.delete(next(), consumer);
+  }
+
+  @Test
+  void aConsumerThatHasReadNothingDoesNotRewindItsGroup() throws Exception {
+    rest.cluster().createTopic("shared", 3, 3, Map.of());
+    write("shared", 0, 9);
+    String partitions = "{\"partitions\":[{\"topic\":\"shared\",\"partition\":0}]}";
+    String idle = create("sharers", "idle", "");
+    post(idle + "/assignments", partitions);
+    assertThat(partitions(idle)).hasSize(1);
+    String busy = create("sharers", "busy", "");
+    post(busy + "/assignments", partitions);
+    assertThat(read(busy, 3)).hasSize(3);
+    rest.delete(next(), busy);
+
+    rest.delete(next(), idle);
+
+    assertThat(
+            rest.cluster()
+                .admin()
+                .listConsumerGroupOffsets("sharers")
+                .toCompletableFuture()
+                .join()
+                .values())
+        .map(OffsetAndMetadata::offset)
+        .containsExactly(3L);
+  }
+
+  @Test
+  void aNewSubscriptionCountsOnceItIsAnswered() throws Exception {
+    for (String topic : List.of("before", "after")) {
+      rest.cluster().createTopic(topic, 3, 3, Map.of());
+    }
+    String consumer = create("switchers", "a", "");
+    post(consumer + "/subscription", "{\"topics\":[\"before\"]}");
+    await("its partitions", () -> partitions(consumer).size() == 3);
+
+    post(consumer + "/subscription", "{\"topics\":[\"after\"]}");
+
+    assertThat(partitions(consumer).findValuesAsText("topic")).doesNotContain("before");
+    await("the new partitions", () -> partitions(consumer).size() == 3);
     rest.delete(next(), consumer);
   }
 

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -71,14 +73,16 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     }
   }
 
+  private record Commit(GroupMemberIdentity member, Map<TopicPartition, Long> offsets) {}
+
   private record Waiter(Predicate<GroupConsumerCore> condition, CompletableFuture<Void> met) {}
 
   private final Options options;
-  private final GroupSubscriptionMode mode;
   private final Materializer materializer;
+  private volatile GroupSubscriptionMode mode;
 
-  /** Null while the stage runs. */
-  private volatile @Nullable Map<TopicPartition, Long> lastPositions;
+  /** Once this is set, the state of the stage does not change any more. */
+  private volatile boolean hasStopped;
 
   // The state of the stage.
 
@@ -87,6 +91,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   /** The offsets after the delivered records, unless they are committed. */
   private final Map<TopicPartition, Long> delivered = new HashMap<>();
+
+  /** The starts of partitions without a committed offset, until the first read. */
+  private final Map<TopicPartition, Long> resetTo = new HashMap<>();
 
   private final List<Waiter> waiters = new ArrayList<>();
 
@@ -108,15 +115,11 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   /** Reads these partitions without joining the group, which only stores the offsets. */
   public static PolledGroupMember assign(
       Options options, Set<TopicPartition> partitions, Materializer materializer) {
-    return new PolledGroupMember(options, startingAt(partitions, Map.of()), materializer).run();
-  }
-
-  private static GroupSubscriptionMode startingAt(
-      Set<TopicPartition> partitions, Map<TopicPartition, Long> known) {
     Map<TopicPartition, Optional<Position>> starts = new HashMap<>();
-    partitions.forEach(
-        one -> starts.put(one, Optional.ofNullable(known.get(one)).map(Position.Known::new)));
-    return new GroupSubscriptionMode.Partitions(starts);
+    partitions.forEach(partition -> starts.put(partition, Optional.empty()));
+    return new PolledGroupMember(
+            options, new GroupSubscriptionMode.Partitions(starts), materializer)
+        .run();
   }
 
   private PolledGroupMember run() {
@@ -136,20 +139,32 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
    * member of a group joins again; a consumer with its own partitions keeps its positions.
    */
   public PolledGroupMember orSuccessor() {
-    Map<TopicPartition, Long> last = lastPositions;
-    if (last == null) {
+    if (!hasStopped) {
       return this;
     }
-    GroupSubscriptionMode next =
-        mode instanceof GroupSubscriptionMode.Partitions chosen
-            ? startingAt(chosen.starts().keySet(), last)
-            : mode;
-    return new PolledGroupMember(options, next, materializer).run();
+    if (!(mode instanceof GroupSubscriptionMode.Partitions chosen)) {
+      return new PolledGroupMember(options, mode, materializer).run();
+    }
+    Map<TopicPartition, Optional<Position>> starts = new HashMap<>(chosen.starts());
+    positions.forEach(
+        (partition, next) -> starts.put(partition, Optional.of(new Position.Known(next))));
+    PolledGroupMember successor =
+        new PolledGroupMember(options, new GroupSubscriptionMode.Partitions(starts), materializer);
+    successor.delivered.putAll(delivered);
+    return successor.run();
   }
 
-  /** Sets the subscription of a member, and asks the group for its assignment at once. */
-  public void resubscribe(Set<String> topics) {
+  /**
+   * Sets the subscription of a member, and asks the group for its assignment at once.
+   *
+   * @return completes when the group knows the subscription, or after a few seconds. Never fails: a
+   *     refusal is repeated for the next call
+   */
+  public CompletionStage<Void> resubscribe(Set<String> topics) {
+    mode = new GroupSubscriptionMode.Topics(topics);
     calls().tell(core -> core.resubscribe(topics, nowMs()));
+    return when(GroupConsumerCore::isSubscribed, WAIT_MAX, core -> true)
+        .handle((known, failure) -> null);
   }
 
   /** The positions in all assigned partitions. If some cannot be found soon, they are missing. */
@@ -162,26 +177,37 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     return when(
         core -> core.isResolved() || !positions.isEmpty(),
         READ_WAIT_MAX,
-        core -> new LinkedHashMap<>(positions));
+        core -> {
+          // As in Kafka: without a commit, the next consumer would begin at a later end.
+          resetTo.forEach(
+              (partition, start) ->
+                  delivered.put(
+                      partition, Math.min(start, positions.getOrDefault(partition, start))));
+          resetTo.clear();
+          return new LinkedHashMap<>(positions);
+        });
   }
 
   /**
-   * Notes the records of a response. Partitions that were revoked meanwhile are ignored.
+   * Notes the records of a response.
    *
    * @param from the positions that were read
    * @param to the offsets after the records
+   * @return false if a partition was revoked meanwhile; then the records must not be delivered
    */
-  public void deliver(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) {
-    calls()
-        .tell(
-            core ->
-                to.forEach(
-                    (partition, next) -> {
-                      if (positions.remove(partition, from.get(partition))) {
-                        positions.put(partition, next);
-                        delivered.put(partition, next);
-                      }
-                    }));
+  public CompletionStage<Boolean> deliver(
+      Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) {
+    return ask(
+        core -> {
+          if (!to.keySet().stream()
+              .allMatch(one -> Objects.equals(positions.get(one), from.get(one)))) {
+            return false;
+          }
+          positions.keySet().removeAll(to.keySet());
+          positions.putAll(to);
+          delivered.putAll(to);
+          return true;
+        });
   }
 
   /**
@@ -208,45 +234,66 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   /** Commits all delivered records. */
   public CompletionStage<Void> commitDelivered() {
-    return ask(core -> Map.copyOf(delivered))
+    return ask(core -> delivered.isEmpty())
         .thenCompose(
-            offsets ->
-                commit(offsets)
-                    .thenRun(() -> calls().tell(core -> offsets.forEach(delivered::remove))));
+            isEmpty ->
+                isEmpty
+                    ? CompletableFuture.completedFuture(null)
+                    : commit(() -> Map.copyOf(delivered), NO_EPOCH)
+                        .thenAccept(
+                            offsets -> calls().tell(core -> offsets.forEach(delivered::remove))));
   }
 
   /** Commits any offsets in the name of this consumer. */
   public CompletionStage<Void> commit(Map<TopicPartition, Long> offsets) {
-    return offsets.isEmpty() ? CompletableFuture.completedFuture(null) : commit(offsets, NO_EPOCH);
+    return commit(() -> offsets, NO_EPOCH).thenAccept(committed -> {});
   }
 
   /**
-   * @param staleEpoch the member epoch that the first attempt had
+   * Commits, and tries once more if the member epoch has changed.
+   *
+   * @param offsets is called in the stage for each attempt, so that the offsets belong to its epoch
+   * @param staleEpoch the member epoch of the first attempt
    */
-  private CompletionStage<Void> commit(Map<TopicPartition, Long> offsets, int staleEpoch) {
+  private CompletionStage<Map<TopicPartition, Long>> commit(
+      Supplier<Map<TopicPartition, Long>> offsets, int staleEpoch) {
     Function<GroupConsumerCore, Optional<GroupMemberIdentity>> current =
         core ->
             core.memberOf(List.of(), staleEpoch, nowMs())
                 .filter(member -> staleEpoch == NO_EPOCH || member.epoch() != staleEpoch);
-    return when(core -> current.apply(core).isPresent(), WAIT_MAX, current)
+    return when(
+            core -> current.apply(core).isPresent(),
+            WAIT_MAX,
+            core -> current.apply(core).map(member -> new Commit(member, offsets.get())))
         .thenApply(
-            member ->
-                member.orElseThrow(
+            commit ->
+                commit.orElseThrow(
                     () ->
                         new CoordinatorNotAvailableException(
                             "the consumer has not joined its group yet")))
         .thenCompose(
-            member ->
-                options
-                    .requests()
-                    .commit(options.group(), member.memberId(), member.epoch(), offsets)
+            commit ->
+                send(commit)
+                    .thenApply(done -> commit.offsets())
                     .exceptionallyCompose(
                         failure ->
                             staleEpoch == NO_EPOCH
                                     && CompletionCause.of(failure)
                                         instanceof StaleMemberEpochException
-                                ? commit(offsets, member.epoch())
+                                ? commit(offsets, commit.member().epoch())
                                 : CompletableFuture.failedStage(failure)));
+  }
+
+  private CompletionStage<Void> send(Commit commit) {
+    return commit.offsets().isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : options
+            .requests()
+            .commit(
+                options.group(),
+                commit.member().memberId(),
+                commit.member().epoch(),
+                commit.offsets());
   }
 
   /**
@@ -299,47 +346,59 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       return;
     }
     core.takeLost().forEach(this::forget);
-    release(core.takeReleasing());
+    release(core, core.takeReleasing());
     List<AssignedPartition> added = core.takeNew(nowMs());
     if (!added.isEmpty()) {
       calls().tell(same -> added.forEach(partition -> same.start(partition, Optional.empty())));
     }
-    core.fetch().positions().forEach(this::begin);
+    core.fetch()
+        .positions()
+        .forEach((partition, start) -> begin(core.assignment(partition), start));
     waiters.removeIf(
         waiter ->
             waiter.met().isDone()
                 || (waiter.condition().test(core) && waiter.met().complete(null)));
   }
 
-  /**
-   * The start counts as delivered, as in Kafka: without a commit, the next consumer would begin at
-   * a later end.
-   */
-  private void begin(TopicPartition partition, long start) {
-    if (positions.putIfAbsent(partition, start) == null) {
-      delivered.put(partition, start);
+  private void begin(AssignedPartition assignment, long start) {
+    TopicPartition partition = assignment.partition();
+    boolean wasGiven =
+        mode instanceof GroupSubscriptionMode.Partitions chosen
+            && chosen.starts().getOrDefault(partition, Optional.empty()).isPresent();
+    if (positions.putIfAbsent(partition, start) == null
+        && !wasGiven
+        && !assignment.hasCommittedOffset()) {
+      resetTo.put(partition, start);
     }
   }
 
-  private void release(List<AssignedPartition> revoked) {
-    if (!revoked.isEmpty()) {
-      Map<TopicPartition, Long> last = new HashMap<>(options.autoCommit() ? delivered : Map.of());
-      revoked.forEach(this::forget);
-      last.keySet().removeAll(positions.keySet());
-      // If the commit fails, the next owner reads the records again.
-      Callbacks.onComplete(
-          commit(last), (done, failure) -> calls().tell(core -> revoked.forEach(core::released)));
+  /**
+   * Commits once before the partitions are given up. If that fails, the next owner reads the
+   * records again.
+   */
+  private void release(GroupConsumerCore core, List<AssignedPartition> revoked) {
+    if (revoked.isEmpty()) {
+      return;
     }
+    Map<TopicPartition, Long> last = new HashMap<>(options.autoCommit() ? delivered : Map.of());
+    revoked.forEach(this::forget);
+    last.keySet().removeAll(positions.keySet());
+    Callbacks.onComplete(
+        core.memberOf(revoked, NO_EPOCH, nowMs())
+            .map(member -> send(new Commit(member, last)))
+            .orElseGet(() -> CompletableFuture.completedFuture(null)),
+        (done, failure) -> calls().tell(same -> revoked.forEach(same::released)));
   }
 
   private void forget(AssignedPartition assignment) {
     positions.remove(assignment.partition());
     delivered.remove(assignment.partition());
+    resetTo.remove(assignment.partition());
   }
 
   @Override
   protected List<OutgoingRequest> onStop(GroupConsumerCore core) {
-    lastPositions = Map.copyOf(positions);
+    hasStopped = true;
     OutgoingRequest leave = core.leave();
     return leave == null ? List.of() : List.of(leave);
   }

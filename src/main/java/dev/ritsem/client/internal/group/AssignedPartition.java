@@ -283,6 +283,11 @@ public final class AssignedPartition implements PartitionAssignment {
     committed = Math.max(committed, offset);
   }
 
+  /** Whether the group is known to have an offset for this partition. */
+  public boolean hasCommittedOffset() {
+    return committed != NONE;
+  }
+
   boolean isCommitted(long offset) {
     return committed >= offset;
   }

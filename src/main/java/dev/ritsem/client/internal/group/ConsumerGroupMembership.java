@@ -27,6 +27,7 @@ final class ConsumerGroupMembership implements GroupIdentity {
   private final String memberId;
   private final GroupHeartbeats heartbeats;
   private GroupSubscriptionMode mode;
+  private boolean subscribed;
   private Map<Uuid, Set<Integer>> target = Map.of();
 
   /** The owned partitions that were reported last; null if everything has to be reported. */
@@ -82,8 +83,13 @@ final class ConsumerGroupMembership implements GroupIdentity {
   void resubscribe(GroupSubscriptionMode next) {
     if (!next.equals(mode)) {
       mode = next;
+      subscribed = false;
       reported = null;
     }
+  }
+
+  boolean isSubscribed() {
+    return subscribed;
   }
 
   ConsumerGroupHeartbeatRequestData request(Map<Uuid, Set<Integer>> owned) {
@@ -135,6 +141,13 @@ final class ConsumerGroupMembership implements GroupIdentity {
             response.memberEpoch(),
             response.heartbeatIntervalMs(),
             nowMs);
+    if (verdict == GroupHeartbeats.Verdict.MEMBER) {
+      // Otherwise the subscription has changed while this heartbeat was in flight.
+      subscribed = reported != null;
+      if (!subscribed) {
+        heartbeats.dueBy(nowMs);
+      }
+    }
     if (verdict != GroupHeartbeats.Verdict.MEMBER) {
       reported = null;
     } else if (response.assignment() != null) {

@@ -198,10 +198,14 @@ public final class GroupConsumerCore implements SourceCore {
   /** Makes a member report these topics as its subscription, in a heartbeat that is due at once. */
   public void resubscribe(Set<String> topics, long nowMs) {
     if (membership != null) {
-      topics.forEach(fetch.metadata()::want);
       membership.resubscribe(new GroupSubscriptionMode.Topics(topics));
       membership.doubt(nowMs);
     }
+  }
+
+  /** Whether the group has answered a heartbeat with the current subscription; true without one. */
+  public boolean isSubscribed() {
+    return membership == null || membership.isSubscribed();
   }
 
   /** Partitions that were revoked without the consent of the handler; each once. */

@@ -93,24 +93,23 @@ public final class HttpConsumer {
         .get()
         .thenCompose(
             names ->
-                topics != null
-                    ? done(names).thenAccept(this::resubscribe)
-                    : close()
-                        .thenRun(
-                            () ->
-                                use(
-                                    PolledGroupMember.subscribe(
-                                        membership, names, parts.materializer()))))
+                (topics == null ? join(names) : done(null))
+                    .thenCompose(joined -> resubscribe(names)))
         .thenRun(() -> topics = wanted);
+  }
+
+  private CompletionStage<Void> join(Set<String> names) {
+    return close()
+        .thenRun(() -> use(PolledGroupMember.subscribe(membership, names, parts.materializer())));
   }
 
   /** Follows the topics that match the pattern now, and asks the group for news. */
   CompletionStage<Void> refreshSubscription() {
-    return topics == null ? done(null) : topics.get().thenAccept(this::resubscribe);
+    return topics == null ? done(null) : topics.get().thenCompose(this::resubscribe);
   }
 
-  private void resubscribe(Set<String> names) {
-    Objects.requireNonNull(member()).resubscribe(names);
+  private CompletionStage<Void> resubscribe(Set<String> names) {
+    return Objects.requireNonNull(member()).resubscribe(names);
   }
 
   /** Leaves the group, and reads these partitions regardless of its members. */
@@ -158,7 +157,7 @@ public final class HttpConsumer {
 
   /** The records from the {@link #readable} positions on; none if there are none now. */
   CompletionStage<ConsumedRecords> read(Map<TopicPartition, Long> positions, int bytesMax) {
-    ConsumedRecords records = new ConsumedRecords(options.format(), schemas, bytesMax);
+    ConsumedRecords records = noRecords(bytesMax);
     PolledGroupMember current = member;
     if (current == null) {
       return done(records);
@@ -167,11 +166,12 @@ public final class HttpConsumer {
     return current
         .autoCommit()
         .thenCompose(committed -> poll.run())
-        .thenApply(
-            reached -> {
-              current.deliver(positions, reached);
-              return records;
-            });
+        .thenCompose(reached -> current.deliver(positions, reached))
+        .thenApply(areOwn -> areOwn ? records : noRecords(bytesMax));
+  }
+
+  private ConsumedRecords noRecords(int bytesMax) {
+    return new ConsumedRecords(options.format(), schemas, bytesMax);
   }
 
   /** Continues at other offsets in partitions that it reads. */
@@ -211,7 +211,8 @@ public final class HttpConsumer {
    * Commits what is due and gives up the partitions, so that other members of the group get them.
    */
   CompletionStage<Void> close() {
-    PolledGroupMember last = member;
+    // Only a consumer with its own partitions can still commit after a failure.
+    PolledGroupMember last = topics == null ? member() : member;
     topics = null;
     return last == null
         ? done(null)

@@ -85,7 +85,8 @@ public final class RecordFormats {
     added.put(Double.class, of(double.class));
   }
 
-  private static RecordFormats forStorage() {
+  /** New formats in which ids are numbers or 16 bytes. */
+  public static RecordFormats forStorage() {
     RecordFormats formats = new RecordFormats();
     formats.add(UUID.class, (v, to) -> to.writeBinary(bytes((UUID) v)), RecordFormats::uuid);
     formats.add(

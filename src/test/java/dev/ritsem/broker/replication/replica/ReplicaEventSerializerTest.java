@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.OffsetAndEpoch;
@@ -17,7 +18,6 @@ import dev.ritsem.broker.replication.replica.ReplicaState.Leader;
 import dev.ritsem.broker.replication.replica.ReplicaState.Offline;
 import java.io.NotSerializableException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,44 +42,55 @@ class ReplicaEventSerializerTest {
           2,
           4,
           5);
-  private static final String MANIFEST_HEX =
-      "0102140002" + "9f0701ff" + "9f020a1901f403ff" + "9f02ff" + "0405";
+  private static final String MANIFEST_FIELDS =
+      "{logStartOffset:1,localStartOffset:2,flushedOffset:20,requiredEnd:0,requiredEpoch:0,"
+          + "epochs:[{offset:1,leaderEpoch:7}],segments:[{baseOffset:2,endOffset:10,sizeInBytes:500,checksum:3}],"
+          + "damagedSegments:[2],replayFrom:2,copiedFrom:4,generation:5}";
 
   private final ReplicaEventSerializer serializer = new ReplicaEventSerializer();
 
+  /** An object, its manifest, and its CBOR written as JSON without quotes. */
   static Stream<Arguments> golden() {
     return Stream.of(
-        Arguments.of(new BecameLeader(EPOCH, 9, ISR), "became-leader-1", "9f07099f011903e8ffff"),
         Arguments.of(
-            new BecameFollower(EPOCH, 9, new BrokerId(2)), "became-follower-1", "9f070902ff"),
-        Arguments.of(new BecameOffline(EPOCH, 9), "became-offline-1", "9f0709ff"),
+            new BecameLeader(EPOCH, 9, ISR),
+            "became-leader",
+            "{leaderEpoch:7,partitionEpoch:9,isr:[1,1000]}"),
+        Arguments.of(
+            new BecameFollower(EPOCH, 9, new BrokerId(2)),
+            "became-follower",
+            "{leaderEpoch:7,partitionEpoch:9,leader:2}"),
+        Arguments.of(
+            new BecameOffline(EPOCH, 9), "became-offline", "{leaderEpoch:7,partitionEpoch:9}"),
         Arguments.of(
             new ReplicaEvent.LogChanged(MANIFEST, List.of(4L)),
-            "log-changed-3",
-            "9f" + MANIFEST_HEX + "9f04ffff"),
+            "log-changed",
+            "{changes:" + MANIFEST_FIELDS + ",removedSegments:[4]}"),
         Arguments.of(
-            new ReplicaState(new Offline(EPOCH), 9, MANIFEST),
-            "state-4",
-            "9f09010700" + MANIFEST_HEX + "ff"),
-        Arguments.of(
-            new ReplicaEvent.LogRebuilt(MANIFEST), "log-rebuilt-3", "9f" + MANIFEST_HEX + "ff"),
-        Arguments.of(new Deleted(), "deleted-1", "9fff"),
-        Arguments.of(ReplicaState.INITIAL, "state-1", "9f20002000ff"),
-        Arguments.of(new ReplicaState(new Offline(EPOCH), 9, 3), "state-1", "9f0903" + "0700ff"),
-        Arguments.of(
-            new ReplicaState(new Follower(EPOCH, new BrokerId(2)), 9, 3),
-            "state-1",
-            "9f0903070102ff"),
-        Arguments.of(
-            new ReplicaState(new Leader(EPOCH, ISR), 9, 3), "state-1", "9f090307029f011903e8ffff"));
+            new ReplicaEvent.LogRebuilt(MANIFEST),
+            "log-rebuilt",
+            "{manifest:" + MANIFEST_FIELDS + "}"),
+        Arguments.of(new Deleted(), "deleted", "{}"),
+        state(new Offline(LeaderEpoch.NONE), "[offline,{leaderEpoch:-1}]"),
+        state(new Follower(EPOCH, new BrokerId(2)), "[follower,{leaderEpoch:7,leader:2}]"),
+        state(new Leader(EPOCH, ISR), "[leader,{leaderEpoch:7,isr:[1,1000]}]"));
+  }
+
+  private static Arguments state(ReplicaState.RoleState role, String fields) {
+    return Arguments.of(
+        new ReplicaState(role, 9, MANIFEST),
+        "state",
+        "{role:" + fields + ",partitionEpoch:9,log:" + MANIFEST_FIELDS + "}");
   }
 
   @ParameterizedTest
   @MethodSource("golden")
-  void theFormatOnDiskIsUnchanged(Object object, String manifest, String hex) throws Exception {
+  void theFormatOnDiskIsUnchanged(Object object, String manifest, String fields) throws Exception {
+    byte[] bytes = serializer.toBinary(object);
+
     assertThat(serializer.manifest(object)).isEqualTo(manifest);
-    assertThat(HexFormat.of().formatHex(serializer.toBinary(object))).isEqualTo(hex);
-    assertThat(serializer.fromBinary(HexFormat.of().parseHex(hex), manifest)).isEqualTo(object);
+    assertThat(new CBORMapper().readTree(bytes).toString().replace("\"", "")).isEqualTo(fields);
+    assertThat(serializer.fromBinary(bytes, manifest)).isEqualTo(object);
   }
 
   @Test
@@ -103,8 +114,8 @@ class ReplicaEventSerializerTest {
 
   @ParameterizedTest
   @MethodSource("golden")
-  void bytesThatWereCutShortAreRefused(Object object, String manifest, String hex) {
-    byte[] bytes = HexFormat.of().parseHex(hex);
+  void bytesThatWereCutShortAreRefused(Object object, String manifest) {
+    byte[] bytes = serializer.toBinary(object);
     assertThatThrownBy(
             () -> serializer.fromBinary(Arrays.copyOf(bytes, bytes.length - 1), manifest))
         .isInstanceOf(NotSerializableException.class);
@@ -113,8 +124,8 @@ class ReplicaEventSerializerTest {
   @Test
   void aManifestOfALaterVersionIsRefused() {
     assertThatThrownBy(
-            () -> serializer.fromBinary(new byte[] {(byte) 0x9f, (byte) 0xff}, "state-5"))
+            () -> serializer.fromBinary(new byte[] {(byte) 0xbf, (byte) 0xff}, "state-2"))
         .isInstanceOf(NotSerializableException.class)
-        .hasMessageContaining("state-5");
+        .hasMessageContaining("state-2");
   }
 }

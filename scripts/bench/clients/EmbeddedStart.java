@@ -10,7 +10,6 @@ import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.connection.ToolActorSystem;
 import dev.ritsem.tool.cli.node.demo.DemoNode;
 import dev.ritsem.tool.cli.output.JsonObject;
-import dev.ritsem.tool.cli.output.JsonOutput;
 import dev.ritsem.tool.cli.output.LogOutput;
 import dev.ritsem.tool.cli.output.OutputOption;
 import java.nio.file.Files;
@@ -118,8 +117,7 @@ final class EmbeddedStart extends RitsemCommand {
     double medianMs = warm[warm.length / 2] / NANOS_PER_MS;
     double longestMs = warm[warm.length - 1] / NANOS_PER_MS;
     if (!format.isTable()) {
-      JsonOutput.print(
-          out(),
+      format.print(
           new JsonObject()
               .with("coldMs", Math.round(coldMs))
               .with("warmMedianMs", Math.round(medianMs))

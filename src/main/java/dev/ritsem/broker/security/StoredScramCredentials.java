@@ -73,7 +73,7 @@ public record StoredScramCredentials(
         token == null || token.isExpired(clock.nowMs())
             ? KafkaPrincipal.ANONYMOUS
             : SecurityUtils.parseKafkaPrincipal(token.owner());
-    // Earlier versions could create tokens for clients whose login was not complete.
+    // A token without an owner authenticates nobody.
     if (!owner.equals(KafkaPrincipal.ANONYMOUS)) {
       return new TokenCredential(
           owner.getName(), Objects.requireNonNull(token).expiryMs(), credential);

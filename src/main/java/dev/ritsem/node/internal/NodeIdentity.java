@@ -4,11 +4,6 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
-import dev.ritsem.broker.log.config.LogSettings;
-import dev.ritsem.broker.log.directory.LogDirectories;
-import dev.ritsem.broker.log.disk.NioDisk;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** The settings that say which node this is: its id, its rack and its log directories. */
@@ -38,9 +33,6 @@ public final class NodeIdentity {
                   + " partition over racks.")
           .build();
 
-  /** Earlier versions kept the data here if no directory was set. */
-  private static final Path FORMER_DIRECTORY = Path.of("./data");
-
   private NodeIdentity() {}
 
   /**
@@ -62,18 +54,5 @@ public final class NodeIdentity {
                   settings.source(BROKER_ID).orElse("")));
     }
     return new BrokerId(nodeId.or(() -> brokerId).orElse(DEFAULT_NODE_ID));
-  }
-
-  /**
-   * The log directories in their order: {@code log.dirs}, else {@code log.dir}. If neither is set,
-   * data of an earlier version are used where they are.
-   */
-  public static List<Path> logDirectories(Settings settings) {
-    if (!settings.isGiven(LogSettings.LOG_DIRS)
-        && !settings.isGiven(LogSettings.LOG_DIR)
-        && LogDirectories.isUsed(NioDisk.INSTANCE, FORMER_DIRECTORY)) {
-      return List.of(FORMER_DIRECTORY);
-    }
-    return LogSettings.directories(settings);
   }
 }

@@ -104,15 +104,6 @@ public final class LogDirectories implements AutoCloseable {
     return readMeta(disk, path).map(meta -> new Owner(meta.clusterId(), meta.nodeId()));
   }
 
-  /** Whether a node has its data directly in this directory, running or not. */
-  public static boolean isUsed(Disk disk, Path path) {
-    try {
-      return DirectoryLock.isLogDirectory(disk, path);
-    } catch (IOException e) {
-      throw new LogDirectoryException(path, reason(e), e);
-    }
-  }
-
   /**
    * Checks that no node, of Ritsem or Apache Kafka, runs with this directory.
    *

@@ -220,7 +220,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     return files;
   }
 
-  /** Earlier versions let a node have its data inside of another one's. */
+  /** An operator may have moved a node's data inside of another one's. */
   private boolean isLogDirectory(Path files) {
     try {
       return disk.exists(files.resolve(MetaProperties.FILE_NAME));

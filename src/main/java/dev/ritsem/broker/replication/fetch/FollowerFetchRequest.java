@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes the maximum size of the records in a response; a larger first batch is sent
  *     anyway
  * @param logStartOffset the log start offset that the follower has journaled; {@link #UNREPORTED}
- *     from a broker of an earlier version
+ *     in a request for a repair or a digest
  * @param purgeMark the follower's if its log ends below it, as during a copy of a compacted log;
  *     otherwise {@link PurgeMark#NONE}
  * @param digest null unless that is the purpose

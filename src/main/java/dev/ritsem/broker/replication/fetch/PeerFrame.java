@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  *  to the leader    1 fetch       fetch id i64 | topic id 16 bytes | partition i32 | leader epoch i32
  *                                | fetch offset i64 | last fetched epoch i32 | high watermark i64
  *                                | max bytes i32
- *                                | optional: log start offset i64 | purpose u8
+ *                                | log start offset i64 | purpose u8
  *                                | then, optional: purge offset i64 | purge id i64
  *                                | or for a digest: occasion u8 | from i64 | to i64 | salt i64
  *                                | keys from i64 | keys to i64 | compacted before i64 | ignores keyless u8
@@ -56,7 +56,7 @@ public sealed interface PeerFrame {
   byte DIVERGING = 18;
   byte REFUSED = 19;
 
-  /** Only for tiered topics, which all brokers of a cluster must know. */
+  /** Only for tiered topics. */
   byte RESTART = 20;
 
   byte START_MOVED = 21;
@@ -66,10 +66,9 @@ public sealed interface PeerFrame {
   byte PING = 32;
 
   int LENGTH_BYTES = 4;
-  int FETCH_BYTES = 1 + 8 + 16 + 4 + 4 + 8 + 4 + 8 + 4;
-  int LONG_FETCH_BYTES = FETCH_BYTES + 8 + 1;
-  int COPY_FETCH_BYTES = LONG_FETCH_BYTES + 8 + 8;
-  int DIGEST_FETCH_BYTES = LONG_FETCH_BYTES + 1 + 8 + 8 + 8 + 8 + 8 + 8 + 1;
+  int FETCH_BYTES = 1 + 8 + 16 + 4 + 4 + 8 + 4 + 8 + 4 + 8 + 1;
+  int COPY_FETCH_BYTES = FETCH_BYTES + 8 + 8;
+  int DIGEST_FETCH_BYTES = FETCH_BYTES + 1 + 8 + 8 + 8 + 8 + 8 + 8 + 1;
   int DIGEST_BYTES = 1 + 8 + 4 + 8 + 8 + 8 + 8 + 1 + 8 + 8;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8 + 8;
@@ -192,7 +191,7 @@ public sealed interface PeerFrame {
       case FETCH ->
           readFetch(
               switch (frame.remaining() + 1) {
-                case LONG_FETCH_BYTES, COPY_FETCH_BYTES, DIGEST_FETCH_BYTES -> frame;
+                case COPY_FETCH_BYTES, DIGEST_FETCH_BYTES -> frame;
                 default -> exactly(frame, FETCH_BYTES);
               });
       case FORGET -> readForget(exactly(frame, FORGET_BYTES));
@@ -238,8 +237,8 @@ public sealed interface PeerFrame {
               frame.getInt(),
               frame.getLong(),
               frame.getInt(),
-              frame.hasRemaining() ? frame.getLong() : FollowerFetchRequest.UNREPORTED,
-              frame.hasRemaining() ? purpose(frame.get()) : FollowerFetchRequest.Purpose.REPLICATE,
+              frame.getLong(),
+              purpose(frame.get()),
               isCopy ? readPurgeMark(frame) : PurgeMark.NONE,
               frame.hasRemaining() ? readDigestRequest(frame) : null));
     } catch (IllegalArgumentException e) {
@@ -366,13 +365,7 @@ public sealed interface PeerFrame {
     if (!fetch.purgeMark().equals(PurgeMark.NONE)) {
       return COPY_FETCH_BYTES;
     }
-    if (fetch.digest() != null) {
-      return DIGEST_FETCH_BYTES;
-    }
-    boolean isShort =
-        fetch.logStartOffset() == FollowerFetchRequest.UNREPORTED
-            && fetch.purpose() == FollowerFetchRequest.Purpose.REPLICATE;
-    return isShort ? FETCH_BYTES : LONG_FETCH_BYTES;
+    return fetch.digest() == null ? FETCH_BYTES : DIGEST_FETCH_BYTES;
   }
 
   /** Writes a fetch with its length, {@link #bytesOf} + {@link #LENGTH_BYTES} bytes. */
@@ -383,17 +376,15 @@ public sealed interface PeerFrame {
         .putLong(fetch.fetchOffset())
         .putInt(fetch.lastFetchedEpoch())
         .putLong(fetch.seenHighWatermark())
-        .putInt(fetch.maxBytes());
-    if (bytesOf(fetch) >= LONG_FETCH_BYTES) {
-      to.putLong(fetch.logStartOffset())
-          .put(
-              switch (fetch.purpose()) {
-                case REPLICATE -> (byte) 0;
-                case REFETCH -> (byte) 1;
-                case REPAIR -> (byte) 2;
-                case DIGEST -> (byte) 3;
-              });
-    }
+        .putInt(fetch.maxBytes())
+        .putLong(fetch.logStartOffset())
+        .put(
+            switch (fetch.purpose()) {
+              case REPLICATE -> (byte) 0;
+              case REFETCH -> (byte) 1;
+              case REPAIR -> (byte) 2;
+              case DIGEST -> (byte) 3;
+            });
     DigestRequest digest = fetch.digest();
     if (digest != null) {
       to.put(

@@ -177,9 +177,7 @@ final class DelayedPartition {
                         }));
   }
 
-  private CompletionStage<DeliverySchedule> begin(LogView targetLog, String saved, long start) {
-    // An earlier version has appended a key.
-    String text = saved.split(";", 2)[0];
+  private CompletionStage<DeliverySchedule> begin(LogView targetLog, String text, long start) {
     int split = text.indexOf(',');
     DeliveredRecords state =
         split < 0 ? DeliveredRecords.NONE : DeliveredRecords.read(text.substring(split + 1));

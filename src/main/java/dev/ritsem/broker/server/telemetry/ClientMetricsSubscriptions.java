@@ -78,7 +78,7 @@ public final class ClientMetricsSubscriptions {
       try {
         valid.add(new Wanted(one.metrics(), one.intervalMs(), one.match()));
       } catch (WireException e) {
-        // Earlier versions accepted larger patterns.
+        // Apache Kafka, whose metadata a node may have taken over, accepts larger patterns.
         log.warn(
             "The client metrics subscription {} has no effect: {}", one.name(), e.getMessage());
       }

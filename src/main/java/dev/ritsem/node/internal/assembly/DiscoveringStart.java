@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.file.FileFaults;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
 import dev.ritsem.node.NodeStartException;
@@ -124,7 +125,7 @@ public final class DiscoveringStart implements RestartingNode.NodeStart {
   private LogDirectories lock() {
     try {
       return LogDirectories.lock(
-          machine.disk(), NodeIdentity.logDirectories(settings), NodeIdentity.nodeId(settings));
+          machine.disk(), LogSettings.directories(settings), NodeIdentity.nodeId(settings));
     } catch (LogDirectoryException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     }

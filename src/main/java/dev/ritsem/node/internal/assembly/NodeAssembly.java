@@ -15,6 +15,7 @@ import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.SystemActors;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
@@ -267,7 +268,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     try {
       locked =
           LogDirectories.lock(
-              disk, NodeIdentity.logDirectories(settings), NodeIdentity.nodeId(settings));
+              disk, LogSettings.directories(settings), NodeIdentity.nodeId(settings));
     } catch (LogDirectoryException | LogIoException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     }

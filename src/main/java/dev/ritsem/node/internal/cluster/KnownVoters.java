@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.node.internal.NodeIdentity;
@@ -63,7 +64,7 @@ public final class KnownVoters {
   }
 
   private static Path file(Settings settings) {
-    return NodeIdentity.logDirectories(settings).get(0).resolve(FILE);
+    return LogSettings.directories(settings).get(0).resolve(FILE);
   }
 
   /** Whether the settings name the voters, or this node has found them. */

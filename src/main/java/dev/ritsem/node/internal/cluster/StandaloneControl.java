@@ -9,6 +9,7 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.metadata.ConfigRules;
@@ -188,7 +189,7 @@ public final class StandaloneControl implements NodeControl {
                 ids.nextUuid(),
                 endpoints,
                 settings.optional(NodeIdentity.BROKER_RACK).orElse(null),
-                RegisteredLogDir.of(NodeIdentity.logDirectories(settings), opened, settings)))
+                RegisteredLogDir.of(LogSettings.directories(settings), opened, settings)))
         .thenApply(
             registration -> {
               brokerEpoch = registration.epoch();

@@ -22,7 +22,6 @@ import dev.ritsem.broker.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.broker.server.handler.topic.ListPartitionReassignmentsHandler;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.broker.tier.config.TierSettings;
-import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.Map;
@@ -39,7 +38,7 @@ public final class ClusterFeature implements Feature {
         new StorageReports(
             node.nodeId(),
             node.machine().disk(),
-            NodeIdentity.logDirectories(node.settings()),
+            LogSettings.directories(node.settings()),
             node.replicas(),
             node.images(),
             SupervisionTree.of(node.system()).restarts(),
@@ -81,7 +80,7 @@ public final class ClusterFeature implements Feature {
             ApiKeys.DESCRIBE_LOG_DIRS,
             new DescribeLogDirsHandler(
                 node.machine().disk(),
-                NodeIdentity.logDirectories(node.settings()),
+                LogSettings.directories(node.settings()),
                 node.replicas()::isOffline,
                 path -> LogSettings.isCordoned(node.configuration().effective().get(), path),
                 partition -> openLog(node.replicas(), partition),

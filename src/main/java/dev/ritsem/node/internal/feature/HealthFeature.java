@@ -1,13 +1,13 @@
 package dev.ritsem.node.internal.feature;
 
 import akka.Done;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.SupervisionTree;
-import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.service.NodeProbes;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class HealthFeature implements Feature {
     List<String> failed =
         new ArrayList<>(
             failedDirectories(
-                NodeIdentity.logDirectories(node.settings()), node.replicas()::isOffline));
+                LogSettings.directories(node.settings()), node.replicas()::isOffline));
     restartsOf(node)
         .keepsFailing()
         .ifPresent(
@@ -116,7 +116,7 @@ public final class HealthFeature implements Feature {
         state,
         !isBroker || node.cluster().lease().held(),
         isBroker && (self == null || self.fenced()),
-        NodeIdentity.logDirectories(node.settings()),
+        LogSettings.directories(node.settings()),
         node.replicas()::isOffline);
   }
 

@@ -13,7 +13,6 @@ import dev.ritsem.broker.replication.DiskSpaceMetrics;
 import dev.ritsem.broker.replication.ReplicaMetrics;
 import dev.ritsem.broker.server.MetricsReporters;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
-import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.node.internal.metrics.MetricsRoutes;
 import java.lang.management.ManagementFactory;
@@ -69,7 +68,7 @@ public final class MetricsFeature implements Feature {
                 node.cluster().brokers(), node.nodeId(), IdleThreads.of("ritsem-metrics", 1)),
             node.clock())
         .forEach(http::add);
-    List<Path> directories = NodeIdentity.logDirectories(node.settings());
+    List<Path> directories = LogSettings.directories(node.settings());
     node.metrics()
         .add(
             new ReplicaMetrics(

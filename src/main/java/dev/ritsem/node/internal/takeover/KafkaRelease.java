@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.takeover;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
 import dev.ritsem.broker.log.disk.AtomicFile;
@@ -70,7 +71,7 @@ public final class KafkaRelease {
     this.machine = machine;
     this.settings = new KnownVoters(machine.disk(), given).settings();
     this.self = NodeIdentity.nodeId(settings);
-    this.directories = NodeIdentity.logDirectories(settings);
+    this.directories = LogSettings.directories(settings);
     this.disk = machine.disk();
     this.takeover = new KafkaTakeover(disk, settings);
   }

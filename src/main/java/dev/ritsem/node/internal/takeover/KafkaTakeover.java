@@ -6,6 +6,7 @@ import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
 import dev.ritsem.broker.log.disk.AtomicFile;
@@ -85,7 +86,7 @@ public final class KafkaTakeover {
   public KafkaTakeover(Disk disk, Settings settings) {
     this.disk = disk;
     this.settings = settings;
-    this.logDirectories = NodeIdentity.logDirectories(settings);
+    this.logDirectories = LogSettings.directories(settings);
     this.firstDirectory = logDirectories.get(0);
     String own = settings.get(NodeSettings.METADATA_LOG_DIR);
     this.metadataDirectory = own.isBlank() ? firstDirectory : Path.of(own);

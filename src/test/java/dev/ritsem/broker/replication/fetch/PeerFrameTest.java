@@ -33,7 +33,7 @@ class PeerFrameTest {
                     PeerFrame.writeFetch(
                         to, 9, new FollowerFetchRequest(TOPIC, 3, 4, 5, -1, -1, 6))))
         .isEqualTo(
-            "00000039"
+            "00000042"
                 + "01"
                 + "0000000000000009"
                 + "01020304050607081112131415161718"
@@ -42,7 +42,9 @@ class PeerFrameTest {
                 + "0000000000000005"
                 + "ffffffff"
                 + "ffffffffffffffff"
-                + "00000006");
+                + "00000006"
+                + "7fffffffffffffff"
+                + "00");
     assertThat(hex(to -> PeerFrame.writeForget(to, 9, TOPIC, 3)))
         .isEqualTo(
             "0000001d"

@@ -3,9 +3,9 @@ package dev.ritsem.tool.cli.node.process;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.file.PrivateFiles;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.server.SocketServerSettings;
-import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
@@ -58,7 +58,7 @@ final class BackgroundStart {
   BackgroundStart(StartRequest request, Settings settings, PrintWriter out) {
     this.request = request;
     this.out = out;
-    this.directory = NodeIdentity.logDirectories(settings).get(0);
+    this.directory = LogSettings.directories(settings).get(0);
     Path wanted = request.logFile();
     this.logFile = wanted == null ? directory.resolve("ritsem.log") : wanted;
     this.listensByDefault = SocketServerSettings.isByDefault(settings);

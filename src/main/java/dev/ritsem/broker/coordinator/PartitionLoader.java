@@ -4,12 +4,9 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.wire.record.ControlRecordType;
-import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,7 +85,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
         log.requireGap(new OffsetRange(offset, end));
         break;
       }
-      offset = replay(bytesOf(read), offset);
+      offset = read.replay(batch -> replay(batch, read.fetchOffset()));
     }
     if (unknownCount > 0) {
       logger.warn("Skipped {} records of unknown types", unknownCount);
@@ -97,34 +94,15 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
     return new Loaded<>(machines, openTransactions, recordCount, end);
   }
 
-  private static ByteBuffer bytesOf(LogRead read) {
-    try {
-      return read.records().toByteBuffer();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      read.records().release();
-    }
-  }
-
-  /** Returns the next offset to read. */
-  private long replay(ByteBuffer batches, long fromOffset) {
-    long next = fromOffset;
-    for (RecordBatch batch : IntactBatches.in(batches)) {
-      try (RecordIterator records = RecordIterator.outlines(batch, format.valueBytesMax())) {
-        while (records.hasNext()) {
-          LogRecord record = records.next();
-          if (record.offset() >= fromOffset) {
-            replay(batch, record);
-          }
+  private void replay(RecordBatch batch, long fromOffset) {
+    try (RecordIterator records = RecordIterator.outlines(batch, format.valueBytesMax())) {
+      while (records.hasNext()) {
+        LogRecord record = records.next();
+        if (record.offset() >= fromOffset) {
+          replay(batch, record);
         }
       }
-      next = batch.nextOffset();
     }
-    if (next == fromOffset) {
-      throw new IllegalStateException("no complete batch at offset " + fromOffset);
-    }
-    return next;
   }
 
   private void replay(RecordBatch batch, LogRecord record) {

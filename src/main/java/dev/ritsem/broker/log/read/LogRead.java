@@ -1,6 +1,12 @@
 package dev.ritsem.broker.log.read;
 
+import dev.ritsem.wire.record.IntactBatches;
+import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * The result of a read.
@@ -18,5 +24,36 @@ public record LogRead(RecordsSlice records, long fetchOffset, long upToOffset) {
 
   public boolean isEmpty() {
     return records.sizeInBytes() == 0;
+  }
+
+  /** Copies the batches to the heap, and releases them. Blocks on the file. */
+  public ByteBuffer takeBytes() throws IOException {
+    try {
+      return records.toByteBuffer();
+    } finally {
+      records.release();
+    }
+  }
+
+  /**
+   * Passes the {@link IntactBatches} to a reader, and releases the records. Blocks on the file.
+   *
+   * @return the next offset to read
+   * @throws IllegalStateException if the read has no complete batch
+   */
+  public long replay(Consumer<RecordBatch> reader) {
+    long next = fetchOffset;
+    try {
+      for (RecordBatch batch : IntactBatches.in(takeBytes())) {
+        reader.accept(batch);
+        next = Math.max(next, batch.nextOffset());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (next == fetchOffset) {
+      throw new IllegalStateException("no complete batch at offset " + fetchOffset);
+    }
+    return next;
   }
 }

@@ -3,11 +3,7 @@ package dev.ritsem.broker.server.delivery;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
-import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.RecordBatch;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,7 +41,7 @@ final class BatchReplay {
     for (long offset = start; offset < end; ) {
       LogRead read = log.read(offset, READ_BYTES, true, end);
       if (!read.isEmpty()) {
-        offset = replay(read, offset);
+        offset = read.replay(reader);
       } else if (start < offset && offset < log.localLogStartOffset()) {
         return from(offset);
       } else {
@@ -54,28 +50,5 @@ final class BatchReplay {
       }
     }
     return CompletableFuture.completedStage(null);
-  }
-
-  /** Returns the next offset to read. */
-  private long replay(LogRead read, long offset) {
-    long next = offset;
-    for (RecordBatch batch : IntactBatches.in(bytesOf(read))) {
-      reader.accept(batch);
-      next = Math.max(next, batch.nextOffset());
-    }
-    if (next == offset) {
-      throw new IllegalStateException("no complete batch at offset " + offset);
-    }
-    return next;
-  }
-
-  private static ByteBuffer bytesOf(LogRead read) {
-    try {
-      return read.records().toByteBuffer();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      read.records().release();
-    }
   }
 }

@@ -8,16 +8,12 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.protocol.WireIds;
-import dev.ritsem.wire.protocol.WireRecords;
-import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
-import dev.ritsem.wire.record.RecordBatch;
-import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.FetchedBatches;
+import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.RecordRequests;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +28,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -51,7 +46,7 @@ final class CommittedRecords {
   private static final int SINGLE_READ_BYTES = 1 << 16;
 
   /** The records of one fetch in memory; a small batch may inflate to 128 MB. */
-  private static final long INFLATED_BYTES_MAX = 8 << 20;
+  private static final int INFLATED_BYTES_MAX = 8 << 20;
 
   private final TopicPartition id;
   private final ImagePublisher images;
@@ -126,14 +121,7 @@ final class CommittedRecords {
     FetchRequestData request =
         requests().fetch(id.partition(), offset, maxBytes, IsolationLevel.READ_COMMITTED);
     return askLeader(ApiKeys.FETCH, request)
-        .thenApply(
-            response -> {
-              try {
-                return batches((FetchResponseData) response);
-              } finally {
-                WireRecords.releaseAll(response);
-              }
-            })
+        .thenApply(response -> FetchedBatches.only((FetchResponseData) response))
         .thenApplyAsync(batches -> fetched(batches, offset), blocking);
   }
 
@@ -170,48 +158,22 @@ final class CommittedRecords {
             });
   }
 
-  /** Batches that stay valid after the release of their response. */
-  private record FetchedBatches(ByteBuffer bytes, AbortedTransactions aborted) {}
-
-  private static FetchedBatches batches(FetchResponseData response) {
-    check(response.errorCode());
-    PartitionData part = response.responses().get(0).partitions().get(0);
-    check(part.errorCode());
-    return new FetchedBatches(
-        WireRecords.copyOf(part.records()), new AbortedTransactions(part.abortedTransactions()));
-  }
-
-  private Fetched fetched(FetchedBatches batches, long offset) {
+  private Fetched fetched(FetchedBatches fetched, long offset) {
+    check(fetched.errorCode());
+    ReadRecords read =
+        ReadRecords.ofIntact(fetched.batches(), offset, fetched.aborted(), INFLATED_BYTES_MAX);
     List<LogRecord> records = new ArrayList<>();
-    AbortedTransactions aborted = batches.aborted();
-    long next = offset;
-    long bytes = 0;
-    for (RecordBatch batch : IntactBatches.in(batches.bytes())) {
-      if (!aborted.leaveOut(batch)) {
-        try (RecordIterator all = RecordIterator.bounded(batch)) {
-          while (all.hasNext()) {
-            LogRecord record = all.next();
-            if (record.offset() < offset) {
-              continue;
-            }
-            if (all.isCut()) {
-              log.error(
-                  "Skipping delayed record {} of {}: too large after decompression",
-                  record.offset(),
-                  id);
-              return new Fetched(records, record.offset() + 1);
-            }
-            records.add(record);
-            bytes += record.bytesInMemory();
-            if (bytes > INFLATED_BYTES_MAX) {
-              return new Fetched(records, record.offset() + 1);
-            }
-          }
-        }
+    for (ReadRecords.ReadRecord one : read.records()) {
+      if (one.isWhole()) {
+        records.add(one.record());
+      } else {
+        log.error(
+            "Skipping delayed record {} of {}: too large after decompression",
+            one.record().offset(),
+            id);
       }
-      next = Math.max(next, batch.nextOffset());
     }
-    return new Fetched(records, next);
+    return new Fetched(records, read.next());
   }
 
   /** Deletes the records below an offset. */

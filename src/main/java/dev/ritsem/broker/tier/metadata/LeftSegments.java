@@ -1,6 +1,5 @@
 package dev.ritsem.broker.tier.metadata;
 
-import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
@@ -65,12 +64,8 @@ public final class LeftSegments {
   }
 
   private static ByteBuffer read(LogView log, long offset) throws IOException {
-    LogRead read = log.read(offset, READ_BYTES, /* atLeastOneBatch= */ true, log.highWatermark());
-    try {
-      return read.records().toByteBuffer();
-    } finally {
-      read.records().release();
-    }
+    return log.read(offset, READ_BYTES, /* atLeastOneBatch= */ true, log.highWatermark())
+        .takeBytes();
   }
 
   private void apply(RemoteLogMetadata metadata) {

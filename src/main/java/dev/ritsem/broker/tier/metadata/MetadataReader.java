@@ -11,10 +11,10 @@ import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.tier.metadata.MetadataProgress.Phase;
 import dev.ritsem.broker.tier.metadata.MetadataProgress.Position;
-import dev.ritsem.broker.tier.metadata.MetadataRequests.Fetched;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.FetchedBatches;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
@@ -203,7 +203,7 @@ final class MetadataReader {
             response -> {
               FetchResponseData fetched = (FetchResponseData) response;
               short error = fetched.errorCode();
-              Map<Integer, Fetched> partitions = MetadataRequests.copy(fetched);
+              Map<Integer, FetchedBatches> partitions = FetchedBatches.byPartition(fetched);
               if (error != 0) {
                 throw new WireException(ErrorCode.of(error), "the fetch request was refused");
               }
@@ -214,12 +214,12 @@ final class MetadataReader {
             executor);
   }
 
-  private void read(TopicImage image, Position position, @Nullable Fetched fetched) {
+  private void read(TopicImage image, Position position, @Nullable FetchedBatches fetched) {
     if (fetched == null) {
       failed(position, "is missing from the response");
       return;
     }
-    ErrorCode error = ErrorCode.of(fetched.error());
+    ErrorCode error = ErrorCode.of(fetched.errorCode());
     if (fetched.diverges() || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       progress.restart(
           position.cursor(),

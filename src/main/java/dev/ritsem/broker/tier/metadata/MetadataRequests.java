@@ -4,7 +4,6 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.tier.metadata.MetadataProgress.Position;
 import dev.ritsem.wire.protocol.WireIds;
-import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -57,34 +54,6 @@ final class MetadataRequests {
               .setPartitionMaxBytes(PARTITION_BYTES));
     }
     return requests(topic).fetch(wanted, RESPONSE_BYTES).setMaxWaitMs(WAIT_MS).setMinBytes(1);
-  }
-
-  /**
-   * A partition of a fetch response.
-   *
-   * @param diverges whether the leader's log has other records before the offset
-   * @param batches a copy
-   */
-  record Fetched(short error, boolean diverges, ByteBuffer batches) {}
-
-  /** The partitions of a response by their numbers; releases its records. */
-  static Map<Integer, Fetched> copy(FetchResponseData response) {
-    try {
-      Map<Integer, Fetched> partitions = new HashMap<>();
-      for (FetchResponseData.FetchableTopicResponse topic : response.responses()) {
-        for (PartitionData one : topic.partitions()) {
-          partitions.put(
-              one.partitionIndex(),
-              new Fetched(
-                  one.errorCode(),
-                  one.divergingEpoch().epoch() >= 0,
-                  WireRecords.copyOf(one.records())));
-        }
-      }
-      return partitions;
-    } finally {
-      WireRecords.releaseAll(response);
-    }
   }
 
   /** A request for the start or end of partitions. */

@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
@@ -196,19 +196,10 @@ final class MetadataWriter {
     try {
       return brokers
           .send(leader, ApiKeys.PRODUCE, MetadataRequests.produce(image, partition, records(batch)))
-          .thenApply(MetadataWriter::onlyPartition);
+          .thenApply(response -> RecordRequests.onlyResult((ProduceResponseData) response));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  private static PartitionProduceResponse onlyPartition(ApiMessage response) {
-    return ((ProduceResponseData) response)
-        .responses()
-        .iterator()
-        .next()
-        .partitionResponses()
-        .get(0);
   }
 
   private synchronized List<Write> nextBatch(int partition) {

@@ -8,10 +8,10 @@ import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.GroupReader;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
-import dev.ritsem.client.internal.diagnostics.RecordFetch.Fetched;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
+import dev.ritsem.wire.routing.FetchedBatches;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -217,14 +217,14 @@ public final class RecordPager {
     return fetch(lane, from, IsolationLevel.READ_COMMITTED)
         .thenCompose(
             stable ->
-                stable.records().sizeInBytes() > 0
+                stable.batches().hasRemaining()
                         || stable.lastStableOffset() >= stable.highWatermark()
                     ? scan(lane, from, stable, true)
                     : fetch(lane, from, IsolationLevel.READ_UNCOMMITTED)
                         .thenCompose(pending -> scan(lane, from, pending, false)));
   }
 
-  private CompletionStage<Fetched> fetch(Lane lane, long from, IsolationLevel isolation) {
+  private CompletionStage<FetchedBatches> fetch(Lane lane, long from, IsolationLevel isolation) {
     int leader = state.leaderOf(lane.partition);
     return leader == ClusterState.NONE
         ? CompletableFuture.failedFuture(new LeaderNotAvailableException("it has no leader"))
@@ -236,9 +236,10 @@ public final class RecordPager {
             isolation);
   }
 
-  private CompletionStage<Void> scan(Lane lane, long from, Fetched fetched, boolean isStable) {
+  private CompletionStage<Void> scan(
+      Lane lane, long from, FetchedBatches fetched, boolean isStable) {
     long reached = from;
-    for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+    for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       reached = batch.nextOffset();
     }
     if (reached <= from) {

@@ -6,7 +6,6 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.browse.RecordWriter.Content;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
-import dev.ritsem.client.internal.diagnostics.RecordFetch.Fetched;
 import dev.ritsem.client.internal.diagnostics.RecordFetch.Source;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
@@ -14,6 +13,7 @@ import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.FetchedBatches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -172,7 +172,7 @@ public final class RecordResender {
     return new OffsetOutOfRangeException("There is no record at %s.".formatted(place));
   }
 
-  private CompletionStage<Fetched> fetch(MetadataResponseData metadata, RecordPlace place) {
+  private CompletionStage<FetchedBatches> fetch(MetadataResponseData metadata, RecordPlace place) {
     BrokerId leader = ClusterClient.leader(metadata, place.in());
     Source source =
         new Source(
@@ -186,10 +186,10 @@ public final class RecordResender {
             ApiKeys.FETCH,
             RecordFetch.request(source, place.offset(), FETCH_BYTES, IsolationLevel.READ_COMMITTED),
             FetchResponseData.class)
-        .thenApply(RecordFetch::copy);
+        .thenApply(response -> FetchedBatches.only(response).orThrow());
   }
 
-  private static LogRecord find(Fetched fetched, RecordPlace place) {
+  private static LogRecord find(FetchedBatches fetched, RecordPlace place) {
     // Uncommitted records are not reported as missing, or a letter's copy would replace them.
     if (place.offset() >= fetched.lastStableOffset() && place.offset() < fetched.highWatermark()) {
       throw new InvalidRequestException(
@@ -197,7 +197,7 @@ public final class RecordResender {
               .formatted(place));
     }
     AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
-    for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+    for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       boolean isAborted = aborted.leaveOut(batch);
       if (batch.isControl()) {
         continue;

@@ -300,7 +300,8 @@ public final class RecordSearch {
             range.position(),
             STEP_BYTES,
             IsolationLevel.READ_UNCOMMITTED)
-        .thenCompose(fetched -> search(partition, range, fetched.records()));
+        .thenCompose(
+            fetched -> search(partition, range, MemoryRecords.readableRecords(fetched.batches())));
   }
 
   /** The matches in some batches, and where the next batch begins. */

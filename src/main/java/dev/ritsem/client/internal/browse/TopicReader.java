@@ -6,6 +6,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.LocalMetadata;
+import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.TopicLeaders;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,8 +67,7 @@ public final class TopicReader {
             FETCH_BYTES_MAX,
             IsolationLevel.READ_COMMITTED)
         .thenApply(
-            fetched ->
-                ReadRecords.of(fetched.records().buffer(), offset, fetched.aborted(), bytesMax))
+            fetched -> ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax))
         .handle(
             (read, failure) ->
                 failure == null

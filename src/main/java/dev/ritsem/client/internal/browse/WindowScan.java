@@ -2,13 +2,13 @@ package dev.ritsem.client.internal.browse;
 
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.browse.RecordPage.TransactionOutcome;
-import dev.ritsem.client.internal.diagnostics.RecordFetch.Fetched;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
+import dev.ritsem.wire.routing.FetchedBatches;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -60,9 +60,9 @@ final class WindowScan {
   /**
    * @param isStable whether the batches were fetched with {@code read_committed}
    */
-  WindowScan scan(Fetched fetched, boolean isStable) {
+  WindowScan scan(FetchedBatches fetched, boolean isStable) {
     AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
-    for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+    for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       if (batch.baseOffset() >= to) {
         break;
       }

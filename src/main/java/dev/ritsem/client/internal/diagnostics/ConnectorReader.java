@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus.Part;
-import dev.ritsem.client.internal.diagnostics.RecordFetch.Fetched;
 import dev.ritsem.client.internal.diagnostics.RecordFetch.Source;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.routing.FetchedBatches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -147,9 +147,9 @@ public final class ConnectorReader {
   }
 
   /** Takes the states in some batches; returns where the next one begins. */
-  private synchronized long add(int partition, long offset, Fetched fetched) {
+  private synchronized long add(int partition, long offset, FetchedBatches fetched) {
     long next = offset;
-    for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+    for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       if (!batch.isControl()) {
         try (RecordIterator records = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
           records.forEachRemaining(this::add);

@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.client.internal.diagnostics.RecordFetch.Fetched;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.routing.FetchedBatches;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +27,10 @@ record NextRecord(Kind kind, long offset, @Nullable Long timeMs) {
   }
 
   /** The first record at or after an offset, from the batches that a consumer gets there. */
-  static NextRecord of(long offset, Fetched fetched) {
+  static NextRecord of(long offset, FetchedBatches fetched) {
     AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
     long next = offset;
-    for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+    for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       if (!aborted.leaveOut(batch)) {
         NextRecord found = first(batch, offset);
         if (found != null) {

@@ -1,8 +1,8 @@
 package dev.ritsem.service.rest.consume;
 
-import dev.ritsem.client.internal.browse.ReadRecords;
-import dev.ritsem.client.internal.browse.ReadRecords.ReadRecord;
 import dev.ritsem.client.internal.browse.TopicReader;
+import dev.ritsem.wire.routing.ReadRecords;
+import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.internal.diagnostics.NextRecord.Kind;
-import dev.ritsem.client.internal.diagnostics.RecordFetch.Fetched;
+import dev.ritsem.wire.routing.FetchedBatches;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -41,16 +41,18 @@ class NextRecordTest {
         offset, TIME_MS, 0, PRODUCER, EPOCH, new EndTransactionMarker(type, 0));
   }
 
-  private static Fetched fetched(long end, long stable, MemoryRecords... batches) {
+  private static FetchedBatches fetched(long end, long stable, MemoryRecords... batches) {
     ByteBuffer all =
         ByteBuffer.allocate(Stream.of(batches).mapToInt(MemoryRecords::sizeInBytes).sum());
     Stream.of(batches).forEach(batch -> all.put(batch.buffer().duplicate()));
-    return new Fetched(MemoryRecords.readableRecords(all.flip()), end, stable, List.of());
+    return new FetchedBatches((short) 0, false, all.flip(), end, stable, List.of());
   }
 
-  private static Fetched aborted(Fetched fetched, long firstOffset) {
-    return new Fetched(
-        fetched.records(),
+  private static FetchedBatches aborted(FetchedBatches fetched, long firstOffset) {
+    return new FetchedBatches(
+        fetched.errorCode(),
+        fetched.diverges(),
+        fetched.batches(),
         fetched.highWatermark(),
         fetched.lastStableOffset(),
         List.of(new AbortedTransaction().setProducerId(PRODUCER).setFirstOffset(firstOffset)));
@@ -74,7 +76,7 @@ class NextRecordTest {
 
   @Test
   void abortedRecordsAreNoneToRead() {
-    Fetched all =
+    FetchedBatches all =
         fetched(
             8, 8, transactional(4, 100), marker(5, ControlRecordType.ABORT), transactional(6, 9));
 

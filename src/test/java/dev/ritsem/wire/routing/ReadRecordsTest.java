@@ -1,4 +1,4 @@
-package dev.ritsem.client.internal.browse;
+package dev.ritsem.wire.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,0 +1,85 @@
+package dev.ritsem.wire.routing;
+
+import dev.ritsem.wire.protocol.WireRecords;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A partition of the response to {@link RecordRequests#fetch}, copied out of memory that is used
+ * again.
+ *
+ * @param errorCode the partition's
+ * @param diverges whether the leader's log has other records before the fetch offset (KIP-595)
+ * @param lastStableOffset the start of the first open transaction, or the high watermark
+ * @param aborted transactions among the batches; none if uncommitted records were requested
+ */
+public record FetchedBatches(
+    short errorCode,
+    boolean diverges,
+    ByteBuffer batches,
+    long highWatermark,
+    long lastStableOffset,
+    List<AbortedTransaction> aborted) {
+
+  /** The batches, in a view that the caller may consume. */
+  @Override
+  public ByteBuffer batches() {
+    return batches.duplicate();
+  }
+
+  /** Copies the partitions of a response about one topic, by number, and releases its records. */
+  public static Map<Integer, FetchedBatches> byPartition(FetchResponseData response) {
+    try {
+      Map<Integer, FetchedBatches> partitions = new HashMap<>();
+      for (FetchResponseData.FetchableTopicResponse topic : response.responses()) {
+        topic.partitions().forEach(one -> partitions.put(one.partitionIndex(), copy(one)));
+      }
+      return partitions;
+    } finally {
+      WireRecords.releaseAll(response);
+    }
+  }
+
+  /**
+   * Copies the only partition of a response, and releases its records.
+   *
+   * @return with the error code of the response if that has one, and with THROTTLING_QUOTA_EXCEEDED
+   *     if it has no partition
+   */
+  public static FetchedBatches only(FetchResponseData response) {
+    Map<Integer, FetchedBatches> partitions = byPartition(response);
+    if (response.errorCode() != Errors.NONE.code()) {
+      return refused(response.errorCode());
+    }
+    return partitions.values().stream()
+        .findFirst()
+        .orElseGet(() -> refused(Errors.THROTTLING_QUOTA_EXCEEDED.code()));
+  }
+
+  /** These batches; throws Kafka's exception for the error code if there is one. */
+  public FetchedBatches orThrow() {
+    Errors.forCode(errorCode).maybeThrow();
+    return this;
+  }
+
+  private static FetchedBatches refused(short errorCode) {
+    return copy(new PartitionData().setErrorCode(errorCode));
+  }
+
+  private static FetchedBatches copy(PartitionData partition) {
+    return new FetchedBatches(
+        partition.errorCode(),
+        partition.divergingEpoch().epoch() >= 0,
+        WireRecords.copyOf(partition.records()),
+        partition.highWatermark(),
+        partition.lastStableOffset(),
+        Objects.requireNonNullElse(partition.abortedTransactions(), List.of()));
+  }
+}

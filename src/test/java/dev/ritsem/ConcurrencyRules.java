@@ -33,6 +33,7 @@ class ConcurrencyRules {
       List.of(
           // Record bytes pass through these packages, where a hand-off to an actor costs too much.
           "broker/log/",
+          "broker/keyindex/KeyIndex",
           "broker/replication/",
           "broker/server/",
           "wire/transport/",

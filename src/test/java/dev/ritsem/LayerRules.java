@@ -88,8 +88,6 @@ class LayerRules {
   static final ArchRule services_and_tools_build_no_requests =
       noClasses()
           .that(SERVICES_AND_TOOLS)
-          .and()
-          .resideOutsideOfPackage("dev.ritsem.tool.cli")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(

@@ -4,6 +4,7 @@ import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.node.demo.DemoNode;
+import dev.ritsem.tool.cli.node.process.StartRequest;
 import dev.ritsem.tool.cli.output.Console;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -13,18 +14,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.net.ServerSocketFactory;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.security.authenticator.CredentialCache;
-import org.apache.kafka.common.security.scram.ScramCredential;
-import org.apache.kafka.common.security.scram.internals.ScramFormatter;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -61,7 +51,6 @@ final class WarmUpCommand extends RitsemCommand {
           "produce --topic %s",
           "consume --topic %s --from-beginning --until-end",
           "consume --topic %s --group %<s --from-beginning --max-messages 2 --timeout-ms 60000");
-  private static final Pattern PASSWORD = Pattern.compile("password=\"([^\"]+)\"");
 
   @Option(names = "--tools", description = "Run the commands that use no streams.")
   private boolean tools;
@@ -92,23 +81,19 @@ final class WarmUpCommand extends RitsemCommand {
     return ExitCode.OK;
   }
 
-  // Some calls fail, because the broker returns little; their classes are loaded by then.
-  private void useTools() throws IOException, GeneralSecurityException {
-    CredentialCache.Cache<ScramCredential> users =
-        new CredentialCache()
-            .createCache(WarmUpBroker.SCRAM.mechanismName(), ScramCredential.class);
-    try (WarmUpBroker broker = new WarmUpBroker(TOPIC, ServerSocketFactory.getDefault(), users)) {
+  /** Some commands fail, for example for a missing group; their classes are loaded by then. */
+  private void useTools() throws IOException {
+    try (DemoNode embedded = DemoNode.start(null, 1)) {
       for (String commandLine : TOOLS) {
-        runTool(commandLine + " --bootstrap-server " + broker.address());
+        runTool(commandLine + " --bootstrap-server " + embedded.bootstrap());
       }
     }
     runTool("health --local");
-    useSecuredTool(users);
+    useSecuredTool();
   }
 
   /** With the files that {@code secure init} writes. */
-  private void useSecuredTool(CredentialCache.Cache<ScramCredential> users)
-      throws IOException, GeneralSecurityException {
+  private void useSecuredTool() throws IOException {
     Path directory = Files.createTempDirectory("ritsem-warm-up-");
     try {
       Path keys = directory.resolve("secure");
@@ -116,35 +101,14 @@ final class WarmUpCommand extends RitsemCommand {
         // A runtime without keytool: the archive has no classes for secured brokers.
         return;
       }
-      Path client = keys.resolve("admin.properties");
-      Matcher password = PASSWORD.matcher(Files.readString(client));
-      if (!password.find()) {
-        throw new IllegalStateException("no password in " + client);
-      }
-      users.put(
-          "admin",
-          new ScramFormatter(WarmUpBroker.SCRAM)
-              .generateCredential(password.group(1), WarmUpBroker.SCRAM.minIterations()));
-      try (DefaultSslEngineFactory tls = new DefaultSslEngineFactory()) {
-        tls.configure(
-            new ConfigDef()
-                .withClientSslSupport()
-                .parse(
-                    Map.of(
-                        SslConfigs.SSL_KEYSTORE_TYPE_CONFIG,
-                        DefaultSslEngineFactory.PEM_TYPE,
-                        SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG,
-                        keys.resolve("node.pem").toString())));
-        try (WarmUpBroker broker =
-            new WarmUpBroker(TOPIC, tls.sslContext().getServerSocketFactory(), users)) {
-          int exitCode =
-              runTool(
-                  "topics --list --command-config %s --bootstrap-server %s"
-                      .formatted(client, broker.address()));
-          if (exitCode != ExitCode.OK) {
-            throw new ToolException(ExitCode.FAILED, "a tool cannot log in: " + exitCode);
-          }
-        }
+      // In place of conf/ritsem.conf, with which the node could join a real cluster.
+      Path config = Files.createFile(directory.resolve("node.properties"));
+      List<String> assignments = List.of("listeners=PLAINTEXT://localhost:0");
+      try (DemoNode secured =
+          DemoNode.start(new StartRequest(config, keys, assignments, false, null))) {
+        run(
+            "topics --list --command-config %s --bootstrap-server %s"
+                .formatted(keys.resolve("admin.properties"), secured.bootstrap()));
       }
     } finally {
       DemoNode.deleteTree(directory);

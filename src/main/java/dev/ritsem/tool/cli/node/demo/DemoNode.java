@@ -5,6 +5,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.RunningNode;
+import dev.ritsem.tool.cli.node.process.StartRequest;
 import dev.ritsem.tool.cli.output.LogOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +51,22 @@ public final class DemoNode implements AutoCloseable {
    * @param partitions default number of partitions
    */
   public static DemoNode start(@Nullable Path wanted, int partitions) throws IOException {
+    return start(wanted, data -> settings(data, partitions));
+  }
+
+  /** Starts a node as {@code ritsem start} would, but with temporary data. */
+  public static DemoNode start(StartRequest request) throws IOException {
+    return start(null, request::settingsWithData);
+  }
+
+  private static DemoNode start(@Nullable Path wanted, Function<Path, Settings> settings)
+      throws IOException {
     LogOutput.toConsole(Level.WARN);
     long start = System.nanoTime();
     Path data = wanted == null ? Files.createTempDirectory("ritsem-demo-") : wanted;
     RitsemNode node;
     try {
-      node = RunningNode.start(settings(data, partitions)).toCompletableFuture().join();
+      node = RunningNode.start(settings.apply(data)).toCompletableFuture().join();
     } catch (RuntimeException failure) {
       if (wanted == null) {
         deleteTree(data);

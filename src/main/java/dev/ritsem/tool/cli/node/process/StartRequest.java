@@ -122,6 +122,13 @@ public record StartRequest(
     return loader.load();
   }
 
+  /** The settings of this start with another data directory. */
+  public Settings settingsWithData(Path directory) {
+    List<String> all = new ArrayList<>(assignments);
+    all.add(keepDataIn(directory.toString()));
+    return new StartRequest(config, secure, all, daemon, logFile).load().settings();
+  }
+
   /** Anyone who reaches a plaintext controller listener can act as a node. */
   private static void requireSecureControllers(Settings settings) {
     SocketServerSettings.controllerProtocols(settings).entrySet().stream()

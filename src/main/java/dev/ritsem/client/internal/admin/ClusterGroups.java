@@ -4,6 +4,7 @@ import akka.Done;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.Retries;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.internals.AlterConsumerGroupOffsetsHandler;
@@ -27,7 +27,6 @@ import org.apache.kafka.clients.admin.internals.DeleteConsumerGroupOffsetsHandle
 import org.apache.kafka.clients.admin.internals.DeleteConsumerGroupsHandler;
 import org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler;
 import org.apache.kafka.clients.admin.internals.DescribeStreamsGroupsHandler;
-import org.apache.kafka.clients.admin.internals.ListConsumerGroupOffsetsHandler;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -40,8 +39,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,10 +51,12 @@ public final class ClusterGroups {
   private static final LogContext LOG = new LogContext();
 
   private final ClusterClient cluster;
+  private final ClusterQueries queries;
   private final Retries retries;
 
   public ClusterGroups(AdminConnection connection) {
     this.cluster = connection.cluster();
+    this.queries = new ClusterQueries(cluster);
     this.retries = connection.retries();
   }
 
@@ -89,20 +88,14 @@ public final class ClusterGroups {
 
   private CompletionStage<List<GroupListing>> listAt(
       BrokerId broker, Set<GroupState> states, Set<GroupType> types) {
-    ListGroupsRequestData request =
-        new ListGroupsRequestData()
-            .setStatesFilter(states.stream().map(GroupState::toString).sorted().toList())
-            .setTypesFilter(types.stream().map(GroupType::toString).sorted().toList());
-    return cluster
-        .at(broker, ApiKeys.LIST_GROUPS, request, ListGroupsResponseData.class)
+    return queries
+        .groupsAt(broker, states, types)
         .thenApply(
-            listed -> {
-              ClusterClient.throwIfFailed(listed.errorCode(), "groups", null);
-              return listed.groups().stream()
-                  .map(ClusterGroups::listing)
-                  .sorted(Comparator.comparing(GroupListing::groupId))
-                  .toList();
-            });
+            listed ->
+                listed.stream()
+                    .map(ClusterGroups::listing)
+                    .sorted(Comparator.comparing(GroupListing::groupId))
+                    .toList());
   }
 
   private static GroupListing listing(ListedGroup group) {
@@ -126,7 +119,7 @@ public final class ClusterGroups {
             });
   }
 
-  /** Those of the groups that exist, by name. */
+  /** Returns the groups that exist, by name. */
   public CompletionStage<Map<String, ConsumerGroupDescription>> describe(
       Collection<String> groupIds) {
     return retries.run(
@@ -257,8 +250,6 @@ public final class ClusterGroups {
   /** The offsets of each group. Those in topics that were deleted are left out. */
   public CompletionStage<Map<String, Map<TopicPartition, OffsetAndMetadata>>> offsets(
       Collection<String> groupIds) {
-    Map<String, ListConsumerGroupOffsetsSpec> all = new HashMap<>();
-    groupIds.forEach(groupId -> all.put(groupId, new ListConsumerGroupOffsetsSpec()));
     return retries.run(
         "Listing the offsets of " + name(groupIds),
         () ->
@@ -266,7 +257,7 @@ public final class ClusterGroups {
                 .atCoordinators(
                     CoordinatorType.GROUP,
                     groupIds,
-                    () -> new ListConsumerGroupOffsetsHandler(all, false, LOG))
+                    () -> ClusterQueries.committedOffsets(groupIds))
                 .thenCompose(responses -> inKnownTopics(byName(responses.all()))));
   }
 

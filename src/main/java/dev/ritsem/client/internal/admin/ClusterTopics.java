@@ -6,6 +6,7 @@ import dev.ritsem.client.admin.ClusterDescription;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.wire.protocol.WireConfigSource;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.ConfigRequests;
 import dev.ritsem.wire.routing.Retries;
 import java.util.Collection;
@@ -17,13 +18,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.admin.internals.DeleteRecordsHandler;
-import org.apache.kafka.clients.admin.internals.ListOffsetsHandler;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -35,12 +34,10 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -54,12 +51,14 @@ public final class ClusterTopics {
   private static final LogContext LOG = new LogContext();
 
   private final ClusterClient cluster;
+  private final ClusterQueries queries;
   private final Retries retries;
   private final AdminRequests requests;
   private final int timeoutMs;
 
   public ClusterTopics(AdminConnection connection) {
     this.cluster = connection.cluster();
+    this.queries = new ClusterQueries(cluster);
     this.retries = connection.retries();
     this.timeoutMs = connection.requestTimeoutMs();
     this.requests = new AdminRequests(timeoutMs);
@@ -151,9 +150,7 @@ public final class ClusterTopics {
   }
 
   public CompletionStage<List<TopicListing>> list() {
-    MetadataRequestData all = new MetadataRequestData().setTopics(null);
-    return retries.run(
-        "Listing topics", () -> cluster.metadata(all).thenApply(TopicDescriptions::list));
+    return retries.run("Listing topics", () -> queries.topics().thenApply(TopicDescriptions::list));
   }
 
   public CompletionStage<Done> createPartitions(
@@ -281,11 +278,7 @@ public final class ClusterTopics {
         "Listing offsets",
         () ->
             cluster
-                .atLeaders(
-                    queries.keySet(),
-                    () ->
-                        new ListOffsetsHandler(
-                            timestamps, new ListOffsetsOptions(), LOG, timeoutMs))
+                .atLeaders(queries.keySet(), () -> ClusterQueries.offsets(timestamps, timeoutMs))
                 .thenApply(
                     responses -> {
                       Map<TopicPartition, OffsetAndTimestamp> offsets = new HashMap<>();
@@ -334,21 +327,16 @@ public final class ClusterTopics {
     return retries.run(
         "Describing the cluster",
         () ->
-            cluster
-                .atAny(
-                    ApiKeys.DESCRIBE_CLUSTER,
-                    new DescribeClusterRequestData(),
-                    DescribeClusterResponseData.class)
+            queries
+                .describe(new DescribeClusterRequestData())
                 .thenApply(
-                    found -> {
-                      check(found.errorCode(), "cluster", found.errorMessage());
-                      return new ClusterDescription(
-                          found.clusterId(),
-                          found.controllerId(),
-                          found.brokers().stream()
-                              .map(b -> new Node(b.brokerId(), b.host(), b.port(), b.rack()))
-                              .toList());
-                    }));
+                    found ->
+                        new ClusterDescription(
+                            found.clusterId(),
+                            found.controllerId(),
+                            found.brokers().stream()
+                                .map(b -> new Node(b.brokerId(), b.host(), b.port(), b.rack()))
+                                .toList())));
   }
 
   private static Done check(short code, String subject, @Nullable String message) {

@@ -13,6 +13,7 @@ import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.ConfigRequests;
 import dev.ritsem.wire.routing.Responses;
 import dev.ritsem.wire.routing.TimeLimitedBrokers;
@@ -29,9 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.internals.AdminApiHandler;
-import org.apache.kafka.clients.admin.internals.ListOffsetsHandler;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -91,6 +90,16 @@ public final class ClusterReader {
                 .thenApplyAsync(response -> response, thread);
     this.cluster = new ClusterClient(onThread, any);
     this.parts = new ClusterClient(new TimeLimitedBrokers(onThread), any);
+  }
+
+  /** Questions to the broker that answers for the whole cluster. */
+  ClusterQueries queries() {
+    return new ClusterQueries(cluster);
+  }
+
+  /** Questions of which each broker answers a part; they fail soon if one stands still. */
+  ClusterQueries partQueries() {
+    return new ClusterQueries(parts);
   }
 
   /** Sends a request, and casts the response to the class that belongs to the API. */
@@ -241,7 +250,7 @@ public final class ClusterReader {
         .at(
             byLeader,
             PARTITIONS_PER_REQUEST_MAX,
-            () -> new ListOffsetsHandler(timestamps, new ListOffsetsOptions(), LOG, SEARCH_MS_MAX))
+            () -> ClusterQueries.offsets(timestamps, SEARCH_MS_MAX))
         .thenApply(
             found -> {
               Map<TopicPartition, Long> offsets = new HashMap<>();

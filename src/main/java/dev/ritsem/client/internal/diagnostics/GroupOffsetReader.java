@@ -1,9 +1,10 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.ClusterQueries;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,14 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.internals.CoordinatorKey;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -49,54 +48,81 @@ final class GroupOffsetReader {
    */
   record GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {}
 
-  CompletionStage<Map<String, GroupOffsets>> read(ClusterState state, Collection<Listed> groups) {
-    Map<Uuid, String> names =
-        state.topics().values().stream().collect(Collectors.toMap(Topic::id, Topic::name));
+  CompletionStage<Map<String, GroupOffsets>> read(Collection<Listed> groups) {
     List<CompletionStage<Map<String, GroupOffsets>>> found = new ArrayList<>();
-    groups.stream()
-        .collect(Collectors.groupingBy(one -> List.of(one.coordinator(), one.isShare())))
-        .values()
-        .forEach(
-            own -> {
-              for (List<Listed> some : ClusterClient.parts(own, GROUPS_PER_REQUEST_MAX)) {
-                int coordinator = some.get(0).coordinator();
-                found.add(
-                    (some.get(0).isShare()
-                            ? reader
-                                .askOne(
-                                    coordinator,
-                                    ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                                    shareOffsetsOf(some),
-                                    DescribeShareGroupOffsetsResponseData.class)
-                                .thenApply(GroupOffsetReader::offsets)
-                            : reader
-                                .askOne(
-                                    coordinator,
-                                    ApiKeys.OFFSET_FETCH,
-                                    offsetsOf(some),
-                                    OffsetFetchResponseData.class)
-                                .thenApply(response -> offsets(response, names)))
-                        .exceptionally(failure -> unknown(some, coordinator, failure)));
-              }
-            });
+    Collection<List<Listed>> alike =
+        groups.stream()
+            .collect(Collectors.groupingBy(one -> List.of(one.coordinator(), one.isShare())))
+            .values();
+    for (List<Listed> own : alike) {
+      for (List<Listed> some : ClusterClient.parts(own, GROUPS_PER_REQUEST_MAX)) {
+        int coordinator = some.get(0).coordinator();
+        found.add(
+            (some.get(0).isShare()
+                    ? readShared(coordinator, some)
+                    : readCommitted(coordinator, some))
+                .exceptionally(failure -> unknown(some, coordinator, failure)));
+      }
+    }
     return ClusterReader.merged(found);
+  }
+
+  private CompletionStage<Map<String, GroupOffsets>> readShared(
+      int coordinator, List<Listed> groups) {
+    return reader
+        .askOne(
+            coordinator,
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            shareOffsetsOf(groups),
+            DescribeShareGroupOffsetsResponseData.class)
+        .thenApply(GroupOffsetReader::offsets);
+  }
+
+  private CompletionStage<Map<String, GroupOffsets>> readCommitted(
+      int coordinator, List<Listed> groups) {
+    List<String> ids = groups.stream().map(Listed::group).toList();
+    return reader
+        .partQueries()
+        .cluster()
+        .at(
+            new BrokerId(coordinator),
+            ids.stream().map(CoordinatorKey::byGroupId).toList(),
+            ClusterQueries.committedOffsets(ids))
+        .thenApply(
+            responses -> {
+              Map<String, GroupOffsets> found = new HashMap<>();
+              responses
+                  .values()
+                  .forEach((group, offsets) -> found.put(group.idValue, known(offsets)));
+              responses
+                  .failures()
+                  .forEach(
+                      (group, failure) -> found.put(group.idValue, unknown(coordinator, failure)));
+              return found;
+            });
+  }
+
+  private static GroupOffsets known(Map<TopicPartition, OffsetAndMetadata> committed) {
+    Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
+    committed.forEach(
+        (partition, offset) -> {
+          if (offset != null) {
+            offsets.put(partition, new GroupOffset(offset.offset(), null));
+          }
+        });
+    return new GroupOffsets(offsets, null);
+  }
+
+  private static GroupOffsets unknown(int coordinator, Throwable failure) {
+    return new GroupOffsets(
+        Map.of(),
+        "its coordinator, node %d: %s".formatted(coordinator, ClusterReader.reason(failure)));
   }
 
   private static Map<String, GroupOffsets> unknown(
       List<Listed> groups, int coordinator, Throwable failure) {
-    GroupOffsets unknown =
-        new GroupOffsets(
-            Map.of(),
-            "its coordinator, node %d: %s".formatted(coordinator, ClusterReader.reason(failure)));
+    GroupOffsets unknown = unknown(coordinator, failure);
     return groups.stream().collect(Collectors.toMap(Listed::group, one -> unknown));
-  }
-
-  private static OffsetFetchRequestData offsetsOf(List<Listed> groups) {
-    return new OffsetFetchRequestData()
-        .setGroups(
-            groups.stream()
-                .map(one -> new OffsetFetchRequestGroup().setGroupId(one.group()).setTopics(null))
-                .toList());
   }
 
   private static DescribeShareGroupOffsetsRequestData shareOffsetsOf(List<Listed> groups) {
@@ -109,27 +135,6 @@ final class GroupOffsetReader {
                             .setGroupId(one.group())
                             .setTopics(null))
                 .toList());
-  }
-
-  private static Map<String, GroupOffsets> offsets(
-      OffsetFetchResponseData response, Map<Uuid, String> names) {
-    Map<String, GroupOffsets> groups = new HashMap<>();
-    for (var group : response.groups()) {
-      Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
-      for (var topic : group.topics()) {
-        // Newer versions have ids, older ones names.
-        String name = names.getOrDefault(topic.topicId(), topic.name());
-        for (var partition : topic.partitions()) {
-          if (partition.committedOffset() >= 0) {
-            offsets.put(
-                new TopicPartition(name, partition.partitionIndex()),
-                new GroupOffset(partition.committedOffset(), null));
-          }
-        }
-      }
-      groups.put(group.groupId(), new GroupOffsets(offsets, refusal(group.errorCode(), null)));
-    }
-    return groups;
   }
 
   /** Partitions in which a share group has not begun have no start offset. */

@@ -85,7 +85,7 @@ public final class GroupReader {
               List<Listed> groups =
                   found.groups().values().stream().filter(one -> wanted.test(one.group())).toList();
               return offsetReader
-                  .read(state, groups)
+                  .read(groups)
                   .thenCompose(positions -> lags(state, groups, positions, ends))
                   .thenCompose(lags -> withRecords(state, lags))
                   .thenApply(

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
@@ -7,12 +8,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /** Finds the groups of a cluster: each broker lists those that it coordinates. */
 final class ListedGroups {
@@ -41,12 +41,9 @@ final class ListedGroups {
       if (broker.up()) {
         CompletionStage<Listing> listed =
             reader
-                .askOne(
-                    broker.id(),
-                    ApiKeys.LIST_GROUPS,
-                    new ListGroupsRequestData(),
-                    ListGroupsResponseData.class)
-                .thenApply(response -> listing(broker.id(), response))
+                .partQueries()
+                .groupsAt(new BrokerId(broker.id()), Set.of(), Set.of())
+                .thenApply(groups -> listing(broker.id(), groups))
                 .exceptionally(
                     failure ->
                         new Listing(
@@ -86,10 +83,9 @@ final class ListedGroups {
                 .formatted(HealthRules.list(partitions)));
   }
 
-  private static Listing listing(int broker, ListGroupsResponseData response) {
-    ClusterReader.throwIfFailed(response.errorCode(), null);
+  private static Listing listing(int broker, List<ListedGroup> groups) {
     return new Listing(
-        response.groups().stream()
+        groups.stream()
             .map(one -> new Listed(one.groupId(), one.groupState(), one.groupType(), broker))
             .collect(Collectors.toMap(Listed::group, one -> one, (a, b) -> b)),
         List.of());

@@ -20,7 +20,6 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -42,15 +41,13 @@ final class StateReader {
   /** The whole state. */
   CompletionStage<ClusterState> read() {
     CompletionStage<DescribeClusterResponseData> cluster =
-        reader.askAny(
-            ApiKeys.DESCRIBE_CLUSTER,
-            new DescribeClusterRequestData().setEndpointType(BROKERS).setIncludeFencedBrokers(true),
-            DescribeClusterResponseData.class);
-    CompletionStage<MetadataResponseData> metadata =
-        reader.askAny(
-            ApiKeys.METADATA,
-            new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false),
-            MetadataResponseData.class);
+        reader
+            .queries()
+            .describe(
+                new DescribeClusterRequestData()
+                    .setEndpointType(BROKERS)
+                    .setIncludeFencedBrokers(true));
+    CompletionStage<MetadataResponseData> metadata = reader.queries().topics();
     CompletionStage<Map<String, Integer>> minIsr = metadata.thenCompose(this::minIsr);
     CompletionStage<Voters> voters =
         reader
@@ -77,7 +74,6 @@ final class StateReader {
 
   private static ClusterState state(
       DescribeClusterResponseData described, SortedMap<String, Topic> topics, Voters voters) {
-    ClusterReader.throwIfFailed(described.errorCode(), described.errorMessage());
     List<String> unknown = new ArrayList<>();
     if (voters.unknown() != null) {
       unknown.add("the metadata quorum: " + voters.unknown());

@@ -3,27 +3,28 @@ package dev.ritsem.broker.metrics;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.AbstractHistogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The distribution of the values of the last one to two minutes, and the number of all values, like
- * Kafka's histograms. Values are counted in buckets that are at most a sixteenth of their value
- * wide. Each thread that records values has a {@link Recorder} of its own.
+ * Kafka's histograms. HdrHistogram counts them in buckets that are at most a sixteenth of their
+ * value wide. Each event loop has a {@link Recorder} of its own, so that loops do not contend.
  */
 public final class Histogram {
-  private static final int SUB_BUCKET_BITS = 4;
-
   /** Larger values count as this one: with microseconds, more than an hour. */
   private static final long VALUE_MAX = (1L << 32) - 1;
 
-  private static final int BUCKETS = bucket(VALUE_MAX) + 1;
+  private static final int SIGNIFICANT_DIGITS = 1;
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final double unit;
   private final List<Recorder> recorders = new CopyOnWriteArrayList<>();
 
-  // Guarded by this: the counts when the last two windows began.
-  private long[] lastWindow = new long[BUCKETS];
-  private long[] windowBefore = lastWindow;
+  // Guarded by this.
+  private AbstractHistogram window = empty();
+  private AbstractHistogram lastWindow = empty();
+  private long count;
   private long windowNanos;
   private boolean sampled;
 
@@ -39,14 +40,23 @@ public final class Histogram {
     return new Histogram(1.0 / TimeUnit.MILLISECONDS.toMicros(1));
   }
 
-  /** Records the values of one thread. */
+  /** Records values without waiting. Thread-safe. */
   public static final class Recorder {
-    private final CountArray counts = new CountArray(BUCKETS);
+    private final org.HdrHistogram.Recorder values =
+        new org.HdrHistogram.Recorder(VALUE_MAX, SIGNIFICANT_DIGITS);
+
+    /** The values that were collected last, whose memory is used again. */
+    private org.HdrHistogram.@Nullable Histogram collected;
 
     private Recorder() {}
 
     public void record(long value) {
-      counts.add(bucket(Math.max(0, Math.min(value, VALUE_MAX))), 1);
+      values.recordValue(Math.max(0, Math.min(value, VALUE_MAX)));
+    }
+
+    private AbstractHistogram collect() {
+      collected = values.getIntervalHistogram(collected);
+      return collected;
     }
   }
 
@@ -58,70 +68,52 @@ public final class Histogram {
   }
 
   /** The number of all values since the start. */
-  public long count() {
-    long count = 0;
-    for (long bucket : all()) {
-      count += bucket;
-    }
+  public synchronized long count() {
+    collect();
     return count;
   }
 
   /** Begins a new window if the current one is a minute old; called every few seconds. */
   public synchronized void sample(long nanoTime) {
-    if (!sampled || nanoTime - windowNanos >= WINDOW_NANOS) {
-      windowBefore = lastWindow;
-      lastWindow = sampled ? all() : lastWindow;
-      windowNanos = nanoTime;
+    if (!sampled) {
       sampled = true;
+      windowNanos = nanoTime;
+    } else if (nanoTime - windowNanos >= WINDOW_NANOS) {
+      collect();
+      lastWindow = window;
+      window = empty();
+      windowNanos = nanoTime;
     }
   }
 
   /** The distribution now. */
   public synchronized Distribution recent() {
-    long[] counts = all();
-    for (int i = 0; i < BUCKETS; i++) {
-      counts[i] -= windowBefore[i];
-    }
-    return new Distribution(counts, unit);
+    collect();
+    AbstractHistogram values = window.copy();
+    values.add(lastWindow);
+    return new Distribution(values, unit);
   }
 
-  private long[] all() {
-    long[] sums = new long[BUCKETS];
+  private void collect() {
     for (Recorder recorder : recorders) {
-      for (int i = 0; i < BUCKETS; i++) {
-        sums[i] += recorder.counts.get(i);
-      }
+      AbstractHistogram added = recorder.collect();
+      window.add(added);
+      count += added.getTotalCount();
     }
-    return sums;
   }
 
-  /** Values below 32 have a bucket each; then each power of two has 16 buckets. */
-  private static int bucket(long value) {
-    int shift = Math.max(0, Long.SIZE - SUB_BUCKET_BITS - 1 - Long.numberOfLeadingZeros(value));
-    return (shift << SUB_BUCKET_BITS) + (int) (value >>> shift);
+  private static AbstractHistogram empty() {
+    return new org.HdrHistogram.Histogram(VALUE_MAX, SIGNIFICANT_DIGITS);
   }
 
-  /** The middle of a bucket. */
-  private static double valueOf(int bucket) {
-    int shift = Math.max(0, (bucket >>> SUB_BUCKET_BITS) - 1);
-    long first = ((long) bucket - ((long) shift << SUB_BUCKET_BITS)) << shift;
-    return first + ((1L << shift) - 1) / 2.0;
-  }
-
-  /** Values at one moment. All of them are NaN if there was no value lately. */
+  /** Values at one moment. All of them are NaN if there was no value lately. Not thread-safe. */
   public static final class Distribution {
-    private final long[] counts;
+    private final AbstractHistogram values;
     private final double unit;
-    private final long total;
 
-    private Distribution(long[] counts, double unit) {
-      this.counts = counts;
-      this.unit = unit;
-      long sum = 0;
-      for (long count : counts) {
-        sum += count;
-      }
-      this.total = sum;
+    private Distribution(AbstractHistogram values, double unit) {
+      this.values = values;
+      this.unit = values.getTotalCount() == 0 ? Double.NaN : unit;
     }
 
     /**
@@ -130,33 +122,15 @@ public final class Histogram {
      * @param share 0 for the smallest value, 1 for the largest
      */
     public double quantile(double share) {
-      long rank = Math.max(1, (long) Math.ceil(share * total));
-      long seen = 0;
-      for (int i = 0; i < counts.length; i++) {
-        seen += counts[i];
-        if (seen >= rank) {
-          return valueOf(i) * unit;
-        }
-      }
-      return Double.NaN;
+      return values.medianEquivalentValue(values.getValueAtPercentile(100 * share)) * unit;
     }
 
     public double mean() {
-      double sum = 0;
-      for (int i = 0; i < counts.length; i++) {
-        sum += counts[i] * valueOf(i);
-      }
-      return total == 0 ? Double.NaN : sum / total * unit;
+      return values.getMean() * unit;
     }
 
     public double standardDeviation() {
-      double mean = mean();
-      double squares = 0;
-      for (int i = 0; i < counts.length; i++) {
-        double distance = valueOf(i) * unit - mean;
-        squares += counts[i] == 0 ? 0 : counts[i] * distance * distance;
-      }
-      return total == 0 ? Double.NaN : Math.sqrt(squares / total);
+      return values.getStdDeviation() * unit;
     }
   }
 }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.metrics.MetricsObserver.Kind;
 import dev.ritsem.docs.GeneratedPage;
-import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.node.internal.metrics.ClusterMetricsSample;
 import dev.ritsem.testkit.StartedNode;
 import java.lang.reflect.Field;
@@ -211,7 +211,7 @@ class MetricsReferenceTest {
             "ritsem.tier=" + directory.resolve("tier"),
             "ritsem.http.address=127.0.0.1:0")) {
       // The node's public views of its metrics omit tables that have no rows yet.
-      Field field = RitsemNode.class.getDeclaredField("metrics");
+      Field field = RunningNode.class.getDeclaredField("metrics");
       field.setAccessible(true);
       Metrics metrics = (Metrics) field.get(node.node());
       // The first sample registers the group counts, of which this is the last.

@@ -14,7 +14,8 @@ import java.util.Optional;
 /**
  * The keys for S3: from the node's settings, else from the environment variables of AWS, else from
  * the credentials file that AWS's tools share, else those of a role. They are read for each
- * request, so a changed file counts at once.
+ * request, so a changed file counts at once. A setting replaces all of this with {@link
+ * SdkCredentials}.
  */
 final class S3Credentials {
   private final Settings settings;
@@ -54,6 +55,14 @@ final class S3Credentials {
           "%s and %s must be set together"
               .formatted(S3Settings.ACCESS_KEY_ID, S3Settings.SECRET_ACCESS_KEY));
     }
+    if (settings.get(S3Settings.USE_AWS_SDK)) {
+      if (id.isPresent()) {
+        throw new SettingsException(
+            "Set either %s or %s, not both"
+                .formatted(S3Settings.USE_AWS_SDK, S3Settings.ACCESS_KEY_ID));
+      }
+      return fromSdk();
+    }
     if (id.isPresent()) {
       return new Keys(id.get(), secret.get(), "");
     }
@@ -78,6 +87,17 @@ final class S3Credentials {
                             S3Settings.SECRET_ACCESS_KEY,
                             file(),
                             profileName())));
+  }
+
+  private static Keys fromSdk() throws IOException {
+    try {
+      return SdkCredentials.keys();
+    } catch (NoClassDefFoundError e) {
+      throw new SettingsException(
+          "%s requires software.amazon.awssdk:auth and its dependencies in CLASSPATH, but %s is missing"
+              .formatted(S3Settings.USE_AWS_SDK, e.getMessage()),
+          e);
+    }
   }
 
   private static Optional<Keys> keys(

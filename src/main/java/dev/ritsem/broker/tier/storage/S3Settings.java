@@ -44,6 +44,15 @@ public final class S3Settings {
           .documentation("The secret access key for ritsem.tier.s3.access.key.id.")
           .addTo(DECLARED);
 
+  static final Setting<Boolean> USE_AWS_SDK =
+      Setting.ofBoolean("ritsem.tier.s3.aws.sdk.credentials", false)
+          .documentation(
+              "Whether credentials come from the default provider chain of the AWS SDK for Java 2,"
+                  + " which also supports profiles with role_arn, SSO or credential_process. Its"
+                  + " jars must be in CLASSPATH. Cannot be combined with"
+                  + " ritsem.tier.s3.access.key.id.")
+          .addTo(DECLARED);
+
   private S3Settings() {}
 
   /** All settings of the storage. */

@@ -32,6 +32,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -245,6 +248,41 @@ class TierStoragesTest {
                         "true")))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("No S3 credentials found");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  @DisabledIfEnvironmentVariable(named = "AWS_ACCESS_KEY_ID", matches = ".+")
+  void theAwsSdkFindsTheKeysOfACredentialProcess(@TempDir Path home) throws Exception {
+    Path output =
+        Files.writeString(
+            home.resolve("keys.json"),
+            "{\"Version\": 1, \"AccessKeyId\": \"a\", \"SecretAccessKey\": \"b\", \"SessionToken\": \"c\"}");
+    Path config =
+        Files.writeString(home.resolve("config"), "[default]\ncredential_process = cat " + output);
+    System.setProperty("aws.configFile", config.toString());
+    System.setProperty("aws.sharedCredentialsFile", home.resolve("none").toString());
+    try {
+      assertThat(keys(Map.of("ritsem.tier.s3.aws.sdk.credentials", "true"), Map.of()))
+          .isEqualTo(new S3Credentials.Keys("a", "b", "c"));
+    } finally {
+      System.clearProperty("aws.configFile");
+      System.clearProperty("aws.sharedCredentialsFile");
+    }
+  }
+
+  @Test
+  void theAwsSdkAndAnAccessKeyExcludeEachOther() {
+    Map<String, String> settings =
+        Map.of(
+            "ritsem.tier.s3.aws.sdk.credentials",
+            "true",
+            "ritsem.tier.s3.access.key.id",
+            "a",
+            "ritsem.tier.s3.secret.access.key",
+            "b");
+
+    assertThatThrownBy(() -> keys(settings, Map.of())).hasMessageContaining("not both");
   }
 
   private static S3Credentials.Keys keys(

@@ -44,7 +44,7 @@ record ExpectedFailures(Map<String, String> reasons) {
     return new ExpectedFailures(reasons);
   }
 
-  /** Those of some classes. */
+  /** The expected failures of some classes. */
   ExpectedFailures of(List<String> classes) {
     Map<String, String> chosen = new TreeMap<>(reasons);
     chosen.keySet().removeIf(test -> !classes.contains(test.substring(0, test.indexOf('#'))));

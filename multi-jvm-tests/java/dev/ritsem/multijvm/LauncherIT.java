@@ -39,7 +39,7 @@ class LauncherIT {
   private final int port = FreePorts.next();
   private Path launcher = Checkout.root().resolve("scripts/ritsem");
 
-  /** Of the commands, besides this process's own. */
+  /** The commands' environment variables, in addition to this process's own. */
   private final Map<String, String> environment = new HashMap<>();
 
   private record Run(int exitCode, String out, String err) {}

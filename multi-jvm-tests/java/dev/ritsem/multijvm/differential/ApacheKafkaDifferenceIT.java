@@ -70,7 +70,7 @@ class ApacheKafkaDifferenceIT {
   /** Short, because some requests of the scenarios are never answered. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(4);
 
-  /** Of a scenario that is played again. */
+  /** The time limit for a response when a scenario is played again. */
   private static final Duration PATIENT_ANSWER_LIMIT = Duration.ofSeconds(15);
 
   private static final int CALLS_PER_SCENARIO = 24;

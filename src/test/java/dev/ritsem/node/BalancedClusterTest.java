@@ -48,7 +48,7 @@ class BalancedClusterTest {
   private static final int RECORD_BYTES = 5_000;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Of the clock, which goes faster than the machine's; shorter than a lease. */
+  /** One step of the clock, which goes faster than the machine's; shorter than a lease. */
   private static final Duration STEP = Duration.ofMillis(200);
 
   private static final int STEP_REAL_MS = 40;

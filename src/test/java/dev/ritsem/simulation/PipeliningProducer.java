@@ -32,7 +32,7 @@ final class PipeliningProducer implements SimulatedProducer {
   /** Not acknowledged yet, in order of their sequences. */
   private final List<ProducedBatch> outstanding = new ArrayList<>();
 
-  /** Those that the present connection carries. */
+  /** The batches that the present connection carries. */
   private final Set<ProducedBatch> inFlight = new HashSet<>();
 
   private @Nullable ClientLink connection;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * path.
  */
 public final class FileFaults {
-  /** Of the process, and with more words of the machine. */
+  /** The message for the process's limit; the message for the machine's limit begins with it. */
   private static final String TOO_MANY_FILES = "Too many open files";
 
   /** The last one is the JDK's for a file that cannot be mapped. */

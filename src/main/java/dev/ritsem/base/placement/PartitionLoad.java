@@ -9,6 +9,9 @@ package dev.ritsem.base.placement;
  */
 public record PartitionLoad(long bytes, double bytesIn, double bytesOut) {
 
-  /** Of a partition that is new or was not measured: only its replicas and its leader count. */
+  /**
+   * The load of a partition that is new or was not measured: only its replicas and its leader
+   * count.
+   */
   public static final PartitionLoad NONE = new PartitionLoad(0, 0, 0);
 }

@@ -60,7 +60,7 @@ public final class PlacedBroker {
     return partitions.size();
   }
 
-  /** Of how many partitions it is the preferred leader. */
+  /** The number of partitions of which it is the preferred leader. */
   public int leaders() {
     return (int) load(Resource.LEADERS);
   }

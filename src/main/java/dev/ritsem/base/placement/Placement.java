@@ -198,7 +198,7 @@ public final class Placement {
         cost);
   }
 
-  /** Of some brokers, the one with the fewest leaderships; empty if none is open. */
+  /** The candidate with the fewest leaderships; empty if none is open. */
   public Optional<PlacedBroker> nextLeader(List<PlacedBroker> candidates) {
     return best(candidates, PlacedBroker::isOpen, PlacedBroker::leaders, PlacedBroker::replicas);
   }

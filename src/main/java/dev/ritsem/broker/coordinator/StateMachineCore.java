@@ -36,7 +36,8 @@ final class StateMachineCore<
   private static final long NANOS_PER_MS = 1_000_000L;
 
   /**
-   * Of one decision. Each key repeats the entity's id, so a short request can ask for gigabytes.
+   * The most that one decision may append. Each key repeats the entity's id, so a short request can
+   * ask for gigabytes.
    */
   static final long DECISION_BYTES_MAX = 32L * 1024 * 1024;
 

@@ -131,7 +131,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     endLimit();
     endBody();
     if (check != null) {
-      // Those who have gone must not delay others.
+      // A client that has disconnected must not delay others.
       check.leave();
     }
   }

@@ -18,7 +18,9 @@ public final class VoterCandidates {
     this.members = members;
   }
 
-  /** Those that can become voters now: they run, and are neither about to stop nor emptied. */
+  /**
+   * The brokers that can become voters now: they run, and are neither about to stop nor emptied.
+   */
   List<BrokerId> ready(ClusterImage image) {
     List<BrokerRegistration> usable = CordonedLogDirs.usableBrokers(image);
     return members.all().stream()

@@ -20,7 +20,7 @@ final class ShownRows<T> {
   private static final class Shown<T> {
     private final Map<List<String>, T> rows = new HashMap<>();
 
-    /** Of the table when its rows were last compared. */
+    /** The table's basis when its rows were last compared. */
     private @Nullable Object basis;
   }
 

@@ -53,7 +53,7 @@ public final class NodeRegistry {
 
   private static final long PAUSE_MS = 50;
 
-  /** Of the memory for all schemas, for those that were read here lately. */
+  /** Recently read schemas get this fraction (1/n) of the memory for all schemas. */
   private static final int RECENT_PART = 4;
 
   /** Schemas are read and compared beside the event loops. */

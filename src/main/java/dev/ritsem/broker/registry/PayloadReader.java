@@ -50,7 +50,10 @@ final class PayloadReader {
   /** Values up to the default size of a batch are read in any case. */
   private static final int VALUE_BYTES_MIN = 1_048_588;
 
-  /** Of the memory for schemas: JSON takes some fifty times as much as its text. */
+  /**
+   * A value may take this fraction (1/n) of the memory for schemas: JSON takes some fifty times as
+   * much as its text.
+   */
   private static final int VALUE_PART = 32;
 
   private final NodeRegistry registry;

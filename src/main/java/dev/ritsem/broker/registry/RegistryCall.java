@@ -33,7 +33,7 @@ public record RegistryCall(
   /** Characters of a subject. Even if all are escaped, its key is short enough to be loaded. */
   private static final int SUBJECT_LENGTH_MAX = 10_240;
 
-  /** Of a body. Each takes up to 100 bytes in a tree. */
+  /** The most tokens in a body. Each takes up to 100 bytes in a tree. */
   static final int TOKENS_MAX = 50_000;
 
   private static final JsonMapper JSON = JsonFragment.mapper(TOKENS_MAX);

@@ -348,7 +348,7 @@ public final class ReplicaMetrics implements MetricsSource {
     table.gauge(bean("kafka.log", "Log", name), row -> row.ofLog(value));
   }
 
-  /** Those of all present replicas, so never older than {@link Replicas#all}. */
+  /** The rows of all present replicas, so never older than {@link Replicas#all}. */
   @SuppressWarnings("ReferenceEquality")
   private Collection<Row> rows() {
     Snapshot known = snapshot();

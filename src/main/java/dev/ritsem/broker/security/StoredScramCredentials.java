@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record StoredScramCredentials(
     ImagePublisher images, @Nullable TokenPasswords passwords, Clock clock)
     implements ScramCredentials {
-  /** Of Kafka's tools; for made-up credentials while there are no users. */
+  /** The default of Kafka's tools; for made-up credentials while there are no users. */
   private static final int ITERATIONS = 4_096;
 
   /** No token has this id. */

@@ -60,7 +60,7 @@ public final class TlsKeys implements AutoCloseable {
   /** Overrides for the client certificates of a listener. */
   private final @Nullable String clientAuth;
 
-  /** Those that were replaced may still be in use by a connection that begins. */
+  /** A factory that was replaced may still be in use by a connection that begins. */
   private final List<SslFactory> made = Collections.synchronizedList(new ArrayList<>());
 
   private volatile SslFactory current;
@@ -104,7 +104,7 @@ public final class TlsKeys implements AutoCloseable {
   }
 
   /**
-   * Of a listener.
+   * The keys of a listener.
    *
    * @param clientAuth what it asks of its clients' certificates, if not what the settings say
    * @throws SettingsException if the keys cannot be used

@@ -34,7 +34,7 @@ final class ApiMetrics {
   final Histogram throttleTime = new Histogram(1);
   final Histogram requestBytes = new Histogram(1);
 
-  /** Those that were ever counted. */
+  /** The versions that were ever counted. */
   private final Map<Integer, Labelled> versions = new ConcurrentSkipListMap<>();
 
   private final Map<Integer, Labelled> errors = new ConcurrentSkipListMap<>();

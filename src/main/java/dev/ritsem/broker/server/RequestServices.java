@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param quotas what clients may use; null if that is not limited
  */
 public record RequestServices(@Nullable Authorizer authorizer, @Nullable ClientQuotas quotas) {
-  /** Those of clients in the same JVM. */
+  /** The services for clients in the same JVM. */
   public static final RequestServices NONE = new RequestServices(null, null);
 
   public RequestServices with(Authorizer by) {

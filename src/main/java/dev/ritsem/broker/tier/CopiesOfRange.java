@@ -66,7 +66,7 @@ final class CopiesOfRange {
     return Math.min(range.to(), intact.firstAbsentFrom(fromOffset));
   }
 
-  /** Of some of the objects, the one that most likely has an offset intact. */
+  /** Selects the object that most likely has an offset intact. */
   Optional<RemoteLogSegmentMetadata> bestWith(
       long offset, Predicate<RemoteLogSegmentMetadata> counts) {
     return copies.stream()

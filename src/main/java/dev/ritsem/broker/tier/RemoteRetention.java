@@ -53,7 +53,7 @@ final class RemoteRetention {
     return first;
   }
 
-  /** Of segments that overlap, the later one counts with the bytes that it adds. */
+  /** Where segments overlap, the later one counts with the bytes that it adds. */
   private static List<Part> parts(
       long logStartOffset, RemoteSegments remote, List<ClosedSegment> local) {
     List<Part> all = new ArrayList<>();

@@ -13,7 +13,7 @@ import dev.ritsem.broker.log.disk.NioDisk;
  * @param disk holds all files of the node
  */
 public record SystemResources(Clock clock, Disk disk) {
-  /** Those of this machine. */
+  /** The resources of this machine. */
   public static final SystemResources REAL =
       new SystemResources(SystemClock.INSTANCE, NioDisk.INSTANCE);
 }

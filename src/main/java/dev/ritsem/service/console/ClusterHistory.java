@@ -28,7 +28,7 @@ public final class ClusterHistory {
   private final Clock clock;
   private final RecentSamples samples;
 
-  /** Of the sample before. Written by one reading after the other. */
+  /** The rates of the previous sample. Written by one reading after the other. */
   private volatile TopicRates rates = TopicRates.NONE;
 
   /** Used only by {@link #sampleIfDue}. */

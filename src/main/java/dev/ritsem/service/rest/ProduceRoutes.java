@@ -44,7 +44,7 @@ record ProduceRoutes(
   private static final String PARTITION_KEY = "partitionkey";
   private static final String LINES = "application/x-ndjson";
 
-  /** Of records in the form of REST Proxy v2. */
+  /** The media types of records in the form of REST Proxy v2. */
   private static final String[] TYPES =
       Stream.of("json", "text", "binary", "avro", "jsonschema", "protobuf")
           .map(EmbeddedFormat::typeOf)

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * object after the other, and gets the result of each while the connection stays open.
  */
 record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
-  /** Of the largest record as JSON, for the description of the path. */
+  /** The size of the largest record as JSON, for the description of the path. */
   private static final int RECORD_BYTES_MAX = 4_000_000;
 
   HttpRoute path(String prefix) {

@@ -33,7 +33,7 @@ public record ClientLogin(String servers, Map<String, String> security) {
     security = Map.copyOf(security);
   }
 
-  /** Those of any client, by its properties. */
+  /** The login of any client, from its properties. */
   public static ClientLogin of(Map<String, String> client) {
     Map<String, String> security = new LinkedHashMap<>(client);
     security.keySet().removeIf(name -> SECURITY.stream().noneMatch(name::startsWith));

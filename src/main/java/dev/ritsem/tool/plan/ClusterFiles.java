@@ -71,7 +71,7 @@ public final class ClusterFiles {
   private final List<String> problems = new ArrayList<>();
   private int documents;
 
-  /** Of the path that is being read. */
+  /** The root of the path that is being read. */
   private InputRoot root = new InputRoot(Path.of(""));
 
   private ClusterFiles(InputStream standardInput) {

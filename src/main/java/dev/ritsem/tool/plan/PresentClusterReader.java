@@ -183,14 +183,16 @@ public final class PresentClusterReader {
     return after;
   }
 
-  /** Those of the users that have a password. */
+  /** The names of the users that have a password. */
   private static Set<String> logins(CompletionStage<SortedMap<String, Set<ScramMechanism>>> users) {
     SortedMap<String, Set<ScramMechanism>> known = read("the users", DESCRIBE_CLUSTER, users);
     known.values().removeIf(mechanisms -> !mechanisms.contains(ScramMechanism.SCRAM_SHA_512));
     return known.keySet();
   }
 
-  /** Of single users; those of client ids, addresses and defaults are no part of files. */
+  /**
+   * The quotas of single users; those of client ids, addresses and defaults are no part of files.
+   */
   private Map<String, Map<String, Double>> quotas() {
     Map<String, Map<String, Double>> quotas = new TreeMap<>();
     ClientQuotaFilter users =

@@ -25,11 +25,11 @@ final class TopicComparison {
 
   private static final String INTERNAL = "__";
 
-  /** Those of schema registries and Connect workers. */
+  /** The topics of schema registries and Connect workers. */
   private static final Set<String> MADE_BY_PROGRAMS =
       Set.of("_schemas", "connect-configs", "connect-offsets", "connect-status");
 
-  /** Of the topics that applications of Kafka Streams make. */
+  /** The suffixes of the topics that applications of Kafka Streams make. */
   private static final Set<String> ENDINGS_OF_STREAMS = Set.of("-changelog", "-repartition");
 
   /** Set by those who move replicas, for a while. */

@@ -28,7 +28,7 @@ public record RemoteCopy(
 
   private static final long WITHOUT_STORAGE = -1;
 
-  /** Of each replica of a tiered topic at a node that has no remote storage. */
+  /** The state of each replica of a tiered topic at a node that has no remote storage. */
   public static RemoteCopy withoutStorage(BrokerId node) {
     return new RemoteCopy(
         0,

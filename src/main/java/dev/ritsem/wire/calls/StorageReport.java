@@ -22,7 +22,7 @@ public record StorageReport(
     List<Copy> copies,
     IntegrityReport integrity,
     List<Restart> restarts) {
-  /** Of a broker that does not have the call, such as Apache Kafka's. */
+  /** The report for a broker that does not have the call, such as Apache Kafka's. */
   public static final StorageReport NONE =
       new StorageReport(Map.of(), OpenFiles.UNKNOWN, List.of(), IntegrityReport.NONE, List.of());
 

@@ -122,7 +122,7 @@ final class BoundedReader implements Readable {
       byte next = buffer.get();
       value |= (next & 0x7f) << (7 * i);
       if (next >= 0) {
-        // Those of arrays are one larger, because 0 means null.
+        // The lengths of arrays are one larger, because 0 means null.
         lastNumber = value - 1;
         return value;
       }

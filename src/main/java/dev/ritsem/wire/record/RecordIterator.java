@@ -33,7 +33,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   /** The number of headers up to which {@link #bounded} returns a record whole. */
   public static final int BOUNDED_HEADERS_MAX = BOUNDED_BYTES_MAX / LogRecord.OBJECT_BYTES;
 
-  /** Of all headers of a record together; later headers are left out. */
+  /** The limit for all headers of a record together; later headers are left out. */
   private static final int OUTLINE_HEADER_BYTES_MAX = 2 * 1024 * 1024;
 
   private final boolean outline;

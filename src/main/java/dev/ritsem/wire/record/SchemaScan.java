@@ -118,7 +118,7 @@ public final class SchemaScan {
     /** The prefix of the last record that was right; no prefix in the beginning. */
     private long rightPrefix = ABSENT;
 
-    // Of the last record.
+    // The following describe the last record.
 
     /** Whether it has another prefix than the last right one, or a global id. */
     private boolean isOpen;

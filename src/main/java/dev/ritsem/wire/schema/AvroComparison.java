@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class AvroComparison {
   private static final int STEPS_MAX = 500_000;
 
-  /** Of symbols and aliases. */
+  /** The symbols and aliases that count as one step. */
   private static final int NAMES_PER_STEP = 16;
 
   /** Each level takes some of the thread's stack. */

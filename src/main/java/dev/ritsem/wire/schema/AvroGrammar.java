@@ -11,7 +11,7 @@ final class AvroGrammar {
   /** Sizes stop growing here. */
   static final long TYPES_MAX = 1_000_000;
 
-  /** Of each record; 1 for those that are being counted. */
+  /** The size of each record; 1 for those that are being counted. */
   private final IdentityHashMap<Schema, Long> sizes = new IdentityHashMap<>();
 
   private long total;

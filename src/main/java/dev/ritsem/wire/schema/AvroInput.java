@@ -36,7 +36,7 @@ final class AvroInput {
 
   private static final int PARTS_MAX = 1_000_000;
 
-  /** Of records. The default of a field can contain its record, without end. */
+  /** The deepest nesting of records. The default of a field can contain its record, without end. */
   private static final int DEPTH_MAX = 200;
 
   /** More digits take too long to compute. */

@@ -39,10 +39,10 @@ final class JsonSchemaComparison {
   /** By the numbers of a reader's schema and the writer's: whether the first accepts the others. */
   private final Map<List<Integer>, Boolean> compared = new HashMap<>();
 
-  /** Those that are true, in the order in which they were found. */
+  /** The comparisons that hold, in the order in which they were found. */
   private final List<List<Integer>> accepted = new ArrayList<>();
 
-  /** Those that are being compared, with the level of the value. */
+  /** The comparisons in progress, with the level of the value. */
   private final Map<List<Integer>, Integer> open = new HashMap<>();
 
   /** Schemas without those that they contain by {@code allOf} and {@code $ref}. */

@@ -31,7 +31,10 @@ final class JsonSchemaValidator {
   /** Dividing a number takes the square of its digits. */
   private static final int SQUARED_DIGITS_PER_STEP = 256;
 
-  /** Of a name or pattern in a message. Most messages are made for alternatives, and dropped. */
+  /**
+   * The most characters of a name or pattern in a message. Most messages are made for alternatives,
+   * and dropped.
+   */
   private static final int SHOWN_MAX = 100;
 
   private final LinkedJsonSchema schema;

@@ -7,7 +7,7 @@ package dev.ritsem.wire.schema;
 final class SchemaNames {
   private static final int CHARACTERS_MAX = 1_000;
 
-  /** Of all full names in a schema and its references. */
+  /** The length limit for all full names in a schema and its references. */
   private static final long TOTAL_MAX = 10_000_000;
 
   /** The libraries keep two copies, or one with two bytes for a character. */

@@ -39,10 +39,10 @@ public final class RequestMemory {
 
   private final AtomicReference<@Nullable Paused> favoured = new AtomicReference<>();
 
-  /** Those with connections or reserved bytes. */
+  /** The shares with connections or reserved bytes. */
   private final ConcurrentHashMap<Object, Share> shares = new ConcurrentHashMap<>();
 
-  /** Those with connections that stopped reading. */
+  /** The shares with connections that stopped reading. */
   private final Set<Share> waiting = ConcurrentHashMap.newKeySet();
 
   /** The requests of one owner. */

@@ -511,7 +511,7 @@ class CoordinatorRuntimeTest {
     }
   }
 
-  /** Of the same partition. */
+  /** Another entity of the same partition. */
   private static String otherEntity() {
     return entityId("other");
   }

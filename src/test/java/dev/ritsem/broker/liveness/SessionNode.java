@@ -76,7 +76,7 @@ final class SessionNode {
 
   final BrokerId id;
 
-  /** Of this node's session alone; may be changed before it joins. */
+  /** The timings of this node's session alone; may be changed before it joins. */
   ClusterTimings sessionTimings = TIMINGS;
 
   final ActorSystem<Void> system;

@@ -27,7 +27,7 @@ public final class CommittedLogReader {
   /** Every record that is there, markers too. */
   public final List<LogRecord> all = new ArrayList<>();
 
-  /** Those that a reader of committed data is given. */
+  /** The records that a reader of committed data is given. */
   public final List<LogRecord> committed = new ArrayList<>();
 
   public CommittedLogReader(LogView view) {

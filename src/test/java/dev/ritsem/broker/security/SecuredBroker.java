@@ -27,7 +27,7 @@ import org.jose4j.lang.JoseException;
 
 /** A node with several listeners, each for another kind of client. */
 public final class SecuredBroker {
-  /** Of every user. */
+  /** The password of every user. */
   public static final String PASSWORD = "alice's secret";
 
   /** From which the node makes the passwords of delegation tokens. */

@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** A certificate that signs itself, and its private key, in every form that settings take. */
 public final class TestCertificate {
-  /** Of all stores and keys. */
+  /** The password of all stores and keys. */
   public static final String PASSWORD = "changeit";
 
   private static final String ALIAS = "test";

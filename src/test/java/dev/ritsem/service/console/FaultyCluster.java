@@ -92,7 +92,7 @@ public final class FaultyCluster implements BrokerClient {
   private static final int DISK_BYTES = 1_000_000_000;
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
-  /** Those for which the controller has noticed it. */
+  /** The nodes whose failure the controller has noticed. */
   final Set<Integer> down = new HashSet<>();
 
   /** Nodes that take requests and never respond. */
@@ -327,7 +327,7 @@ public final class FaultyCluster implements BrokerClient {
         .add(RitsemCalls.PLAN_BALANCE, request -> NO_BALANCER);
   }
 
-  /** Of the last five hours; in between the node was down for half an hour. */
+  /** The samples of the last five hours; in between the node was down for half an hour. */
   private static SortedMap<Long, Double> samples(int node) {
     SortedMap<Long, Double> samples = new TreeMap<>();
     long now = TimeUnit.MILLISECONDS.toMinutes(SystemClock.INSTANCE.nowMs());

@@ -67,7 +67,7 @@ enum ClientAssignor {
   abstract SortedMap<String, SortedSet<Integer>> assign(
       SortedMap<String, ClassicSubscription> members, int partitions);
 
-  /** Of two that claim a partition, the one counts that was given it later. */
+  /** If two members claim a partition, the one that was given it later counts. */
   private static Map<Integer, String> holders(SortedMap<String, ClassicSubscription> members) {
     Map<Integer, String> holders = new HashMap<>();
     Map<Integer, Integer> since = new HashMap<>();

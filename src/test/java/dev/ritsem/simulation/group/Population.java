@@ -17,7 +17,7 @@ final class Population {
     this.scenario = scenario;
   }
 
-  /** Those whose processes are there, also if they stand still. */
+  /** The clients whose processes exist, even if they stand still. */
   List<GroupClient> clients() {
     clients.removeIf(GroupClient::isGone);
     return clients;
@@ -68,7 +68,7 @@ final class Population {
     return new ModernClient(name, instanceId, environment);
   }
 
-  /** Of one group all classic members have the same assignor, or they would have none in common. */
+  /** All classic members of a group have the same assignor, or they would have none in common. */
   private GroupClient anyClassic(String name, @Nullable String instanceId) {
     return classic(
         name,

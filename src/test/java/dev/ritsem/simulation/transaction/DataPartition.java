@@ -95,7 +95,7 @@ final class DataPartition {
     return leading != null;
   }
 
-  /** Of its newest leader. */
+  /** The epoch of its newest leader. */
   int leaderEpoch() {
     return leaderEpoch;
   }

@@ -28,7 +28,7 @@ final class TransactionFaults {
     this.scenario = scenario;
   }
 
-  /** Those that were ever started. */
+  /** The producers that were ever started. */
   List<SimulatedTransactionalProducer> producers() {
     return producers;
   }

@@ -22,7 +22,7 @@ public record ShareState(
   public static final long NO_OFFSET = -1;
   public static final int NO_COUNT = -1;
 
-  /** Of a share partition that no group has initialized. */
+  /** The state of a share partition that no group has initialized. */
   public static final ShareState NONE = new ShareState(0, 0, NO_OFFSET, NO_COUNT, List.of());
 
   public ShareState {

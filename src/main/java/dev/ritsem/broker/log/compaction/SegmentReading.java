@@ -25,7 +25,7 @@ public final class SegmentReading implements AutoCloseable {
 
   private long nextOffset;
 
-  /** Of the batches so far; 0 unless all of them are read. */
+  /** The checksum of the batches so far; 0 unless all of them are read. */
   private long checksum;
 
   private SegmentReading(Segment segment, BatchScanner batches, long endOffset, boolean isWhole) {

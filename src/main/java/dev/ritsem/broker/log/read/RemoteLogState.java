@@ -22,7 +22,7 @@ public record RemoteLogState(
     Part toDelete,
     @Nullable Delay delay,
     List<OffsetRange> damaged) {
-  /** Of a replica that does not lead, or is not tiered. */
+  /** The state of a replica that does not lead, or is not tiered. */
   public static final RemoteLogState NONE =
       new RemoteLogState(0, 0, Part.NONE, Part.NONE, null, List.of());
 

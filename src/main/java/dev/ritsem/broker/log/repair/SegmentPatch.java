@@ -59,7 +59,7 @@ public final class SegmentPatch {
   /** What the patch replaces. */
   private Damage damage;
 
-  /** Those of the log, as the collected batches have corrected them. */
+  /** The log's epochs, as the collected batches have corrected them. */
   private LeaderEpochs epochs;
 
   /** The offset after the last collected batch. */

@@ -72,7 +72,8 @@ final class ClusterView {
   }
 
   /**
-   * Those that are not new when the balancer begins: all with a replica, or all if none has one.
+   * The brokers that are not new when the balancer begins: all with a replica, or all if none has
+   * one.
    */
   List<BrokerId> firstSettled() {
     List<BrokerId> brokers = brokers(Standing.JOINING);

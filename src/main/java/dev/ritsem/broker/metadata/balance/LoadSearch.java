@@ -28,7 +28,7 @@ final class LoadSearch {
   private final BalanceScope scope;
   private final RandomGenerator random;
 
-  /** Of the steps that were tried since the last one was taken; null if none helps. */
+  /** The best step that was tried since the last one was taken; null if none helps. */
   private @Nullable Step best;
 
   /**

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * change faster than replicas move.
  */
 final class TopicSearch {
-  /** Of these partitions of a broker, the one that suits the loads best moves. */
+  /** How many partitions of a broker are compared; the one that suits the loads best moves. */
   private static final int PARTITIONS_COMPARED = 64;
 
   private final PlanDraft draft;

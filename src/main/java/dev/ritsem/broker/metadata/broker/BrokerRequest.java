@@ -41,7 +41,7 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
       logDirs = List.copyOf(logDirs);
     }
 
-    /** Of a broker that may have lost records which were not flushed. */
+    /** The registration of a broker that may have lost records which were not flushed. */
     public RegisterBroker(
         BrokerId id,
         String clusterId,

@@ -315,7 +315,8 @@ public final class ControllerActor
           (Ask<QuorumStatus>) command,
           quorum -> quorum.status().thenApply(status -> status.withObservers(observers.get())));
     } else if (command.request() instanceof ChangeVoters request) {
-      // Of a node that stands alone; in a cluster it takes several steps (liveness.VoterChanges).
+      // This is for a node that stands alone; in a cluster it takes several steps
+      // (liveness.VoterChanges).
       return ofQuorum(
           image, (Ask<QuorumStatus>) command, quorum -> quorum.change(request.change()));
     }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * so no user may let it grow without a limit.
  */
 public final class MetadataMemoryLimit {
-  /** Of each kind, as stored. */
+  /** The limit for each kind, as stored. */
   public static final long BYTES_MAX = 16L << 20;
 
   private final String kind;

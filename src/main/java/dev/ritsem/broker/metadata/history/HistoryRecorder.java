@@ -26,7 +26,10 @@ public final class HistoryRecorder {
 
   /** The changes between two images. */
   private record Comparison(long before, long after, List<RecordedChange> changes) {
-    /** Those that the controller or another node, which compares at other times, has not. */
+    /**
+     * The changes that neither the controller nor another node, which compares at other times, has
+     * recorded.
+     */
     List<RecordedChange> without(HistoryImage recorded) {
       List<RecordedChange> newer =
           recorded.changes().stream().filter(one -> one.version() > before).toList();

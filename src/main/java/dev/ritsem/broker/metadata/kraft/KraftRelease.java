@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings what Kafka cannot keep, and what prevents the release
  */
 public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
-  /** Of Kafka 4.3, which later versions raise when the operator says so. */
+  /** The version of Kafka 4.3, which later versions raise when the operator says so. */
   private static final short METADATA_VERSION = 30;
 
   /**

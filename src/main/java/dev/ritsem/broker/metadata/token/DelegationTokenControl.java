@@ -29,7 +29,7 @@ public final class DelegationTokenControl implements SubjectControl {
 
   static final int RENEWERS_MAX = 100;
 
-  /** Of the owner and the renewers together. */
+  /** The limit for the owner and the renewers together. */
   private static final int CHARACTERS_MAX = 8_000;
 
   @Override

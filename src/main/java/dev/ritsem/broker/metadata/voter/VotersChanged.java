@@ -12,7 +12,7 @@ import java.util.List;
  * @param voters all of them
  */
 public record VotersChanged(List<Voter> voters) implements MetadataEvent {
-  /** Of a voter without its host. */
+  /** The size of a voter without its host. */
   private static final int BYTES_MAX = 40;
 
   public VotersChanged {

@@ -11,7 +11,7 @@ final class LinkedPartition implements FollowedPartition {
   private final FollowerFetchListener listener;
   private volatile boolean cancelled;
 
-  /** Of the newest fetch through the present connection; 0 before the first. */
+  /** The id of the newest fetch through the present connection; 0 before the first. */
   private long fetchId;
 
   /** The newest fetch through the present connection; null before the first. */

@@ -57,7 +57,7 @@ final class PendingFollowerFetch {
   /** Null before the partition was found. */
   @Nullable FollowerFetchTarget partition;
 
-  /** Of the newest fetch. */
+  /** The id of the newest fetch. */
   long fetchId;
 
   /** The newest fetch; null if it was answered. */

@@ -85,7 +85,7 @@ final class ComparisonCore {
   private long compactedBefore;
   private boolean wasCompacted;
 
-  /** Those of the current round. */
+  /** The offers of the current round. */
   private Map<BrokerId, LogDigest> offers = Map.of();
 
   /**

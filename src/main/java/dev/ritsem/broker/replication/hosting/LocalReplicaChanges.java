@@ -30,7 +30,7 @@ final class LocalReplicaChanges {
   /** The topics of the last image, with their effective configuration. */
   private final Map<TopicId, KnownTopic> topics = new HashMap<>();
 
-  /** Those from which the configuration of the topics follows. */
+  /** The settings from which the configuration of the topics follows. */
   private Settings inForce;
 
   /** That of all topics without settings of their own. */

@@ -132,7 +132,7 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
     getContext().pipeToSelf(controller.ask(request), (registration, fault) -> new Answered(fault));
   }
 
-  /** Those of some replicas that the image has as reported offline, or does not have so. */
+  /** Selects the replicas that the image shows as reported offline, or the others. */
   private List<PartitionRef> replicasThatAre(
       boolean reportedOffline, Set<TopicIdPartition> replicas) {
     return replicas.stream()

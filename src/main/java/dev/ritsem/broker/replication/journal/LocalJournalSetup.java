@@ -21,7 +21,7 @@ public final class LocalJournalSetup extends Setup {
   private final Clock clock;
   private final JournalRepairs repairs = new JournalRepairs();
 
-  /** Those that Akka has made; each holds a thread, and the journal its files. */
+  /** The plugins that Akka has made; each holds a thread, and the journal its files. */
   private final Set<ActorRef<?>> plugins = ConcurrentHashMap.newKeySet();
 
   /**

@@ -72,7 +72,7 @@ public final class RejoinGate {
     }
   }
 
-  /** Those that are still held need another comparison when they ask again. */
+  /** Followers that are still held need another comparison when they ask again. */
   public synchronized void turnAwayHeld() {
     followers.values().removeIf(Entry::differs);
   }

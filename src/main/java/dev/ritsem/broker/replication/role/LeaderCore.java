@@ -66,7 +66,7 @@ final class LeaderCore<T> {
   /** The same, to iterate for every append and fetch request. */
   private FollowerProgress[] all = {};
 
-  /** Those of {@link #followers} that are in the maximal ISR: derived from the above. */
+  /** The {@link #followers} that are in the maximal ISR: derived from the above. */
   private FollowerProgress[] counted = {};
 
   /**

@@ -77,7 +77,7 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
             == AuthorizationResult.ALLOWED;
   }
 
-  /** Those of some operations that the client may do; not logged. */
+  /** Selects the operations that the client may do; not logged. */
   public Collection<AclOperation> allowed(
       Collection<AclOperation> operations, ResourceType type, String name) {
     return allowed(operations, type, name, false);

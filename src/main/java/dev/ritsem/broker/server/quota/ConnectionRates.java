@@ -22,7 +22,7 @@ public final class ConnectionRates {
   private final QuotaSettings settings;
   private final LongSupplier clock;
 
-  /** Of the broker under an empty name, and of each listener. */
+  /** The broker's rate under an empty name, and the rate of each listener. */
   private final Map<String, QuotaUsage> accepted = new ConcurrentHashMap<>();
 
   private volatile Limits limits = new Limits(Map.of(), null);

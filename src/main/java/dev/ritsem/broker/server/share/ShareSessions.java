@@ -22,7 +22,7 @@ public final class ShareSessions {
   /** The session epoch that ends a session. */
   public static final int FINAL_EPOCH = -1;
 
-  /** Of all sessions together; a client may name partitions that do not exist. */
+  /** The limit for all sessions together; a client may name partitions that do not exist. */
   private static final int PARTITIONS_MAX = 1_000_000;
 
   private final SharePartitions partitions;

@@ -44,10 +44,10 @@ public final class RecordSearch {
   /** What is searched of a value: a small batch can inflate to more than a node's heap. */
   private static final int VALUE_BYTES_MAX = 4 * 1024 * 1024;
 
-  /** Of each value; a single record can be requested whole. */
+  /** The most characters shown of each value; a single record can be requested whole. */
   private static final int TEXT_MAX = 20_000;
 
-  /** Of the matches of one step; a megabyte of compressed records can hold far more. */
+  /** The limit for the matches of one step; a megabyte of compressed records can hold far more. */
   private static final int STEP_CHARACTERS = 4_000_000;
 
   /** How long a search waits for the new leader of a partition. */

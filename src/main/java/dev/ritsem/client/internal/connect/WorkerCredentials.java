@@ -22,7 +22,7 @@ public record WorkerCredentials(String password) {
   /** The name of the password in that file, and in the settings of workers and nodes. */
   public static final String SETTING = "ritsem.connect.password";
 
-  /** Those of a worker's directory; empty before its first start. */
+  /** The credentials in a worker's directory; empty before its first start. */
   public static Optional<WorkerCredentials> read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     if (!Files.exists(file)) {

@@ -344,7 +344,7 @@ public final class FetchCore implements ClientCore {
     FetchCredit.Grant grant = credit.take(leader, metadata.current().brokers().size());
     if (grant != null) {
       asked.forEach(reader -> reader.requested(true));
-      // Those that were served longest ago come first: a response has room for some only.
+      // The partitions that were served longest ago come first: a response has room for some only.
       asked.sort(Comparator.comparingLong(PartitionReader::servedAt));
       out.accept(requests.fetch(leader, grant, asked, readers.all().size(), metadata.current()));
     }

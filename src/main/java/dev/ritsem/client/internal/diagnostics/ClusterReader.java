@@ -62,7 +62,7 @@ public final class ClusterReader {
   /** In place of an offset: there is no record from that time on. */
   public static final long NONE = -1;
 
-  /** Of a search by time, at the broker. */
+  /** The time limit of a search by time, at the broker. */
   private static final int SEARCH_MS_MAX = 30_000;
 
   static final LogContext LOG = new LogContext();

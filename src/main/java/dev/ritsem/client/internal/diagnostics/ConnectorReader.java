@@ -44,7 +44,7 @@ public final class ConnectorReader {
 
   private static final int STEP_BYTES = 1_000_000;
 
-  /** Of each partition in one reading. */
+  /** The most fetches from each partition in one reading. */
   private static final int STEPS_MAX = 16;
 
   /** A stack trace is shorter. */

@@ -146,7 +146,7 @@ public final class LogDirectoryReader {
     }
   }
 
-  /** Those of all running brokers, with the bytes of some topics only; null for all. */
+  /** The directories of all running brokers, with the bytes of some topics only; null for all. */
   CompletionStage<LogDirectories> read(ClusterState state, @Nullable Collection<Topic> topics) {
     DescribableLogDirTopicCollection wanted = null;
     if (topics != null) {
@@ -181,7 +181,7 @@ public final class LogDirectoryReader {
             });
   }
 
-  /** Those of one broker, without details; fails if it does not say them. */
+  /** The directories of one broker, without details; fails if it does not report them. */
   CompletionStage<List<LogDirectory>> read(int broker) {
     return known(
         broker,

@@ -91,7 +91,7 @@ public final class MovePlan {
     }
   }
 
-  /** Of each partition, the node that should lead the fewest comes first. */
+  /** In each partition, the node that should lead the fewest comes first. */
   private void balanceLeaders() {
     for (int round = 0; round < LEADER_ROUNDS; round++) {
       for (PlacedPartition partition : planned.values()) {

@@ -98,7 +98,7 @@ public record PartitionReport(
     return copy != null && (copy.isLate() || !copy.damaged().isEmpty());
   }
 
-  /** Those that cannot be used come first, then those that cannot be written to. */
+  /** Partitions that cannot be used come first, then those that cannot be written to. */
   private static int order(Located one) {
     return !one.partition().hasLeader() ? 0 : one.isUnderMinIsr() ? 1 : 2;
   }

@@ -115,7 +115,7 @@ public final class ClusteredControl implements NodeControl {
   private final ActorSystem<?> system;
   private final UUID incarnation;
 
-  /** Those in the settings, which decide until the metadata names others. */
+  /** The voters in the settings, which decide until the metadata names others. */
   private final List<BrokerId> voters;
 
   private final Executor blockingIo;

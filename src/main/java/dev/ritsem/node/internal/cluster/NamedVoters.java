@@ -27,7 +27,7 @@ final class NamedVoters implements AutoCloseable {
   /** Written by the thread that publishes images. */
   private volatile List<Voter> newest = List.of();
 
-  /** Those in the file, if they were written since the start; guarded by the file. */
+  /** The voters in the file, if they were written since the start; guarded by the file. */
   private List<Voter> written = List.of();
 
   /**

@@ -90,10 +90,12 @@ public record NodeContext(
    */
   public record Machine(int eventLoops, Disk disk, ClockAndRandomness sources) {}
 
-  /** Of a group or transactional id; those of one kind can take half of the heap. */
+  /**
+   * The size of a group or transactional id; the entities of one kind can take half of the heap.
+   */
   private static final int ENTITY_BYTES = 5 * 1024;
 
-  /** Of the topics of coordinators. */
+  /** The usual number of partitions in a coordinator's topic. */
   private static final int USUAL_PARTITIONS = 50;
 
   private static final Logger log = LoggerFactory.getLogger(NodeContext.class);

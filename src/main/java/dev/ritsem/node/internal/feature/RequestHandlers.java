@@ -92,7 +92,7 @@ public final class RequestHandlers {
     return all;
   }
 
-  /** Those of the APIs that Kafka's controllers serve to admin clients (KIP-919). */
+  /** The handlers of the APIs that Kafka's controllers serve to admin clients (KIP-919). */
   public Map<ApiKeys, RequestHandler<?>> ofControllerListener(
       BrokerId self, ImagePublisher images) {
     Map<ApiKeys, RequestHandler<?>> served = new EnumMap<>(handlers);

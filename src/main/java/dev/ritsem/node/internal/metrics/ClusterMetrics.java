@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * because the usual dashboards add up all results.
  */
 final class ClusterMetrics {
-  /** Of groups in single partitions. The sums by topic include all. */
+  /** The most rows for the lag of groups in single partitions. The sums by topic include all. */
   private static final int LAG_ROWS_MAX = 200_000;
 
   /** What kafka_exporter shows for a partition of which the group has committed nothing. */

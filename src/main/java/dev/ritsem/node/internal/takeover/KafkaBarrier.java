@@ -54,7 +54,7 @@ final class KafkaBarrier {
     if (!isUp()) {
       AtomicFile.replaceDurably(disk, barrier, TEXT);
     }
-    // Of an interrupted release, or of Kafka's attempt to start.
+    // Files may remain from an interrupted release, or from Kafka's attempt to start.
     keepOnly(barrier);
   }
 

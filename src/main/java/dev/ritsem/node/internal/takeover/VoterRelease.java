@@ -130,7 +130,7 @@ final class VoterRelease {
               .formatted(file));
     }
     install(other);
-    // Of an earlier release of this node.
+    // The file may remain from an earlier release of this node.
     disk.delete(firstDirectory.resolve(ReleasedMetadata.FILE_NAME));
   }
 

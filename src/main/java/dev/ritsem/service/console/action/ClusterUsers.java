@@ -138,7 +138,10 @@ record ClusterUsers(
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** Those of single users and of all others; clients and addresses have quotas of their own. */
+  /**
+   * The quotas of single users and the default for all others; clients and addresses have their
+   * own.
+   */
   private static CompletionStage<Map<String, Map<String, Double>>> quotas(UserCluster cluster) {
     return cluster
         .admin()

@@ -31,7 +31,7 @@ record ConsoleAction(String name, HttpRoute.Plan path, Permission permission, Wo
       return new Outcome(done, null, null);
     }
 
-    /** Of an action that changes something else than the metadata. */
+    /** The outcome of an action that changes something other than the metadata. */
     static Outcome recorded(String done, String kind, String subject, String text) {
       return new Outcome(done, new Change(kind, subject, text), null);
     }

@@ -210,7 +210,7 @@ final class TopicActions {
   }
 
   /**
-   * Those of some changed settings that can delete records, for the question before they are saved.
+   * Selects the changed settings that can delete records, for the question before they are saved.
    */
   static CompletionStage<?> deletingSettings(HttpCall call, UserCluster cluster) {
     Map<String, String> given = new HashMap<>();

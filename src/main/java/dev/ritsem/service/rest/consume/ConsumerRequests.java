@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out a client's requests to one consumer, with the client's permissions. One at a time.
  */
 final class ConsumerRequests {
-  /** Of a response to another node. */
+  /** The size limit of a response to another node. */
   private static final int BYTES_MAX = 1_000_000;
 
   /** A client that asks for records learns sooner which partitions it has. */

@@ -41,7 +41,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
   private static final int CONSUMERS_MAX = 1_000;
   private static final int CONSUMERS_OF_USER_MAX = 100;
 
-  /** Of the names of a consumer and its group, which this node keeps. */
+  /** The length limit for the names of a consumer and its group, which this node keeps. */
   private static final int NAME_CHARACTERS_MAX = 1_000;
 
   sealed interface Command {}

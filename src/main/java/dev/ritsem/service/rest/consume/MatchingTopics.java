@@ -26,7 +26,7 @@ final class MatchingTopics {
   }
 
   /**
-   * Those of the topics that match.
+   * Selects the topics that match.
    *
    * @return fails with INVALID_REGULAR_EXPRESSION if the pattern is malformed or too expensive
    */

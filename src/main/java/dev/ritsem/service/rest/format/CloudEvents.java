@@ -104,7 +104,10 @@ public final class CloudEvents {
         null);
   }
 
-  /** Those that are needed. An event can be large, and a tree of it many times as large. */
+  /**
+   * Reads only the attributes that are needed. An event can be large, and a tree of it many times
+   * as large.
+   */
   private static Map<String, String> attributes(BodyParser json) throws IOException {
     Map<String, String> attributes = new HashMap<>();
     requireEvent(json.nextToken() == JsonToken.START_OBJECT);

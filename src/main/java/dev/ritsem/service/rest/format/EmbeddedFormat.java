@@ -57,7 +57,7 @@ public enum EmbeddedFormat {
     }
   };
 
-  /** Of all types with records, and of {@link #PLAIN_TYPE}. */
+  /** The prefix of all types with records, and of {@link #PLAIN_TYPE}. */
   public static final String TYPE_PREFIX = "application/vnd.kafka.";
 
   private static final String SUFFIX = ".v2+json";

@@ -35,7 +35,7 @@ final class JsonValues {
    * @return -1 if a parser must decide
    */
   static int end(byte[] json, int start) {
-    // Of each open object and array, the innermost in the lowest bit: whether it is an object.
+    // One bit for each open object and array, the innermost in the lowest: whether it is an object.
     long objects = 0;
     int depth = 0;
     int at = start;

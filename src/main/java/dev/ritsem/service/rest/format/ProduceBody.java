@@ -26,7 +26,7 @@ public final class ProduceBody {
   private final EmbeddedFormat format;
   private final @Nullable Integer partition;
 
-  /** Of all records. */
+  /** The number of headers in all records. */
   private int headerCount;
 
   ProduceBody(BodyParser json, EmbeddedFormat format, @Nullable Integer partition) {

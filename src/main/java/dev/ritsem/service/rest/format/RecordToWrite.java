@@ -21,7 +21,7 @@ public record RecordToWrite(
     return new RecordToWrite(target, key, value, headers, timestampMs);
   }
 
-  /** Of key and value. */
+  /** The size of key and value. */
   public long bytes() {
     return (key == null ? 0L : key.remaining()) + (value == null ? 0 : value.remaining());
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {"key":{"type":"STRING","data":"42"},"value":{"type":"JSON","data":{"km":5}}}}.
  */
 public final class TypedBody {
-  /** Of a key or value, besides its data. */
+  /** The fields that a key or value may have besides its data. */
   private static final Set<String> FIELDS =
       Set.of("type", "subject", "subject_name_strategy", "schema", "schema_id", "schema_version");
 

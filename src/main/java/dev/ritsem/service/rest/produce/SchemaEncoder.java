@@ -44,7 +44,10 @@ public final class SchemaEncoder {
   /** After this time it is the turn of another user. */
   private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** Of a key or value as JSON. It is compared with its schema as a tree, many times as large. */
+  /**
+   * The size limit of a key or value as JSON. It is compared with its schema as a tree, many times
+   * as large.
+   */
   private static final int JSON_BYTES_MAX = 4_000_000;
 
   private static final int TOO_LONG = 413;

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  ritsem debug bundle --file problem.zip"})
 public final class DebugBundleCommand extends DiagnosticCommand {
-  /** Of each log, from its end. */
+  /** The bytes taken from the end of each log. */
   private static final int LOG_BYTES_MAX = 5_000_000;
 
   private static final int DEPTH = 3;

@@ -56,7 +56,7 @@ public final class DisksCommand extends DiagnosticCommand {
       long usedBytes,
       long usableBytes,
       List<Stray> strays) {
-    /** Of a node that does not say it. */
+    /** The disk of a node that does not report it. */
     static Disk unknown(int node) {
       return new Disk(node, "-", "unknown", 0, 0, 0, List.of());
     }

@@ -76,7 +76,7 @@ public final class TailCommand extends DiagnosticCommand {
   @Option(names = "--max", description = "Exit after this number of records.")
   private int max = Integer.MAX_VALUE;
 
-  /** Those that were printed. */
+  /** The problems that were printed. */
   private final Set<String> problems = new HashSet<>();
 
   @Mixin private SchemaOption schemas = new SchemaOption();

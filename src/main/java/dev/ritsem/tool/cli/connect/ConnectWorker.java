@@ -23,7 +23,7 @@ import java.util.Set;
  * were installed, and failed connectors and tasks after a pause.
  */
 final class ConnectWorker {
-  /** Of the files in the directory. */
+  /** The base name of the files in the directory. */
   static final String NAME = "worker";
 
   private static final Duration READING_INTERVAL = Duration.ofSeconds(2);

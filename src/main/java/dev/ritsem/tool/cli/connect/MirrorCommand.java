@@ -47,7 +47,7 @@ public final class MirrorCommand extends RitsemCommand {
   private static final String MAIN_CLASS = "org.apache.kafka.connect.mirror.MirrorMaker";
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** Of the lines that stay while records are behind. */
+  /** The interval of the lines that stay on the screen while records are behind. */
   private static final Duration PRINT_INTERVAL = Duration.ofMinutes(1);
 
   /** Settings with which copies have other names than their topics. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 public record RecordedProcess(long pid, Instant startedAt, String sinceBoot) {
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
-  /** Of the fields behind the name in /proc/PID/stat. */
+  /** The index among the fields that follow the name in /proc/PID/stat. */
   private static final int START_TICKS_FIELD = 19;
 
   public static RecordedProcess of(ProcessHandle process) {

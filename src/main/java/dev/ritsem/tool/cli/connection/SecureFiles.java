@@ -80,7 +80,7 @@ public record SecureFiles(Path directory) {
     return directory.resolve("admin.librdkafka.properties");
   }
 
-  /** Of a node on another machine. */
+  /** The files for a node on another machine. */
   public SecureFiles node(String host) {
     return new SecureFiles(directory.resolve(NODES).resolve(host));
   }

@@ -46,7 +46,7 @@ public final class StartedNodes {
     this.workingDirectory = workingDirectory.toAbsolutePath().normalize();
   }
 
-  /** Those of the launcher that started this process, seen from its working directory. */
+  /** The nodes of the launcher that started this process, seen from its working directory. */
   public static StartedNodes ofLauncher() {
     String cache = System.getProperty(CACHE);
     return new StartedNodes(cache == null ? null : Path.of(cache, "nodes"), Path.of(""));

@@ -139,7 +139,9 @@ record GroupReport(
     return owners;
   }
 
-  /** Those with an offset or an owner, and the others of their topics that have records. */
+  /**
+   * The partitions with an offset or an owner, and the others of their topics that have records.
+   */
   private Set<TopicPartition> partitions() {
     Set<TopicPartition> partitions = new TreeSet<>(GroupScope.BY_NAME);
     partitions.addAll(committed.keySet());

@@ -61,7 +61,7 @@ final class RecordFormat {
   private final @Nullable Deserializer<?> values;
   private final PrintWriter err;
 
-  /** Those that were printed. */
+  /** The problems that were printed. */
   private final Set<String> problems = new HashSet<>();
 
   /**

@@ -75,7 +75,7 @@ class TransactionPropertyTest {
     private final List<Client> clients = new ArrayList<>();
     private final List<Asked> open = new ArrayList<>();
 
-    /** Of identities that were given to a producer that begins: no other has it. */
+    /** The identities that were given to a producer that begins: no other has them. */
     private final Set<ProducerIdAndEpoch> begun = new HashSet<>();
 
     /** Producers with an older epoch are fenced. */

@@ -17,7 +17,7 @@ final class QuorumLedger {
   private final TreeMap<Long, QuorumEntry> committed = new TreeMap<>();
   private final Map<Integer, WriterId> writers = new HashMap<>();
 
-  /** Of which something is committed. */
+  /** The epochs of which something is committed. */
   private final Set<Integer> epochs = new HashSet<>();
 
   /** By epoch: the last entry that its writer found when it began. */

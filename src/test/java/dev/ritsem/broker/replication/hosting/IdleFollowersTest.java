@@ -73,7 +73,7 @@ class IdleFollowersTest {
         awaitFullIsr(cluster);
       }
 
-      // Those that become idle otherwise need minutes.
+      // Replicas otherwise need minutes to become idle.
       assertThat(ALL).allMatch(id -> cluster.partition(id).isIdle());
       cluster.leader(leaderOf(cluster)).append(Batches.allReplicas("b"), answers);
       assertThat(answers.next().baseOffset()).isEqualTo(1);

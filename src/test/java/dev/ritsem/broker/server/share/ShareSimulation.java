@@ -81,7 +81,7 @@ final class ShareSimulation {
 
     private @Nullable Write write;
 
-    /** Those that were sent; the leader may fail before it knows that they are written. */
+    /** The letters that were sent; the leader may fail before it knows that they are written. */
     private List<GivenUpRecord> sentLetters = List.of();
 
     Leader(int epoch) {

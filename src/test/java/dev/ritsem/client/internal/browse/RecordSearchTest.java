@@ -44,7 +44,7 @@ class RecordSearchTest {
   private static final Uuid ID = new Uuid(1, 1);
   private static final long LIMIT_S = 60;
 
-  /** Of all records. */
+  /** The timestamp of all records. */
   private static final long TIME_MS = 5;
 
   /** More steps than a search needs for one record. */

@@ -29,10 +29,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 final class OneBroker {
   static final int ID = 1;
 
-  /** Those that the user may describe. They have no partitions. */
+  /** The topics that the user may describe. They have no partitions. */
   final List<String> visibleTopics = new ArrayList<>();
 
-  /** Those with a replica in the log directory. */
+  /** The topics with a replica in the log directory. */
   final List<String> storedTopics = new ArrayList<>();
 
   final List<DescribeConfigsResult> configs = new ArrayList<>();

@@ -112,7 +112,7 @@ class ConsoleActionsTest {
                 .build(),
             BodyHandlers.ofString());
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    // Of server-sent events, only the last one matters here.
+    // Only the last of the server-sent events matters here.
     return JSON.readTree(response.body().replaceFirst("(?s)^.*\ndata:", ""));
   }
 

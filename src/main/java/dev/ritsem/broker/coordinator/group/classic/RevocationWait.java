@@ -43,7 +43,7 @@ final class RevocationWait {
   /** Ids of members that have to revoke partitions. */
   private final Set<String> revoking = new HashSet<>();
 
-  /** Those of them that have not sent SyncGroup yet. */
+  /** The members that have not sent SyncGroup yet. */
   private final Set<String> missing = new HashSet<>();
 
   RevocationWait(ClassicState group) {

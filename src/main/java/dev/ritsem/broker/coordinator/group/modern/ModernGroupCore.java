@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> its logged state
  */
 public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGroupState<M, S>> {
-  /** Of all members together, so that a client with one group cannot fill the heap. */
+  /** The heap that all members may use together, so that a client with one group cannot fill it. */
   public static final long HEAP_BYTES_MAX = 64L << 20;
 
   private final String groupId;

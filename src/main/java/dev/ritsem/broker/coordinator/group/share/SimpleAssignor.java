@@ -82,7 +82,7 @@ final class SimpleAssignor {
     long total = (long) sharing * places.size();
     Map<Place, Integer> readers = new HashMap<>();
     Map<String, Integer> counts = new HashMap<>();
-    // Those with the most partitions keep the larger counts.
+    // The members with the most partitions keep the larger counts.
     List<String> ordered =
         members.stream()
             .sorted(

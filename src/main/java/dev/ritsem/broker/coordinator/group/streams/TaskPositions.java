@@ -15,7 +15,7 @@ public final class TaskPositions {
   /** What clients report for a changelog of which they do not know the position. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** Of all members together: some 30 MB. */
+  /** The positions that all members may report together: some 30 MB. */
   private static final int POSITIONS_MAX = 400_000;
 
   private final Map<String, Positions> byMember = new HashMap<>();

@@ -62,7 +62,7 @@ public final class StreamsGroupHeartbeatHandler
   /** Resolving a topology runs on an event loop, and takes subtopologies times topics steps. */
   private static final int SUBTOPOLOGIES_MAX = 1_000;
 
-  /** Of a topology, with repetitions. */
+  /** The most topics in a topology, with repetitions. */
   private static final int TOPICS_MAX = 10_000;
 
   private final GroupCoordinator groups;

@@ -72,7 +72,7 @@ public final class AddPartitionsToTxnHandler
           transaction.topics());
     }
 
-    /** Of its partitions, with repetitions. */
+    /** The number of its partitions, with repetitions. */
     long count() {
       long count = 0;
       for (AddPartitionsToTxnTopic topic : topics) {

@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
 public final class LeaveCommand extends DiagnosticCommand {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** Of one step. A change of the voters takes up to 20 s to fail. */
+  /** The attempts at one step. A change of the voters takes up to 20 s to fail. */
   private static final int TRIES = 20;
 
   @Parameters(paramLabel = "NODE", description = "The node ID.")

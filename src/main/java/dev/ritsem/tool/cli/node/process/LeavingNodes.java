@@ -25,7 +25,7 @@ public final class LeavingNodes implements LeaveCommand.LocalNodes {
 
   private final Path data;
 
-  /** Those below ./data, and those that run and were started from here. */
+  /** Finds the nodes below ./data, and those that run and were started from here. */
   public LeavingNodes() {
     this(StartedNodes.DATA);
   }

@@ -99,7 +99,7 @@ class StreamsConvergenceTest {
     final int standbys;
     long applyMs = 5;
 
-    /** Of the threads that start next. */
+    /** The restore time of the threads that start next. */
     long restoreMs = -1;
 
     private int started;

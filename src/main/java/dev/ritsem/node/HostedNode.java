@@ -113,7 +113,6 @@ public final class HostedNode implements AutoCloseable {
    * @return completes when the node serves clients; fails after all resources were released
    */
   // Every failure must complete the stage, otherwise the caller would wait without end.
-  @SuppressWarnings("IllegalCatch")
   public CompletionStage<RitsemNode> start(ActorSystem<?> system) {
     if (!started.compareAndSet(false, true)) {
       throw new IllegalStateException("the node has already been started or closed");

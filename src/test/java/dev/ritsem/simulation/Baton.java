@@ -118,7 +118,6 @@ final class Baton implements AutoCloseable {
     }
 
     // The simulation's thread throws it.
-    @SuppressWarnings("IllegalCatch")
     private void runTask() {
       failure = null;
       try {

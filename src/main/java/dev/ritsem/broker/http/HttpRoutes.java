@@ -53,7 +53,6 @@ final class HttpRoutes {
   }
 
   // Any other exception would close the connection without a response or a warning.
-  @SuppressWarnings("IllegalCatch")
   private static Table load(Supplier<List<HttpRoute>> paths) {
     try {
       return new Table(paths.get());

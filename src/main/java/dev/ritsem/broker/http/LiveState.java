@@ -88,7 +88,6 @@ final class LiveState {
   }
 
   // A view that throws must not end the updates: the next one may succeed.
-  @SuppressWarnings("IllegalCatch")
   private CompletionStage<?> compute() {
     try {
       return state.apply(call);

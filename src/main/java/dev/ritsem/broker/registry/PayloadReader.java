@@ -195,7 +195,6 @@ final class PayloadReader {
     }
 
     // Each failure belongs to the batch.
-    @SuppressWarnings("IllegalCatch")
     private void readSlice() {
       long begun = clock.nanoTime();
       try {

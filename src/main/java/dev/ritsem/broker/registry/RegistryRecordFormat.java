@@ -180,7 +180,6 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   }
 
   // Whatever others have written, it must not stop the loading.
-  @SuppressWarnings("IllegalCatch")
   @Override
   public @Nullable RegistryEvent decode(ByteBuffer key, @Nullable ByteBuffer value) {
     String keyText = StandardCharsets.UTF_8.decode(key.duplicate()).toString();

@@ -217,7 +217,6 @@ public final class TlsKeys implements AutoCloseable {
   }
 
   /** Null if an engine factory of the operator's does not show them. */
-  @SuppressWarnings("IllegalCatch")
   private @Nullable KeyStore ownKeys() {
     try {
       return current.sslEngineFactory().keystore();
@@ -229,7 +228,6 @@ public final class TlsKeys implements AutoCloseable {
 
   /** Reads the files again if they have changed. Blocks; called by one thread at a time. */
   // An engine factory of the operator's may throw anything, and this is tried again and again.
-  @SuppressWarnings("IllegalCatch")
   public void reload() {
     try {
       if (current.sslEngineFactory().shouldBeRebuilt(configs)) {

@@ -61,7 +61,6 @@ public final class MetricsReporters implements MetricsObserver {
    * @throws SettingsException if a class is missing or no reporter
    */
   // A plugin may fail in any way; its name helps to find out why.
-  @SuppressWarnings("IllegalCatch")
   public MetricsReporters(Settings settings) {
     for (String name : settings.get(CLASSES)) {
       if (name.isEmpty() || name.equals(JMX_REPORTER)) {

@@ -185,7 +185,6 @@ final class PendingRequest implements Reply, Runnable {
 
   /** The response has to wait for earlier ones. Returns what it takes. */
   // A response that cannot be encoded closes the connection when it is its turn.
-  @SuppressWarnings("IllegalCatch")
   long waitForEarlier() {
     ApiMessage waiting = response;
     try {

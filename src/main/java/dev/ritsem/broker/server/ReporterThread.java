@@ -100,7 +100,6 @@ final class ReporterThread {
 
   /** A reporter that does not begin gets nothing more. */
   // A plugin may fail in any way, for example by a class that is missing.
-  @SuppressWarnings("IllegalCatch")
   private void begin(Runnable step) {
     if (ended) {
       return;
@@ -114,7 +113,6 @@ final class ReporterThread {
     }
   }
 
-  @SuppressWarnings("IllegalCatch")
   private void call(Runnable change) {
     try {
       change.run();

@@ -45,7 +45,6 @@ public final class RequestDispatcher {
    * @param body of the API's request class
    */
   // A fault of one handler must not take the event loop and its other connections down.
-  @SuppressWarnings("IllegalCatch")
   public void dispatch(RequestContext context, ApiMessage body, Reply reply) {
     RequestHandler<?> handler = handlers.get(context.api());
     if (handler == null) {

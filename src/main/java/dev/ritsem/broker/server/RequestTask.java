@@ -18,7 +18,6 @@ public final class RequestTask {
 
   /** Runs work on another thread, where the {@link RequestDispatcher} does not see its failure. */
   // An Error, such as StackOverflowError, would otherwise end the node.
-  @SuppressWarnings("IllegalCatch")
   public static void run(Executor executor, RequestContext context, Reply reply, Runnable work) {
     executor.execute(
         () -> {

@@ -168,7 +168,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
    * @param principals names a client by its address
    */
   // A principal builder is a plugin, and may fail in any way.
-  @SuppressWarnings("IllegalCatch")
   void openPlaintext(Function<InetAddress, KafkaPrincipal> principals) {
     connection.attach(channel, null);
     KafkaPrincipal client;
@@ -481,7 +480,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   }
 
   // A response that cannot be encoded must not take the loop's other connections down.
-  @SuppressWarnings("IllegalCatch")
   private void send(PendingRequest answered) {
     String closeReason = answered.closeReason();
     if (closeReason != null) {

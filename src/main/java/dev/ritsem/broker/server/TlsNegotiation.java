@@ -83,7 +83,6 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
   }
 
   // A principal builder of the operator's may throw anything, and must not let a client in by it.
-  @SuppressWarnings("IllegalCatch")
   private void authenticate(ChannelHandlerContext context) {
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     try {

@@ -137,7 +137,6 @@ final class DeletedTieredTopics {
   }
 
   // A plugin may throw anything; the next attempt follows.
-  @SuppressWarnings("IllegalCatch")
   private void run(int partition, LogView log, Search search) {
     try {
       if (!deleteLeft(partition, log)) {

@@ -162,7 +162,6 @@ final class DeletionCheck {
    * again.
    */
   // A plugin may throw anything.
-  @SuppressWarnings("IllegalCatch")
   private boolean verifyNext() {
     RemoteLogSegmentMetadata segment = nextObject();
     throttled = segment != null && node.limit().begin(segment.segmentSizeInBytes()) > 0;

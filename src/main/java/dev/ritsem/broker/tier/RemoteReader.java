@@ -257,7 +257,6 @@ final class RemoteReader {
   }
 
   // A plugin may throw anything, and the request needs a response.
-  @SuppressWarnings("IllegalCatch")
   private void run(Wanted wanted, CompletableFuture<Void> download, String topic, Load load) {
     metrics.count(topic, Event.FETCH_REQUESTS, 1);
     try {

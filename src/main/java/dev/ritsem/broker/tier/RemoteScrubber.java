@@ -97,7 +97,6 @@ final class RemoteScrubber {
 
   /** Returns the pause before the next object in ms. */
   // A plugin may throw anything; the other objects are verified all the same.
-  @SuppressWarnings("IllegalCatch")
   private long scrubNext(List<TieredLog> logs, long intervalMs) {
     Due next = mostOverdue(logs, intervalMs);
     if (next == null) {
@@ -164,7 +163,6 @@ final class RemoteScrubber {
   }
 
   // A plugin may throw anything, and the request needs a response.
-  @SuppressWarnings("IllegalCatch")
   private void verifyNow(TieredLog log, CompletableFuture<Verification> result) {
     requested.remove(log, result);
     try {

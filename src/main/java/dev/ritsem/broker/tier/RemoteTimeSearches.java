@@ -92,7 +92,6 @@ final class RemoteTimeSearches {
   }
 
   // A plugin may throw anything, and the request needs a response.
-  @SuppressWarnings("IllegalCatch")
   private void run(
       CompletableFuture<Optional<TimestampAndOffset>> search,
       RemoteSegments segments,

@@ -186,7 +186,6 @@ final class UploadScheduler {
 
   /** Deletes what has expired, and sets the time for that again. Copies follow without a pause. */
   // A plugin may throw anything; the next attempt follows.
-  @SuppressWarnings("IllegalCatch")
   private long expireNow() {
     long pauseMs = NOT_LOADED_MS;
     try {
@@ -297,7 +296,6 @@ final class UploadScheduler {
   }
 
   // A plugin may throw anything; the next attempt follows.
-  @SuppressWarnings("IllegalCatch")
   private long attempt(Task task) {
     try {
       long pauseMs = task.run();

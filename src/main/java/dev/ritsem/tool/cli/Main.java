@@ -54,7 +54,6 @@ public final class Main {
   }
 
   // Every failure ends in one line for the user and an exit code for the shell.
-  @SuppressWarnings("IllegalCatch")
   private static int start(StartRequest request, Console console, PrintWriter err) {
     try {
       return NodeProcess.run(request, new PrintWriter(console.out(), true, StandardCharsets.UTF_8));

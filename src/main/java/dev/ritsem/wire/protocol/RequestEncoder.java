@@ -22,7 +22,6 @@ public final class RequestEncoder {
    *     support a field of the body
    * @throws InvalidRequestException if a text has more than 32,767 bytes
    */
-  @SuppressWarnings("IllegalCatch")
   public static ByteBuffer encode(
       ApiKeys api, short version, int correlationId, @Nullable String clientId, ApiMessage body) {
     short headerVersion = api.requestHeaderVersion(version);

@@ -121,7 +121,6 @@ final class KnownSchemas {
   }
 
   // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
-  @SuppressWarnings("IllegalCatch")
   private void read(int id) {
     try {
       SchemaLookup.Parsed read = source.read(id);

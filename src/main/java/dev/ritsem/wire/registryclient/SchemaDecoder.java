@@ -195,7 +195,6 @@ public final class SchemaDecoder {
   }
 
   // Bytes that do not fit the schema make the libraries throw many kinds of exceptions.
-  @SuppressWarnings("IllegalCatch")
   private Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
     String format = schema.type().name().toLowerCase(Locale.ROOT);
     LimitedText text =

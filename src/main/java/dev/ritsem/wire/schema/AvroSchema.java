@@ -105,7 +105,6 @@ final class AvroSchema implements ParsedSchema {
   }
 
   // Avro's parser throws many kinds of exceptions.
-  @SuppressWarnings("IllegalCatch")
   private static Schema parse(AvroOutline outline, Schema.Parser parser, String text, String what)
       throws InvalidSchemaException {
     try {

@@ -43,7 +43,6 @@ final class ProtobufSchema implements ParsedSchema {
   private final boolean isFromDescriptor;
 
   // Wire throws many kinds of exceptions for texts that are not valid.
-  @SuppressWarnings("IllegalCatch")
   private ProtobufSchema(
       String text, Map<String, ProtoFileElement> references, boolean isFromDescriptor)
       throws InvalidSchemaException {
@@ -92,7 +91,6 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   // Wire throws many kinds of exceptions for texts that are not valid.
-  @SuppressWarnings("IllegalCatch")
   static ProtoFileElement element(String path, String text, String what)
       throws InvalidSchemaException {
     try {
@@ -106,7 +104,6 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   /** Custom options can be read only when the files that define them are compiled. */
-  @SuppressWarnings("IllegalCatch")
   private static ProtobufSchema ofDescriptor(
       String base64, Map<String, ProtoFileElement> references) throws InvalidSchemaException {
     try {

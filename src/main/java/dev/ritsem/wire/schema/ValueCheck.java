@@ -28,7 +28,6 @@ final class ValueCheck {
 
   /** What is wrong with a value; empty if all its bytes fit. */
   // Bytes that do not fit make the libraries throw many kinds of exceptions.
-  @SuppressWarnings("IllegalCatch")
   static String problem(ByteBuffer value, Reader reader) {
     ByteBuffer left = value.slice();
     try (JsonGenerator nowhere = JSON.createGenerator(Writer.nullWriter())) {

@@ -383,7 +383,6 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
   }
 
   // No handler of the channel gets this exception, and the rest of what was read is lost.
-  @SuppressWarnings("IllegalCatch")
   private void resumeFrames() {
     try {
       frames.resume();

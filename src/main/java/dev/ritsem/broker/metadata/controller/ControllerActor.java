@@ -368,7 +368,6 @@ public final class ControllerActor
 
   /** Decides on a request, commits the events, notifies the listener and responds. */
   // A fault in one decision must not end the controller, which would stop all changes.
-  @SuppressWarnings("IllegalCatch")
   private <R> ReplyEffect<MetadataEvent, ClusterImage> decide(
       ClusterImage image, Ask<R> ask, PolicyVerdicts verdicts) {
     if (!elected || remaining != null) {

@@ -58,7 +58,6 @@ public final class ImagePublisher {
   }
 
   // A failure in another component must not stop the controller.
-  @SuppressWarnings("IllegalCatch")
   private static void deliver(Consumer<ClusterImage> subscriber, ClusterImage image) {
     try {
       subscriber.accept(image);

@@ -75,7 +75,6 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
      * would log it, and the actor would continue in an unknown state.
      */
     @Override
-    @SuppressWarnings("IllegalCatch")
     public void execute(Runnable task) {
       loop.execute(
           () -> {

@@ -79,7 +79,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
   // Events of the connection.
 
   @Override
-  @SuppressWarnings("IllegalCatch") // A fault of one session must not go to others of the loop.
+  // A fault of one session must not go to others of the loop.
   public void onFrame(ByteBuf holder, int start, int length) {
     if (!open) {
       close("received a frame before the handshake completed");
@@ -175,7 +175,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
     return () -> scheduled.cancel(false);
   }
 
-  @SuppressWarnings("IllegalCatch") // As in onFrame.
+  // As in onFrame.
   private void runTask(Runnable task) {
     try {
       task.run();

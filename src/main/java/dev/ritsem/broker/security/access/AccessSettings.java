@@ -89,7 +89,6 @@ public final class AccessSettings {
   }
 
   // A plugin may fail in any way; its name helps to find out why.
-  @SuppressWarnings("IllegalCatch")
   private static Authorizer plugin(
       String name, Settings settings, ImagePublisher images, AclChanges changes) {
     try {

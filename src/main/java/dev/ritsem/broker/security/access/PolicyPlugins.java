@@ -97,7 +97,6 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   }
 
   // A plugin may fail in any way; its name helps to find out why.
-  @SuppressWarnings("IllegalCatch")
   private static <T extends Configurable> @Nullable T plugin(
       Settings settings, Setting<String> setting, Class<T> type) {
     String name = settings.get(setting).strip();
@@ -159,7 +158,6 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   }
 
   // A policy may fail in any way, which must not harm other requests.
-  @SuppressWarnings("IllegalCatch")
   private Optional<WireException> refusal(PolicyCheck check) {
     try {
       if (check instanceof NewTopicCheck topic && newTopics != null) {

@@ -198,7 +198,6 @@ public final class DelayedDelivery {
   }
 
   // Each failure is logged, and the next step follows in any case.
-  @SuppressWarnings("IllegalCatch")
   private void step(Key key, DelayedPartition partition) {
     if (closed) {
       return;

@@ -35,7 +35,6 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
    * @throws WireException if it may not send it, or the user cannot be read
    */
   // Kafka's generated readers throw a plain RuntimeException for malformed fields.
-  @SuppressWarnings("IllegalCatch")
   public static @Nullable EnvelopeUser in(EnvelopeRequestData request, RequestAccess sender) {
     byte[] principal = request.requestPrincipal();
     if (principal == null) {

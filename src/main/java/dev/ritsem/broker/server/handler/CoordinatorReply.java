@@ -63,7 +63,6 @@ public final class CoordinatorReply<R, T>
   }
 
   // A request without a response would block all later ones on its connection.
-  @SuppressWarnings("IllegalCatch")
   private <V> void deliver(V value, Function<? super V, ? extends T> form) {
     if (!called.compareAndSet(false, true)) {
       return;

@@ -32,7 +32,6 @@ public final class TransactionVerification {
    * @param guards to be completed
    */
   // The guards must be completed in any case, because waiting requests block their connections.
-  @SuppressWarnings("IllegalCatch")
   public void ask(
       String transactionalId,
       ProducerIdAndEpoch producer,

@@ -75,7 +75,6 @@ public final class ReconfigurablePlugins {
    *     refuse the change
    */
   // A plugin may refuse with any exception.
-  @SuppressWarnings("IllegalCatch")
   public void check(BrokerConfigAlteration change) {
     if (plugins.isEmpty()) {
       return;
@@ -94,7 +93,6 @@ public final class ReconfigurablePlugins {
   }
 
   // A failure in a plugin must not keep the change from the others.
-  @SuppressWarnings("IllegalCatch")
   private synchronized void update() {
     Settings now = settings.get();
     for (Reconfigurable plugin : plugins) {

@@ -66,7 +66,6 @@ public final class QuotaPlugin implements AutoCloseable {
    * @throws SettingsException if it cannot be used
    */
   // A plugin may fail in any way; its name helps to find out why.
-  @SuppressWarnings("IllegalCatch")
   public static @Nullable QuotaPlugin of(Settings settings) {
     String name = settings.get(CALLBACK_CLASS).strip();
     if (name.isEmpty()) {

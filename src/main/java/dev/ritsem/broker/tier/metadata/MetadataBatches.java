@@ -41,7 +41,6 @@ final class MetadataBatches {
 
   /** Decodes an intact batch. */
   // Every invalid record is logged, and the next records are read.
-  @SuppressWarnings("IllegalCatch")
   List<OffsetMetadata> decode(int partition, RecordBatch batch) {
     List<OffsetMetadata> found = new ArrayList<>();
     if (batch.isControl()) {
@@ -61,7 +60,6 @@ final class MetadataBatches {
   }
 
   // As above: one invalid record does not hide the rest of its batch.
-  @SuppressWarnings("IllegalCatch")
   private void decode(int partition, LogRecord record, List<OffsetMetadata> found) {
     try {
       ByteBuffer value = record.value();

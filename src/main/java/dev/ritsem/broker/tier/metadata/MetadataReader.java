@@ -147,7 +147,6 @@ final class MetadataReader {
   }
 
   // Also what a request throws is a failure of the step.
-  @SuppressWarnings("IllegalCatch")
   private CompletionStage<Void> request(Loop loop, TopicImage image, List<Position> due) {
     List<Position> unknown = due.stream().filter(one -> !one.isKnown()).toList();
     try {

@@ -190,7 +190,6 @@ final class MetadataWriter {
   }
 
   // Also what a request throws is a failure, after which the batch is repeated.
-  @SuppressWarnings("IllegalCatch")
   private CompletionStage<PartitionProduceResponse> append(
       BrokerId leader, TopicImage image, int partition, List<Write> batch) {
     try {

@@ -112,7 +112,6 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
    * @throws RemoteStorageException of the plugin, or for any other failure of it
    */
   // A plugin may fail in any way, which must not harm the node.
-  @SuppressWarnings("IllegalCatch")
   public <R> R call(Call<T, R> call) throws RemoteStorageException {
     try {
       R result = in(loader, () -> call.of(plugin));

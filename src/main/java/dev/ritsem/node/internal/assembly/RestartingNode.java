@@ -150,7 +150,6 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
   }
 
   // Any failure of a restart leads to another attempt.
-  @SuppressWarnings("IllegalCatch")
   private @Nullable NodeRun startOnce(Map<String, Integer> ports) {
     try {
       NodeStart start = starts.apply(ports);

@@ -120,7 +120,6 @@ public record NodeContext(
   }
 
   /** Runs what reads or writes files. An error ends one task; Akka would end the node. */
-  @SuppressWarnings("IllegalCatch")
   public Executor blockingIo() {
     Executor dispatcher =
         system.dispatchers().lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_IO));

@@ -216,7 +216,6 @@ public final class SchemaEncoder {
   }
 
   // Values that do not fit make the libraries throw many kinds of exceptions.
-  @SuppressWarnings("IllegalCatch")
   private static @Nullable ByteBuffer encoded(Lookup found, @Nullable ByteBuffer json) {
     if (found.fault() != null) {
       throw found.fault();

@@ -265,7 +265,6 @@ final class FetchOperation implements Runnable {
   }
 
   // A fault in one log is that partition's answer; the others are served.
-  @SuppressWarnings("IllegalCatch")
   private void read(FetchedPartition wanted, PartitionData part) {
     try {
       Partition partition = find(wanted.key());

@@ -157,7 +157,6 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   }
 
   // A fault in one log is that partition's answer, and a request always gets one.
-  @SuppressWarnings("IllegalCatch")
   private CompletableFuture<Void> find(
       String topic,
       ListOffsetsPartition wanted,

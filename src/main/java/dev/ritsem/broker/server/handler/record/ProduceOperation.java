@@ -204,7 +204,6 @@ final class ProduceOperation {
   /** Passes a batch on, or rejects it; false if it waits for its schemas. */
   // Not left to the dispatcher, for example if an authorizer's plugin fails: it replies at once,
   // and then the frame is used again while other partitions still append records from it.
-  @SuppressWarnings("IllegalCatch")
   private boolean produce(Part part, Round round) {
     try {
       Partition partition = find(part.topic, part.response.index());

@@ -53,14 +53,30 @@
     </sequential>
   </macrodef>
 
+  <macrodef name="pom">
+    <attribute name="id"/>
+    <attribute name="name"/>
+    <attribute name="about"/>
+    <sequential>
+      <xslt in="${project.basedir}/pom.xml" out="${out}/@{id}.template" style="${here}/pom.xsl" force="true">
+        <param name="artifact" expression="@{id}"/>
+        <param name="name" expression="@{name}"/>
+        <param name="description" expression="@{about}"/>
+      </xslt>
+      <move file="${out}/@{id}.template" tofile="${out}/@{id}.xml">
+        <filterchain>
+          <expandproperties/>
+        </filterchain>
+      </move>
+    </sequential>
+  </macrodef>
+
   <target name="all">
     <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client.*"/>
     <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node.*,dev.ritsem.testkit.*"/>
-    <copy todir="${out}" overwrite="true">
-      <fileset dir="${here}" includes="ritsem*.xml"/>
-      <filterchain>
-        <expandproperties/>
-      </filterchain>
-    </copy>
+    <pom id="ritsem-client" name="Ritsem client"
+         about="Akka Streams sources and sinks, and an admin client, for Ritsem and Apache Kafka."/>
+    <pom id="ritsem" name="Ritsem node" about="A Ritsem node to embed in an application, and the test kit."/>
+    <pom id="ritsem-bom" name="Ritsem BOM" about="The versions of Ritsem's own artifacts. It manages no other library."/>
   </target>
 </project>

@@ -11,7 +11,9 @@ export function WithPermissions({ about, children }) {
   const [missing, setMissing] = useState({});
   const query = new URLSearchParams(about).toString();
   useEffect(() => {
-    request('/api/permissions?' + query).then(response => response.ok ? response.json() : {}).then(setMissing, () => {}); // the brokers decide in any case
+    request('/api/permissions?' + query)
+      .then(response => (response.ok ? response.json() : {}))
+      .then(setMissing, () => {}); // the brokers decide in any case
   }, [query]);
   return html`<${Permissions.Provider} value=${missing}>${children}<//>`;
 }
@@ -35,14 +37,21 @@ function Refusal({ title, reason, close }) {
 export function useAnswer(path, version) {
   const [answer, setAnswer] = useState({});
   useEffect(() => {
-    if (!path) { setAnswer({}); return; }
+    if (!path) {
+      setAnswer({});
+      return;
+    }
     let isLatest = true;
     const set = next => isLatest && setAnswer({ ...next, path, version });
-    request(path).then(async response => {
-      const body = await response.json();
-      set(response.ok ? { data: body } : { error: body.error || body.message });
-    }).catch(() => set({ error: 'The node is not responding.' }));
-    return () => { isLatest = false; };
+    request(path)
+      .then(async response => {
+        const body = await response.json();
+        set(response.ok ? { data: body } : { error: body.error || body.message });
+      })
+      .catch(() => set({ error: 'The node is not responding.' }));
+    return () => {
+      isLatest = false;
+    };
   }, [path, version]);
   return { ...answer, isOld: answer.path !== path || answer.version !== version };
 }
@@ -64,7 +73,17 @@ export function Dialog({ title, kind = 'action', close, children }) {
 // verb: on the button; request: { method, path, body }; command: what does the same in the terminal, as text or for written()
 // A large action has request.bodies, which are sent in order, and request.progress, which describes what a number of them achieved.
 // danger: true for a destructive action, or the name that the user must type to confirm it; after: called with the node's response before the dialog closes
-export function ActionDialog({ title, verb, request: { method, path, body, bodies = [body], progress }, command, danger, ready = true, after, close, children }) {
+export function ActionDialog({
+  title,
+  verb,
+  request: { method, path, body, bodies = [body], progress },
+  command,
+  danger,
+  ready = true,
+  after,
+  close,
+  children,
+}) {
   const [typed, setTyped] = useState('');
   const [state, setState] = useState({});
   const needsName = typeof danger === 'string';
@@ -74,13 +93,17 @@ export function ActionDialog({ title, verb, request: { method, path, body, bodie
     setState({ busy: true });
     let sent = 0;
     // After a partial success, submitting again would repeat the first batches.
-    const fail = error => setState(sent === 0 ? { error } : { error: `${progress(sent)} The next batch failed: ${error}`, isFinal: true });
+    const fail = error =>
+      setState(sent === 0 ? { error } : { error: `${progress(sent)} The next batch failed: ${error}`, isFinal: true });
     try {
       let answer;
       for (const one of bodies) {
         const response = await request(path, { method, body: one && JSON.stringify(one) });
         answer = await response.json();
-        if (!response.ok) { fail(answer.error); return; }
+        if (!response.ok) {
+          fail(answer.error);
+          return;
+        }
         if (bodies.length > 1) sent++;
       }
       await after?.(answer);
@@ -92,8 +115,11 @@ export function ActionDialog({ title, verb, request: { method, path, body, bodie
   };
   return html`<${Dialog} title=${title} close=${close}><form onSubmit=${submit}>
     ${children}
-    ${needsName && html`<label><span>Type <b class="mono">${danger}</b> to confirm</span>
-      <input value=${typed} autocomplete="off" autocapitalize="none" spellcheck=${false} autofocus onInput=${event => setTyped(event.target.value)} /></label>`}
+    ${
+      needsName &&
+      html`<label><span>Type <b class="mono">${danger}</b> to confirm</span>
+      <input value=${typed} autocomplete="off" autocapitalize="none" spellcheck=${false} autofocus onInput=${event => setTyped(event.target.value)} /></label>`
+    }
     <${Terminal} command=${typeof command === 'string' ? command : written(command)} />
     <footer>${state.error && html`<p class="refused" role="alert">${state.error}</p>`}
       <button type="button" class="plain" autofocus onClick=${close}>Cancel</button>
@@ -105,28 +131,37 @@ export function ActionDialog({ title, verb, request: { method, path, body, bodie
 export function Field({ label, hint, options, lines, value, set, ...more }) {
   const change = event => set(event.target.value);
   return html`<label>${label}
-    ${options ? html`<select value=${value} onChange=${change} ...${more}>${options.map(one => Array.isArray(one) ? one : [one, one]).map(([key, text]) => html`<option value=${key}>${text}</option>`)}</select>`
-      : lines ? html`<textarea rows=${lines} spellcheck=${false} value=${value} onInput=${change} ...${more}></textarea>`
-      : html`<input value=${value} autocomplete="off" autocapitalize="none" spellcheck=${false} onInput=${change} ...${more} />`}
+    ${
+      options
+        ? html`<select value=${value} onChange=${change} ...${more}>${options.map(one => (Array.isArray(one) ? one : [one, one])).map(([key, text]) => html`<option value=${key}>${text}</option>`)}</select>`
+        : lines
+          ? html`<textarea rows=${lines} spellcheck=${false} value=${value} onInput=${change} ...${more}></textarea>`
+          : html`<input value=${value} autocomplete="off" autocapitalize="none" spellcheck=${false} onInput=${change} ...${more} />`
+    }
     ${hint && html`<span class="hint">${hint}</span>`}</label>`;
 }
 
 // ---- The same in the terminal
 
-export const quote = word => /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+export const quote = word => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 // An option with its value; nothing without one. A value that begins like an option needs the equals sign.
-export const option = (name, value) => value == null || value === '' ? [] : String(value).startsWith('-') ? [`${name}=${value}`] : [name, value];
+export const option = (name, value) =>
+  value == null || value === '' ? [] : String(value).startsWith('-') ? [`${name}=${value}`] : [name, value];
 
 // A command for the shell. The first part is written as it is, the others are words in nested lists.
 export const written = ([begin, ...rest]) => [begin, ...rest.flat(Infinity).map(part => quote(String(part)))].join(' ');
 
-export const Terminal = ({ command }) => html`<div class="terminal"><span class="muted small">Command line</span><code>${command}</code><${Copy} label="Copy" text=${command} /></div>`;
+export const Terminal = ({ command }) =>
+  html`<div class="terminal"><span class="muted small">Command line</span><code>${command}</code><${Copy} label="Copy" text=${command} /></div>`;
 
 // Browsers offer no clipboard to pages that come from another machine without TLS.
 export function Copy({ label, text }) {
   const [copied, setCopied] = useState();
-  return navigator.clipboard && html`<button type="button" class="plain" onClick=${() => navigator.clipboard.writeText(text).then(() => setCopied(text))}>${copied === text ? 'Copied' : label}</button>`;
+  return (
+    navigator.clipboard &&
+    html`<button type="button" class="plain" onClick=${() => navigator.clipboard.writeText(text).then(() => setCopied(text))}>${copied === text ? 'Copied' : label}</button>`
+  );
 }
 
 // ---- What was done
@@ -145,7 +180,10 @@ export function Announcements() {
       timer = setTimeout(() => setText(''), SHOWN_MS);
     };
     addEventListener('done', show);
-    return () => { clearTimeout(timer); removeEventListener('done', show); };
+    return () => {
+      clearTimeout(timer);
+      removeEventListener('done', show);
+    };
   }, []);
   return html`<div class="done" role="status">${text && html`<p>${text}</p>`}</div>`;
 }

@@ -6,7 +6,17 @@ import { ConnectorPage, ConnectorsPage } from '/connectors.js';
 import { Login, User } from '/login.js';
 import { arrival, readNodes } from '/nodes.js';
 import { go, html, request, useAddress, useEffect, useState } from '/parts.js';
-import { ChangesPage, ClientsPage, GroupPage, GroupsPage, HealthPage, NodesPage, PartitionsPage, TopicPage, TopicsPage } from '/pages.js';
+import {
+  ChangesPage,
+  ClientsPage,
+  GroupPage,
+  GroupsPage,
+  HealthPage,
+  NodesPage,
+  PartitionsPage,
+  TopicPage,
+  TopicsPage,
+} from '/pages.js';
 import { SchemaPage, SchemasPage } from '/schemas.js';
 import { NodePage } from '/settings.js';
 import { TransactionsPage } from '/transactions.js';
@@ -32,7 +42,8 @@ const arrived = arrival();
 
 function theme(next) {
   if (next) localStorage.setItem('theme', next);
-  const chosen = localStorage.getItem('theme') || (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
+  const chosen =
+    localStorage.getItem('theme') || (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
   document.documentElement.dataset.theme = chosen;
   return chosen;
 }
@@ -44,7 +55,11 @@ function Frame() {
   const [me, setMe] = useState();
   const [nodes, setNodes] = useState({});
   const [instead, setInstead] = useState(arrived.instead);
-  useEffect(() => { request('/api/me').then(response => response.json()).then(setMe, () => {}); }, []);
+  useEffect(() => {
+    request('/api/me')
+      .then(response => response.json())
+      .then(setMe, () => {});
+  }, []);
   useEffect(() => {
     const read = () => readNodes().then(setNodes);
     read();
@@ -53,19 +68,30 @@ function Frame() {
   }, []);
   const view = VIEWS.find(one => one.path !== '/' && (path + '/').startsWith(one.path + '/')) || VIEWS[0];
   const name = path.slice(view.path.length + 1);
-  useEffect(() => document.querySelector('nav [aria-current]').scrollIntoView({ block: 'nearest', inline: 'center' }), [view]); // phones do not show all views
-  useEffect(() => { document.title = (view.path === '/' || !name ? view.name : name) + ' · Ritsem'; }, [path]);
+  useEffect(
+    () => document.querySelector('nav [aria-current]').scrollIntoView({ block: 'nearest', inline: 'center' }),
+    [view],
+  ); // phones do not show all views
+  useEffect(() => {
+    document.title = (view.path === '/' || !name ? view.name : name) + ' · Ritsem';
+  }, [path]);
   useEffect(() => {
     let last = '';
     const press = event => {
       const typing = /INPUT|SELECT|TEXTAREA/.test(event.target.tagName);
-      if ((event.ctrlKey || event.metaKey) && event.key === 'k') { event.preventDefault(); setDialog('find'); return; }
+      if ((event.ctrlKey || event.metaKey) && event.key === 'k') {
+        event.preventDefault();
+        setDialog('find');
+        return;
+      }
       if (typing || document.querySelector('dialog[open]') || event.ctrlKey || event.metaKey || event.altKey) return;
       const jump = last === 'g' && VIEWS.find(one => one.key === event.key);
       last = jump ? '' : event.key;
       if (jump) go(jump.path);
-      else if (event.key === '/') { event.preventDefault(); document.querySelector('main input[type=search]')?.focus(); }
-      else if (event.key === '?') setDialog('keys');
+      else if (event.key === '/') {
+        event.preventDefault();
+        document.querySelector('main input[type=search]')?.focus();
+      } else if (event.key === '?') setDialog('keys');
     };
     addEventListener('keydown', press);
     return () => removeEventListener('keydown', press);
@@ -81,8 +107,11 @@ function Frame() {
       <button class="plain" onClick=${switchTheme}>${theme() === 'dark' ? 'Light' : 'Dark'}</button>
       ${me && html`<${User} me=${me} />`}
     </nav>
-    <main>${instead && html`<p class="notice" role="status">Node ${instead} did not respond, so this page continues with ${me ? 'node ' + me.node : 'another one'}.
-        <button class="plain" onClick=${() => setInstead()}>Close</button></p>`}
+    <main>${
+      instead &&
+      html`<p class="notice" role="status">Node ${instead} did not respond, so this page continues with ${me ? 'node ' + me.node : 'another one'}.
+        <button class="plain" onClick=${() => setInstead()}>Close</button></p>`
+    }
       ${nodes.doubt && view !== VIEWS[0] && html`<p class="notice" role="status">${nodes.doubt} <a href="/">Health</a></p>`}
       <${Page} key=${path} name=${name} />
       <p class="tools"><button class="plain" onClick=${() => setDialog('find')}>Find</button> <button class="plain" onClick=${switchTheme}>${theme() === 'dark' ? 'Light' : 'Dark'}</button>${me && html`<${User} me=${me} />`}</p></main>
@@ -109,23 +138,48 @@ function Find({ close }) {
   useEffect(() => {
     const newer = new AbortController();
     request('/api/find?q=' + encodeURIComponent(text), { signal: newer.signal })
-      .then(response => response.json()).then(found => { setHits(found); setChosen(0); }, () => {});
+      .then(response => response.json())
+      .then(
+        found => {
+          setHits(found);
+          setChosen(0);
+        },
+        () => {},
+      );
     return () => newer.abort();
   }, [text]);
   const places = [
-    ...VIEWS.filter(view => text && view.name.toLowerCase().includes(text.toLowerCase())).map(view => ({ kind: 'view', name: view.name, path: view.path })),
-    ...hits.map(hit => ({ ...hit, path: hit.kind === 'node' ? '/nodes' : `/${hit.kind}s/${encodeURIComponent(hit.name)}` })),
+    ...VIEWS.filter(view => text && view.name.toLowerCase().includes(text.toLowerCase())).map(view => ({
+      kind: 'view',
+      name: view.name,
+      path: view.path,
+    })),
+    ...hits.map(hit => ({
+      ...hit,
+      path: hit.kind === 'node' ? '/nodes' : `/${hit.kind}s/${encodeURIComponent(hit.name)}`,
+    })),
   ];
-  const open = place => { close(); if (place) go(place.path); };
+  const open = place => {
+    close();
+    if (place) go(place.path);
+  };
   const press = event => {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (step) { event.preventDefault(); setChosen((chosen + step + places.length) % places.length); }
+    if (step) {
+      event.preventDefault();
+      setChosen((chosen + step + places.length) % places.length);
+    }
     if (event.key === 'Enter') open(places[chosen]);
   };
   return html`<${Dialog} kind="find" title="Find" close=${close}>
     <input autofocus placeholder="Topic, group, node or view" aria-label="Find" value=${text} onInput=${event => setText(event.target.value)} onKeyDown=${press} />
-    <ul>${places.map((place, index) => html`<li><a class=${index === chosen ? 'chosen' : ''} href=${place.path} onClick=${() => open(place)}>
-      <span>${place.name}</span><span class="muted">${place.kind}</span></a></li>`)}</ul><//>`;
+    <ul>${places.map(
+      (
+        place,
+        index,
+      ) => html`<li><a class=${index === chosen ? 'chosen' : ''} href=${place.path} onClick=${() => open(place)}>
+      <span>${place.name}</span><span class="muted">${place.kind}</span></a></li>`,
+    )}</ul><//>`;
 }
 
 function Keys({ close }) {

@@ -32,14 +32,28 @@ export const member = (node, name) => node?.children?.findLast(child => child.ke
 
 export function indented(node, indent = '') {
   if (!node.children?.length) return node.text;
-  const lines = node.children.map(child => `${indent}  ${child.key ? child.key + ': ' : ''}${indented(child, indent + '  ')}`);
+  const lines = node.children.map(
+    child => `${indent}  ${child.key ? child.key + ': ' : ''}${indented(child, indent + '  ')}`,
+  );
   return `${node.text[0]}\n${lines.join(',\n')}\n${indent}${node.text.at(-1)}`;
 }
 
-const colour = token => token[0] === '"' ? 'json-string' : /^[-\d]/.test(token) ? 'json-number' : /^\w/.test(token) ? 'json-literal' : 'muted';
+const colour = token =>
+  token[0] === '"'
+    ? 'json-string'
+    : /^[-\d]/.test(token)
+      ? 'json-number'
+      : /^\w/.test(token)
+        ? 'json-literal'
+        : 'muted';
 
 // JSON on one line; the text may end anywhere.
-export const JsonLine = ({ text }) => text.match(TOKEN).map((token, index, all) => html`<span class=${all[index + 1] === ':' ? 'json-key' : colour(token)}>${token}</span>`);
+export const JsonLine = ({ text }) =>
+  text
+    .match(TOKEN)
+    .map(
+      (token, index, all) => html`<span class=${all[index + 1] === ':' ? 'json-key' : colour(token)}>${token}</span>`,
+    );
 
 // Nested values with more characters start folded, and long lists appear in parts.
 const UNFOLDED_MAX = 2000;
@@ -55,9 +69,22 @@ export function JsonTree({ node, indent = '' }) {
   if (children.length === 0) return [key, text[0] + text.at(-1)];
   const inner = indent + '  ';
   const content = () => [
-    children.slice(0, limit).map((child, index) => [(index ? ',\n' : '\n') + inner, html`<${JsonTree} node=${child} indent=${inner} />`]),
-    children.length > limit && [',\n' + inner, html`<button class="folded" onClick=${() => setLimit(limit + CHILDREN_STEP)}>${count(children.length - limit)} more</button>`],
-    '\n' + indent];
-  return [html`<button class="fold" aria-label=${node.key || 'Value'} aria-expanded=${String(open)} onClick=${() => setOpen(!open)}></button>`, key, text[0],
-    open ? content() : html`<button class="folded" onClick=${() => setOpen(true)}>${plural(children.length, text[0] === '{' ? 'field' : 'item')}</button>`, text.at(-1)];
+    children
+      .slice(0, limit)
+      .map((child, index) => [(index ? ',\n' : '\n') + inner, html`<${JsonTree} node=${child} indent=${inner} />`]),
+    children.length > limit && [
+      ',\n' + inner,
+      html`<button class="folded" onClick=${() => setLimit(limit + CHILDREN_STEP)}>${count(children.length - limit)} more</button>`,
+    ],
+    '\n' + indent,
+  ];
+  return [
+    html`<button class="fold" aria-label=${node.key || 'Value'} aria-expanded=${String(open)} onClick=${() => setOpen(!open)}></button>`,
+    key,
+    text[0],
+    open
+      ? content()
+      : html`<button class="folded" onClick=${() => setOpen(true)}>${plural(children.length, text[0] === '{' ? 'field' : 'item')}</button>`,
+    text.at(-1),
+  ];
 }

@@ -9,16 +9,25 @@ export function Login({ instead, children }) {
   const [state, setState] = useState({});
   useEffect(() => {
     let timer;
-    const ask = () => request('/api/me').then(async response => {
-      const body = await response.json();
-      if (response.ok && !body.seesCluster && location.pathname === '/') go('/topics', true); // the first page that shows something
-      if (response.status !== 401) setState(response.ok ? { me: body } : { error: body.error });
-    }).catch(() => { timer = setTimeout(ask, RETRY_MS); });
+    const ask = () =>
+      request('/api/me')
+        .then(async response => {
+          const body = await response.json();
+          if (response.ok && !body.seesCluster && location.pathname === '/') go('/topics', true); // the first page that shows something
+          if (response.status !== 401) setState(response.ok ? { me: body } : { error: body.error });
+        })
+        .catch(() => {
+          timer = setTimeout(ask, RETRY_MS);
+        });
     const unauthenticated = () => setState({ unauthenticated: true });
     addEventListener('unauthenticated', unauthenticated);
     addEventListener('user', ask);
     ask();
-    return () => { clearTimeout(timer); removeEventListener('unauthenticated', unauthenticated); removeEventListener('user', ask); };
+    return () => {
+      clearTimeout(timer);
+      removeEventListener('unauthenticated', unauthenticated);
+      removeEventListener('user', ask);
+    };
   }, []);
   if (state.unauthenticated) return html`<${Page} instead=${instead} />`;
   if (state.error) return html`<p class="empty" role="alert">${state.error}</p>`;
@@ -31,9 +40,13 @@ function Page({ instead }) {
     event.preventDefault();
     const form = new FormData(event.target);
     const pair = new TextEncoder().encode(`${form.get('user')}:${form.get('password')}`);
-    request('/login', { method: 'POST', headers: { Authorization: 'Basic ' + btoa(String.fromCharCode(...pair)) } })
-      .then(async response => response.ok ? dispatchEvent(new Event('user')) : setError((await response.json()).error),
-        () => setError('The node is not responding.'));
+    request('/login', {
+      method: 'POST',
+      headers: { Authorization: 'Basic ' + btoa(String.fromCharCode(...pair)) },
+    }).then(
+      async response => (response.ok ? dispatchEvent(new Event('user')) : setError((await response.json()).error)),
+      () => setError('The node is not responding.'),
+    );
   };
   return html`<form class="login panel" onSubmit=${submit}>
     <h1><img src="/icon.svg" alt="" />Ritsem</h1>

@@ -4,10 +4,11 @@ import { html } from '/lib/preact.js';
 const PAUSE_MS = 2000;
 
 // Pages that were opened with a password in their address may not use it in relative ones.
-export const request = (path, options) => fetch(location.origin + path, options).then(response => {
-  if (response.status === 401) dispatchEvent(new Event('unauthenticated')); // shows the login page
-  return response;
-});
+export const request = (path, options) =>
+  fetch(location.origin + path, options).then(response => {
+    if (response.status === 401) dispatchEvent(new Event('unauthenticated')); // shows the login page
+    return response;
+  });
 
 // self: its number; others: the consoles that a browser can probably reach; doubt: why partitions may be shown wrongly
 let nodes = { others: [] };
@@ -33,7 +34,7 @@ export async function readNodes() {
   return nodes;
 }
 
-export const servingNode = () => nodes.self == null ? 'The node' : 'Node ' + nodes.self;
+export const servingNode = () => (nodes.self == null ? 'The node' : 'Node ' + nodes.self);
 
 const here = origin => origin + location.pathname + location.search;
 
@@ -41,9 +42,12 @@ const here = origin => origin + location.pathname + location.search;
 export function openAnotherNode() {
   if (looking || !probe) return;
   looking = true;
-  setTimeout(() => { looking = false; }, 2 * PAUSE_MS);
-  request('/health/live', { cache: 'no-store', signal: AbortSignal.timeout(PAUSE_MS) })
-    .catch(() => probe.postMessage(nodes.others.map(one => one.url)));
+  setTimeout(() => {
+    looking = false;
+  }, 2 * PAUSE_MS);
+  request('/health/live', { cache: 'no-store', signal: AbortSignal.timeout(PAUSE_MS) }).catch(() =>
+    probe.postMessage(nodes.others.map(one => one.url)),
+  );
 }
 
 function moveTo(origin) {
@@ -60,5 +64,8 @@ export function arrival() {
 
 // For browsers that reach the other nodes by other addresses or have to accept their certificates.
 export function OtherNodes() {
-  return nodes.others.length > 0 && html`<span>Looking for another node. You can also open${nodes.others.map(one => html` <a href=${here(one.url)}>node ${one.node}</a>`)}</span>`;
+  return (
+    nodes.others.length > 0 &&
+    html`<span>Looking for another node. You can also open${nodes.others.map(one => html` <a href=${here(one.url)}>node ${one.node}</a>`)}</span>`
+  );
 }

@@ -10,7 +10,8 @@ const COLOURS = { HEALTHY: 'ok', UNKNOWN: 'warn', DEGRADED: 'warn', FAILING: 'ba
 
 const topicLink = name => html`<a href=${'/topics/' + encodeURIComponent(name)}>${name}</a>`;
 const groupLink = name => html`<a href=${'/groups/' + encodeURIComponent(name)}>${name}</a>`;
-const Toggle = ({ name, label }) => html`<label class="muted small"><input type="checkbox" checked=${useAddress().query.has(name)} onChange=${event => change(name, event.target.checked && '1')} /> ${label}</label>`;
+const Toggle = ({ name, label }) =>
+  html`<label class="muted small"><input type="checkbox" checked=${useAddress().query.has(name)} onChange=${event => change(name, event.target.checked && '1')} /> ${label}</label>`;
 const Figure = ({ value, name }) => html`<div class="figure"><b>${value}</b><span>${name}</span></div>`;
 
 // ---- Health
@@ -24,14 +25,24 @@ export function HealthPage() {
       <${Figure} value=${count(health.partitions)} name="partitions" />
       <${Figure} value=${count(recordsPerSecond)} name="records written per second" />
     </div>
-    ${health.problems.length > 0 && html`<h2>Problems</h2><div class="panel">${health.problems.map(problem => html`
+    ${
+      health.problems.length > 0 &&
+      html`<h2>Problems</h2><div class="panel">${health.problems.map(
+        problem => html`
       <a class="problem" href=${problemLink(problem.kind)}>
         <span class=${'dot ' + COLOURS[problem.severity]}></span>
         <p>${problem.text}. <span class="muted">${problem.next}.</span>${!/^(nodes-down|unknown)$/.test(problem.kind) && html`<br /><span class="mono muted">${problem.examples.slice(0, 5).map(name => html`<span>${name}</span> `)}${problem.count > 5 && '…'}</span>`}</p>
-      </a>`)}</div>`}
-    ${behind.length > 0 && html`<h2>Lagging groups</h2><div class="panel">${behind.map(group => html`
+      </a>`,
+      )}</div>`
+    }
+    ${
+      behind.length > 0 &&
+      html`<h2>Lagging groups</h2><div class="panel">${behind.map(
+        group => html`
       <a class="problem" href=${'/groups/' + encodeURIComponent(group.group)}><span class="dot warn"></span>
-        <p><b>${group.group}</b>: ${group.verdict}.</p></a>`)}</div>`}
+        <p><b>${group.group}</b>: ${group.verdict}.</p></a>`,
+      )}</div>`
+    }
     <h2>Nodes</h2>
     <${Nodes} health=${health} disks=${disks} silent=${silent} />
     <h2>Records written per second</h2>
@@ -41,9 +52,17 @@ export function HealthPage() {
 const Nodes = ({ health, disks, silent }) => html`
   <div class="nodes">${health.nodes.map(node => html`<${Node} node=${node} silence=${silent[node.id]} disks=${disks.filter(disk => disk.node === node.id)} />`)}</div>`;
 
-export const NodesPage = () => html`<div class="head"><h1>Nodes</h1></div><${Live} path="/api/health">${Nodes}<//><p class="muted small">Select a node to see its settings.</p>`;
+export const NodesPage = () =>
+  html`<div class="head"><h1>Nodes</h1></div><${Live} path="/api/health">${Nodes}<//><p class="muted small">Select a node to see its settings.</p>`;
 
-const problemLink = kind => /partition|isr|replicated/.test(kind) ? '/partitions' : /group/.test(kind) ? '/groups' : /connector/.test(kind) ? '/connectors' : '/changes?search=node';
+const problemLink = kind =>
+  /partition|isr|replicated/.test(kind)
+    ? '/partitions'
+    : /group/.test(kind)
+      ? '/groups'
+      : /connector/.test(kind)
+        ? '/connectors'
+        : '/changes?search=node';
 
 // silence: why nothing is known of its disks
 function Node({ node, silence, disks }) {
@@ -52,16 +71,20 @@ function Node({ node, silence, disks }) {
       ${node.controller && html`<span class="label">controller</span>`}</header>
     <p class="muted small">${node.address} · leads ${count(node.leads)} of ${plural(node.replicas, 'replica')}</p>
     ${node.up && silence && html`<p class="small warn">State unknown: ${silence}</p>`}
-    ${disks.map(disk => html`<p class="small" title=${disk.path}>${disk.failed
-      ? html`<span class="bad">Disk failed: ${disk.path}</span>`
-      : html`<${DiskSpace} disk=${disk} />`}</p>`)}
+    ${disks.map(
+      disk =>
+        html`<p class="small" title=${disk.path}>${
+          disk.failed ? html`<span class="bad">Disk failed: ${disk.path}</span>` : html`<${DiskSpace} disk=${disk} />`
+        }</p>`,
+    )}
     ${node.up && !silence && html`<p class="small"><span class=${node.restart.allowed ? 'ok' : 'warn'}>${node.restart.allowed ? 'Safe to restart' : node.restart.isOutageInevitable ? 'A restart causes an outage' : 'Do not restart'}</span><span class="muted">: ${node.restart.reason}</span></p>`}
   </section>`;
 }
 
 // The node knows its own bytes and what is free; others' files are not its business.
 function DiskSpace({ disk }) {
-  if (disk.usableBytes < 0) return html`<span class="muted">${bytes(disk.usedBytes)} of records; free space unknown</span>`;
+  if (disk.usableBytes < 0)
+    return html`<span class="muted">${bytes(disk.usedBytes)} of records; free space unknown</span>`;
   const whole = disk.usedBytes + disk.usableBytes;
   return html`<meter min="0" max=${whole} low=${whole * 0.8} high=${whole * 0.95} optimum="0" value=${disk.usedBytes}></meter>
     <span class="muted">${bytes(disk.usedBytes)} of records, ${bytes(disk.usableBytes)} free</span>`;
@@ -70,7 +93,8 @@ function DiskSpace({ disk }) {
 // ---- Topics
 
 // Some nodes may not respond, and their replicas are missing in the sum.
-const size = topic => (topic.partly ? '≥ ' : '') + bytes(topic.bytes) + (topic.remoteBytes ? ` + ${bytes(topic.remoteBytes)} remote` : '');
+const size = topic =>
+  (topic.partly ? '≥ ' : '') + bytes(topic.bytes) + (topic.remoteBytes ? ` + ${bytes(topic.remoteBytes)} remote` : '');
 
 export function TopicsPage() {
   return html`<div class="head"><h1 class="grow">Topics</h1><${Toggle} name="internal" label="Show internal topics" /><${Search} hint="Search topics" /><${WithPermissions}><${CreateTopic} /><//></div>
@@ -81,7 +105,12 @@ export function TopicsPage() {
       { title: 'Size', sort: 'bytes', class: 'number', cell: size },
       { title: 'Partitions', sort: 'partitions', class: 'number minor', cell: row => count(row.partitions) },
       { title: 'Replicas', class: 'number minor', cell: row => count(row.replicas) },
-      { title: 'Under-replicated', sort: 'impaired', class: 'number minor', cell: row => row.impaired ? html`<a class="bad" href="/partitions">${count(row.impaired)}</a>` : '–' },
+      {
+        title: 'Under-replicated',
+        sort: 'impaired',
+        class: 'number minor',
+        cell: row => (row.impaired ? html`<a class="bad" href="/partitions">${count(row.impaired)}</a>` : '–'),
+      },
     ]} />`;
 }
 
@@ -95,9 +124,19 @@ const TABS = [
 export function TopicPage({ name }) {
   const { query } = useAddress();
   const tab = TABS.find(one => one.key === query.get('tab')) || TABS[0];
-  return html`<${WithPermissions} about=${{ topic: name }}><${Live} path=${'/api/topics/' + encodeURIComponent(name)}>${({ topic, ...data }) => html`
-    <div class="head"><div class="name"><h1>${name}</h1><p class="muted small">${[plural(topic.partitions, 'partition'), plural(topic.replicas, 'replica'),
-        topic.written != null && plural(topic.written, 'record'), topic.bytes != null && size(topic), topic.perSecond != null && count(topic.perSecond) + ' records/s'].filter(Boolean).join(' · ')}</p></div>
+  return html`<${WithPermissions} about=${{ topic: name }}><${Live} path=${'/api/topics/' + encodeURIComponent(name)}>${({
+    topic,
+    ...data
+  }) => html`
+    <div class="head"><div class="name"><h1>${name}</h1><p class="muted small">${[
+      plural(topic.partitions, 'partition'),
+      plural(topic.replicas, 'replica'),
+      topic.written != null && plural(topic.written, 'record'),
+      topic.bytes != null && size(topic),
+      topic.perSecond != null && count(topic.perSecond) + ' records/s',
+    ]
+      .filter(Boolean)
+      .join(' · ')}</p></div>
       <div class="actions"><${Produce} topic=${name} partitions=${topic.partitions} /><${TopicActions} topic=${topic} groups=${data.missing.length > 0 ? undefined : data.groups} /></div></div>
     <div class="tabs">${TABS.map(one => html`<a href=${location.pathname + (one === TABS[0] ? '' : '?tab=' + one.key)} aria-current=${one === tab ? 'page' : undefined}>${one.title}</a>`)}</div>
     <${tab.content} topic=${topic} ...${data} />`}<//><//>`;
@@ -111,10 +150,16 @@ function TopicRecords({ topic, partitions }) {
 
 function TopicGroups({ groups, missing }) {
   return html`
-    <div class="panel table">${groups.length === 0 ? html`<p class="empty">${missing.length > 0 ? 'Unknown.' : 'No group has committed an offset.'}</p>` : html`<table>
+    <div class="panel table">${
+      groups.length === 0
+        ? html`<p class="empty">${missing.length > 0 ? 'Unknown.' : 'No group has committed an offset.'}</p>`
+        : html`<table>
       <thead><tr><th>Group</th><th>State</th><th class="number">Time lag</th><th class="number">Record lag</th></tr></thead>
-      <tbody>${groups.map(group => html`<tr><td>${groupLink(group.group)}</td><td>${group.state}</td>
-        <td class="number">${behindBy(group)}</td><td class="number">${count(group.lag)}</td></tr>`)}</tbody></table>`}</div>
+      <tbody>${groups.map(
+        group => html`<tr><td>${groupLink(group.group)}</td><td>${group.state}</td>
+        <td class="number">${behindBy(group)}</td><td class="number">${count(group.lag)}</td></tr>`,
+      )}</tbody></table>`
+    }</div>
     <${Missing} groups=${missing} />`;
 }
 
@@ -122,11 +167,13 @@ function TopicPartitions({ topic: { name }, partitions, minIsr }) {
   return html`
     <div class="panel table"><table>
       <thead><tr><th>Partition</th><th>Leader</th><th>Replicas</th><th class="number">End offset</th></tr></thead>
-      <tbody>${partitions.map(one => html`<tr>
+      <tbody>${partitions.map(
+        one => html`<tr>
         <td><a href=${`/partitions/${encodeURIComponent(name)}-${one.partition}`}>${one.partition}</a></td>
         <td>${one.leader < 0 ? html`<span class="bad">none</span>` : 'node ' + one.leader}</td>
         <td>${one.replicas.map(node => html`<span class=${one.isr.includes(node) ? '' : 'bad'} title=${one.isr.includes(node) ? 'in sync' : 'not in sync'}>${node} </span>`)}</td>
-        <td class="number">${count(one.end)}</td></tr>`)}</tbody></table></div>
+        <td class="number">${count(one.end)}</td></tr>`,
+      )}</tbody></table></div>
     ${minIsr != null && html`<p class="muted small">Writes with acks=all need ${plural(minIsr, 'in-sync replica')}.</p>`}`;
 }
 
@@ -135,21 +182,40 @@ function TopicPartitions({ topic: { name }, partitions, minIsr }) {
 // Members commit every few seconds, so younger records do not make a group late.
 const KEEPS_UP_S = 10;
 const keepsUp = group => group.lag === 0 || (group.lag != null && group.seconds != null && group.seconds < KEEPS_UP_S);
-const behindBy = group => keepsUp(group) ? html`<span class="ok">up to date</span>`
-  : group.lag == null || group.seconds == null ? html`<span class="warn">unknown</span>` : duration(group.seconds);
+const behindBy = group =>
+  keepsUp(group)
+    ? html`<span class="ok">up to date</span>`
+    : group.lag == null || group.seconds == null
+      ? html`<span class="warn">unknown</span>`
+      : duration(group.seconds);
 
-const catchesUp = group => keepsUp(group) || group.lag == null ? '–' : group.catchUpSeconds < 0 ? html`<span class="warn">not at this rate</span>` : duration(group.catchUpSeconds);
+const catchesUp = group =>
+  keepsUp(group) || group.lag == null
+    ? '–'
+    : group.catchUpSeconds < 0
+      ? html`<span class="warn">not at this rate</span>`
+      : duration(group.catchUpSeconds);
 
-const Missing = ({ groups }) => groups.map(reason => html`<p class="warn" role="status">This list omits the groups of ${reason}</p>`);
+const Missing = ({ groups }) =>
+  groups.map(reason => html`<p class="warn" role="status">This list omits the groups of ${reason}</p>`);
 
 export function GroupsPage() {
   return html`<div class="head"><h1 class="grow">Groups</h1><${Search} hint="Search groups" /></div>
-    <${List} path="/api/groups" sorted="seconds" empty=${page => page.missing.length > 0 ? 'Unknown.' : 'No groups found that you can access.'} columns=${[
-      { title: 'Group', sort: 'name', cell: row => html`${groupLink(row.group)}${!keepsUp(row) && html`<div class="small muted">${row.verdict}</div>`}` },
+    <${List} path="/api/groups" sorted="seconds" empty=${page => (page.missing.length > 0 ? 'Unknown.' : 'No groups found that you can access.')} columns=${[
+      {
+        title: 'Group',
+        sort: 'name',
+        cell: row =>
+          html`${groupLink(row.group)}${!keepsUp(row) && html`<div class="small muted">${row.verdict}</div>`}`,
+      },
       { title: 'Time lag', sort: 'seconds', class: 'number', cell: behindBy },
       { title: 'Record lag', sort: 'lag', class: 'number', cell: row => count(row.lag) },
       { title: 'Catches up in', class: 'number minor', cell: catchesUp },
-      { title: 'State', class: 'minor', cell: row => row.state === 'Empty' && row.lag > 0 ? html`<span class="warn">no members</span>` : row.state },
+      {
+        title: 'State',
+        class: 'minor',
+        cell: row => (row.state === 'Empty' && row.lag > 0 ? html`<span class="warn">no members</span>` : row.state),
+      },
       { title: 'Protocol', class: 'minor', cell: row => row.type },
     ]} note=${page => html`<${Missing} groups=${page.missing} />`} />`;
 }
@@ -168,22 +234,31 @@ export function GroupPage({ name }) {
     </div>
     <h2>Record lag</h2><${Trend} series=${'groups/' + encodeURIComponent(name)} value=${group.lag} format=${count} />
     <h2>Partitions</h2>
-    <div class="panel table">${group.partitions.length === 0 ? html`<p class="empty">No committed offsets.</p>` : html`<table>
+    <div class="panel table">${
+      group.partitions.length === 0
+        ? html`<p class="empty">No committed offsets.</p>`
+        : html`<table>
       <thead><tr><th>Partition</th><th class="number">Time lag</th><th class="number">Record lag</th><th class="number minor">Committed</th><th class="number minor">End</th></tr></thead>
-      <tbody>${group.partitions.slice(0, 500).map(one => html`<tr><td>${topicLink(one.topic)} ${one.partition}</td>
+      <tbody>${group.partitions.slice(0, 500).map(
+        one => html`<tr><td>${topicLink(one.topic)} ${one.partition}</td>
         <td class="number">${duration(one.seconds)}</td><td class="number">${count(one.lag)}</td>
-        <td class="number minor">${one.committed < 0 ? 'none'
-          : html`<a href=${`/topics/${encodeURIComponent(one.topic)}?partition=${one.partition}&offset=${one.committed}`} title="Show the next record">${count(one.committed)}</a>`}</td><td class="number minor">${count(one.end)}</td></tr>`)}</tbody></table>`}</div>
+        <td class="number minor">${
+          one.committed < 0
+            ? 'none'
+            : html`<a href=${`/topics/${encodeURIComponent(one.topic)}?partition=${one.partition}&offset=${one.committed}`} title="Show the next record">${count(one.committed)}</a>`
+        }</td><td class="number minor">${count(one.end)}</td></tr>`,
+      )}</tbody></table>`
+    }</div>
     ${isOfConsumers(group) && html`<${Members} group=${group} />`}<//>`}<//>`;
 }
 
 // ---- Clients: who writes and reads so much
 
-const rate = cell => (row, page) => page.hasRates ? cell(row) : '…';
+const rate = cell => (row, page) => (page.hasRates ? cell(row) : '…');
 
 export function ClientsPage() {
   return html`<div class="head"><h1 class="grow">Clients</h1><${Search} hint="User, client ID or address" /></div>
-    <${List} path="/api/clients" sorted="bytes" empty=${page => Object.keys(page.missing).length > 0 ? 'The clients are unknown.' : 'No client is connected.'} columns=${[
+    <${List} path="/api/clients" sorted="bytes" empty=${page => (Object.keys(page.missing).length > 0 ? 'The clients are unknown.' : 'No client is connected.')} columns=${[
       { title: 'Client ID', cell: row => html`<b>${row.clientId || 'none'}</b>` },
       { title: 'User', class: 'minor', cell: row => row.user.replace('User:', '') },
       { title: 'Address', class: 'minor', cell: row => firstOf(row.addresses) },
@@ -192,35 +267,50 @@ export function ClientsPage() {
       { title: 'Receives', sort: 'out', class: 'number', cell: rate(row => bytes(row.outPerSecond) + '/s') },
       { title: 'Requests/s', sort: 'requests', class: 'number minor', cell: rate(row => count(row.requestsPerSecond)) },
       { title: 'Library', class: 'minor', cell: row => firstOf(row.software) },
-    ]} note=${page => Object.entries(page.missing).map(([node, reason]) =>
-      html`<p class="warn" role="status">The clients of node ${node} are missing: ${reason}</p>`)} />
+    ]} note=${page =>
+      Object.entries(page.missing).map(
+        ([node, reason]) => html`<p class="warn" role="status">The clients of node ${node} are missing: ${reason}</p>`,
+      )} />
     <p class="muted small"><code>ritsem quotas set --user NAME --produce 10M</code> throttles a client.</p>`;
 }
 
-const firstOf = all => html`<span title=${all.join(' ')}>${all[0] || '–'}${all.length > 1 && ` and ${all.length - 1} more`}</span>`;
+const firstOf = all =>
+  html`<span title=${all.join(' ')}>${all[0] || '–'}${all.length > 1 && ` and ${all.length - 1} more`}</span>`;
 
 // With the bytes per second at each node if there are several.
 function clientNodes({ nodes }) {
   const all = Object.entries(nodes);
-  return all.length === 1 ? all[0][0] : all.map(([node, perSecond]) => html`<div>${node} <span class="muted small">${bytes(perSecond)}/s</span></div>`);
+  return all.length === 1
+    ? all[0][0]
+    : all.map(([node, perSecond]) => html`<div>${node} <span class="muted small">${bytes(perSecond)}/s</span></div>`);
 }
 
 // ---- Partitions: why replicas are missing
 
-const partitionLink = one => html`<a class="mono" href=${`/partitions/${encodeURIComponent(one.topic)}-${one.partition}`}>${one.topic}-${one.partition}</a> `;
-const colour = one => one.leader == null || one.lacksRecords ? 'bad' : !one.next && one.replicas.every(replica => replica.inSync) ? 'ok' : 'warn';
+const partitionLink = one =>
+  html`<a class="mono" href=${`/partitions/${encodeURIComponent(one.topic)}-${one.partition}`}>${one.topic}-${one.partition}</a> `;
+const colour = one =>
+  one.leader == null || one.lacksRecords
+    ? 'bad'
+    : !one.next && one.replicas.every(replica => replica.inSync)
+      ? 'ok'
+      : 'warn';
 
 // Partitions with the same cause stand together; the node sends the worst first.
 export function PartitionsPage({ name = '' }) {
   return html`<div class="head"><h1>${name || 'Unhealthy partitions'}</h1></div>
     <${Live} path=${'/api/partitions/' + encodeURIComponent(name) + '?limit=500'}>${page => {
-      if (page.total === 0) return html`<div class="panel empty">${page.doubt ? 'It is not known whether replicas are missing.' : name ? 'The partition does not exist, or all replicas of this topic are in sync.' : html`<span class="ok">None: all replicas are in sync.</span>`}</div>`;
+      if (page.total === 0)
+        return html`<div class="panel empty">${page.doubt ? 'It is not known whether replicas are missing.' : name ? 'The partition does not exist, or all replicas of this topic are in sync.' : html`<span class="ok">None: all replicas are in sync.</span>`}</div>`;
       if (page.total === 1) return html`<${PartitionReport} report=${page.rows[0]} />`;
       const causes = new Map();
-      const cause = one => one.remote && !one.next && one.replicas.every(replica => replica.inSync) ? one.remote : one.verdict;
-      page.rows.forEach(one => causes.set(cause(one), [...causes.get(cause(one)) || [], one]));
-      return html`<div class="panel">${[...causes].map(([verdict, all]) => html`<div class="problem"><span class=${'dot ' + colour(all[0])}></span>
-          <p>${verdict}.<br /><span class="small muted">${plural(all.length, 'partition')}: ${all.slice(0, 60).map(partitionLink)}${all.length > 60 ? '…' : ''}</span></p></div>`)}</div>
+      const cause = one =>
+        one.remote && !one.next && one.replicas.every(replica => replica.inSync) ? one.remote : one.verdict;
+      page.rows.forEach(one => causes.set(cause(one), [...(causes.get(cause(one)) || []), one]));
+      return html`<div class="panel">${[...causes].map(
+        ([verdict, all]) => html`<div class="problem"><span class=${'dot ' + colour(all[0])}></span>
+          <p>${verdict}.<br /><span class="small muted">${plural(all.length, 'partition')}: ${all.slice(0, 60).map(partitionLink)}${all.length > 60 ? '…' : ''}</span></p></div>`,
+      )}</div>
         ${page.total > page.rows.length && html`<p class="muted">Showing the first ${count(page.rows.length)} of ${count(page.total)}.</p>`}`;
     }}<//>`;
 }
@@ -230,17 +320,28 @@ function PartitionReport({ report }) {
     ${report.next && html`<p>${report.next}.</p>`}
     ${report.remote && html`<p>${report.remote}.</p>`}
     <div class="panel table"><table><thead><tr><th>Replica</th><th>State</th><th class="number">Size</th></tr></thead>
-      <tbody>${report.replicas.map(replica => html`<tr><td>node ${replica.broker}</td><td class=${replica.inSync ? '' : 'warn'}>${replica.state}</td>
-        <td class="number">${bytes(replica.bytes)}</td></tr>`)}</tbody></table></div>
+      <tbody>${report.replicas.map(
+        replica => html`<tr><td>node ${replica.broker}</td><td class=${replica.inSync ? '' : 'warn'}>${replica.state}</td>
+        <td class="number">${bytes(replica.bytes)}</td></tr>`,
+      )}</tbody></table></div>
     <p>Topic ${topicLink(report.topic)}</p>`;
 }
 
 // ---- Changes
 
 // Settings of nodes and of all topics have no page.
-const VIEWS = { topic: 'topics', records: 'topics', config: 'topics', group: 'groups', schema: 'schemas', connector: 'connectors' };
-const subject = row => VIEWS[row.kind] && !(row.kind === 'config' && / /.test(row.subject))
-  ? html`<a href=${`/${VIEWS[row.kind]}/${encodeURIComponent(row.subject)}`}>${row.subject}</a>` : html`<b>${row.subject}</b>`;
+const VIEWS = {
+  topic: 'topics',
+  records: 'topics',
+  config: 'topics',
+  group: 'groups',
+  schema: 'schemas',
+  connector: 'connectors',
+};
+const subject = row =>
+  VIEWS[row.kind] && !(row.kind === 'config' && / /.test(row.subject))
+    ? html`<a href=${`/${VIEWS[row.kind]}/${encodeURIComponent(row.subject)}`}>${row.subject}</a>`
+    : html`<b>${row.subject}</b>`;
 
 export function ChangesPage() {
   return html`<div class="head"><h1 class="grow">Changes</h1><${Search} hint="Topic, node, setting or user" /></div>

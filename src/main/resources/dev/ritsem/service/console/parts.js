@@ -27,7 +27,7 @@ export function useAddress() {
 // The address of the current view with some parameters changed; an empty value removes a parameter.
 export function withParameters(changes) {
   const query = new URLSearchParams(location.search);
-  Object.entries(changes).forEach(([name, value]) => value ? query.set(name, value) : query.delete(name));
+  Object.entries(changes).forEach(([name, value]) => (value ? query.set(name, value) : query.delete(name)));
   const text = query.toString();
   return location.pathname + (text ? '?' + text : '');
 }
@@ -43,16 +43,26 @@ export function listen(path, { fault, lost, ...handlers }) {
   let timer;
   const open = () => {
     source = new EventSource(path);
-    Object.entries({ ...handlers, fault }).forEach(([name, handle]) => source.addEventListener(name, event => handle(event.data && JSON.parse(event.data))));
+    Object.entries({ ...handlers, fault }).forEach(([name, handle]) =>
+      source.addEventListener(name, event => handle(event.data && JSON.parse(event.data))),
+    );
     source.addEventListener('error', () => {
-      if (source.readyState !== EventSource.CLOSED) { lost?.(); return; }
-      request(path).then(response => response.ok ? response.body.cancel() : response.json().then(fault)).catch(() => lost?.());
+      if (source.readyState !== EventSource.CLOSED) {
+        lost?.();
+        return;
+      }
+      request(path)
+        .then(response => (response.ok ? response.body.cancel() : response.json().then(fault)))
+        .catch(() => lost?.());
       clearTimeout(timer);
       timer = setTimeout(open, 3000);
     });
   };
   open();
-  return () => { clearTimeout(timer); source.close(); };
+  return () => {
+    clearTimeout(timer);
+    source.close();
+  };
 }
 
 // A node sends something every two seconds. One that is silent for longer has died or stands still.
@@ -74,7 +84,8 @@ export function useLive(path) {
     const checkFreshness = () => {
       const isSilent = Date.now() - heard > SILENCE_MS;
       const before = problem;
-      problem = isSilent ? `${servingNode()} is not responding.`
+      problem = isSilent
+        ? `${servingNode()} is not responding.`
         : refused || (Date.now() - at > WAITING_MS ? `${servingNode()} is waiting for other nodes.` : undefined);
       if (problem !== before) setState(old => ({ data: old.data, problem, isRefused: !isSilent && !!refused, at }));
       if (isSilent) openAnotherNode();
@@ -88,19 +99,38 @@ export function useLive(path) {
     const open = () => {
       if (document.hidden || stop) return;
       stop = listen(path, {
-        state: data => { hear(true); setState({ data }); },
+        state: data => {
+          hear(true);
+          setState({ data });
+        },
         alive: () => hear(!refused, refused),
         waiting: () => hear(false, refused),
         fault: ({ error }) => hear(false, error),
-        lost: () => { heard = 0; checkFreshness(); },
+        lost: () => {
+          heard = 0;
+          checkFreshness();
+        },
       });
     };
-    const close = () => { stop?.(); stop = undefined; };
-    const toggle = () => { if (document.hidden) close(); else { checkFreshness(); open(); } };
+    const close = () => {
+      stop?.();
+      stop = undefined;
+    };
+    const toggle = () => {
+      if (document.hidden) close();
+      else {
+        checkFreshness();
+        open();
+      }
+    };
     const timer = setInterval(() => document.hidden || checkFreshness(), 1000);
     open();
     document.addEventListener('visibilitychange', toggle);
-    return () => { clearInterval(timer); close(); document.removeEventListener('visibilitychange', toggle); };
+    return () => {
+      clearInterval(timer);
+      close();
+      document.removeEventListener('visibilitychange', toggle);
+    };
   }, [path]);
   return state;
 }
@@ -111,7 +141,8 @@ export const Current = createContext(true);
 // Shows the data of a live path, or why there are none. Data that may be wrong by now have no colours.
 export function Live({ path, children }) {
   const { data, problem, isRefused, at } = useLive(path);
-  if (!data) return html`<p class="empty">${problem || 'Loading…'}</p>${problem && !isRefused && html`<${OtherNodes} />`}`;
+  if (!data)
+    return html`<p class="empty">${problem || 'Loading…'}</p>${problem && !isRefused && html`<${OtherNodes} />`}`;
   return html`${problem && html`<div class="notice" role="status"><b>Last updated at ${time(at)}.</b> ${problem} ${!isRefused && html`<${OtherNodes} />`}</div>`}
     <${Current.Provider} value=${!problem}><div class=${problem ? 'old' : ''}>${children(data)}</div><//>`;
 }
@@ -128,7 +159,10 @@ export function bytes(value) {
   if (value == null) return '–';
   const units = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
   let unit = 0;
-  while (value >= 1000 && unit < units.length - 1) { value /= 1000; unit++; }
+  while (value >= 1000 && unit < units.length - 1) {
+    value /= 1000;
+    unit++;
+  }
   return round(value, value < 10 && unit > 0 ? 1 : 0) + ' ' + units[unit];
 }
 
@@ -137,8 +171,8 @@ export function duration(seconds) {
   if (seconds < 0) return 'never';
   if (seconds < 60) return seconds + ' s';
   if (seconds < 3600) return Math.floor(seconds / 60) + ' min';
-  if (seconds < 86400) return Math.floor(seconds / 3600) + ' h ' + Math.floor(seconds % 3600 / 60) + ' min';
-  return Math.floor(seconds / 86400) + ' d ' + Math.floor(seconds % 86400 / 3600) + ' h';
+  if (seconds < 86400) return Math.floor(seconds / 3600) + ' h ' + Math.floor((seconds % 3600) / 60) + ' min';
+  return Math.floor(seconds / 86400) + ' d ' + Math.floor((seconds % 86400) / 3600) + ' h';
 }
 
 export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
@@ -169,15 +203,27 @@ export function List({ path, columns, empty, sorted, stacked, note }) {
   const order = query.get('sort') || sorted;
   return html`<${Live} path=${path + '?' + wanted}>${page => html`
     <div class="panel table">
-      ${page.rows.length === 0 ? html`<p class="empty">${typeof empty === 'function' ? empty(page) : empty}</p>` : html`<table class=${stacked && 'stacked'}>
-        <thead><tr>${columns.map(column => html`<th class=${column.class}>${column.sort
-          ? html`<button aria-pressed=${order === column.sort} onClick=${() => change('sort', column.sort)}>${column.title}${order === column.sort ? ' ↓' : ''}</button>`
-          : column.title}</th>`)}</tr></thead>
+      ${
+        page.rows.length === 0
+          ? html`<p class="empty">${typeof empty === 'function' ? empty(page) : empty}</p>`
+          : html`<table class=${stacked && 'stacked'}>
+        <thead><tr>${columns.map(
+          column =>
+            html`<th class=${column.class}>${
+              column.sort
+                ? html`<button aria-pressed=${order === column.sort} onClick=${() => change('sort', column.sort)}>${column.title}${order === column.sort ? ' ↓' : ''}</button>`
+                : column.title
+            }</th>`,
+        )}</tr></thead>
         <tbody>${page.rows.map(row => html`<tr>${columns.map(column => html`<td class=${column.class}>${column.cell(row, page)}</td>`)}</tr>`)}</tbody>
-      </table>`}
+      </table>`
+      }
     </div>
-    ${page.total > page.rows.length && html`<p class="more muted">${count(page.rows.length)} of ${count(page.total)}
-      ${limit < 500 && html`<button class="plain" onClick=${() => setLimit(limit + 150)}>Show more</button>`}</p>`}
+    ${
+      page.total > page.rows.length &&
+      html`<p class="more muted">${count(page.rows.length)} of ${count(page.total)}
+      ${limit < 500 && html`<button class="plain" onClick=${() => setLimit(limit + 150)}>Show more</button>`}</p>`
+    }
     ${note?.(page)}`}<//>`;
 }
 
@@ -195,42 +241,70 @@ export function Trend({ series, value, format }) {
   useEffect(() => {
     const colour = name => () => getComputedStyle(document.documentElement).getPropertyValue(name);
     const clock = seconds => new Date(seconds * 1000).toLocaleTimeString('en-GB').slice(0, 5);
-    const axis = { stroke: colour('--muted'), grid: { stroke: colour('--line'), width: 1 }, ticks: { show: false }, font: '12px system-ui' };
+    const axis = {
+      stroke: colour('--muted'),
+      grid: { stroke: colour('--line'), width: 1 },
+      ticks: { show: false },
+      font: '12px system-ui',
+    };
     const size = () => ({ width: place.current.clientWidth - 16, height: 150 });
     let kept = [];
     let seen = [];
     const now = () => Date.now() / 1000;
     const first = () => (kept.find(([, known]) => known != null) || seen[0] || [now()])[0];
-    const chart = new uPlot({
-      ...size(), cursor: { show: false },
-      scales: {
-        x: { range: () => [Math.max(now() - LONGEST_S, Math.min(now() - SHORTEST_S, first())), now()] },
-        y: { range: (self, min, max) => [0, Math.max(10, max * 1.15)] },
+    const chart = new uPlot(
+      {
+        ...size(),
+        cursor: { show: false },
+        scales: {
+          x: { range: () => [Math.max(now() - LONGEST_S, Math.min(now() - SHORTEST_S, first())), now()] },
+          y: { range: (_chart, _min, max) => [0, Math.max(10, max * 1.15)] },
+        },
+        axes: [
+          {
+            ...axis,
+            size: 30,
+            grid: { show: false },
+            incrs: [60, 300, 900, 1800, 3600],
+            values: (_chart, ticks) => ticks.map(clock),
+          },
+          { ...axis, size: 64, values: (_chart, ticks) => ticks.map(format) },
+        ],
+        series: [
+          {},
+          { stroke: colour('--accent'), width: 2, fill: () => colour('--accent')() + '18', points: { show: false } },
+        ],
       },
-      axes: [
-        { ...axis, size: 30, grid: { show: false }, incrs: [60, 300, 900, 1800, 3600], values: (self, ticks) => ticks.map(clock) },
-        { ...axis, size: 64, values: (self, ticks) => ticks.map(format) },
-      ],
-      series: [{}, { stroke: colour('--accent'), width: 2, fill: () => colour('--accent')() + '18', points: { show: false } }],
-    }, undefined, place.current);
+      undefined,
+      place.current,
+    );
     const add = () => {
-      seen.push([now(), document.hidden ? null : latest.current ?? null]);
+      seen.push([now(), document.hidden ? null : (latest.current ?? null)]);
       const all = [...kept, ...seen];
       chart.setData([all.map(point => point[0]), all.map(point => point[1])]);
     };
-    const read = () => request('/api/history/' + series).then(response => response.ok ? response.json() : [])
-      .then(points => {
-        if (points.length === 0) return;
-        kept = points.map(point => [point.time / 1000, point.value ?? null]);
-        seen = seen.filter(point => point[0] > kept[kept.length - 1][0]);
-        add();
-      }, () => {}); // the page says by itself that the node does not respond
+    const read = () =>
+      request('/api/history/' + series)
+        .then(response => (response.ok ? response.json() : []))
+        .then(
+          points => {
+            if (points.length === 0) return;
+            kept = points.map(point => [point.time / 1000, point.value ?? null]);
+            seen = seen.filter(point => point[0] > kept[kept.length - 1][0]);
+            add();
+          },
+          () => {},
+        ); // the page says by itself that the node does not respond
     add();
     read();
     const timers = [setInterval(add, 2000), setInterval(read, 60000)];
     const resize = new ResizeObserver(() => chart.setSize(size()));
     resize.observe(place.current);
-    return () => { timers.forEach(clearInterval); resize.disconnect(); chart.destroy(); };
+    return () => {
+      timers.forEach(clearInterval);
+      resize.disconnect();
+      chart.destroy();
+    };
   }, []);
   return html`<div class="panel chart" ref=${place}></div>`;
 }

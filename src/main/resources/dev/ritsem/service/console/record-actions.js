@@ -4,7 +4,8 @@ import { html, plural, useEffect, useState } from '/parts.js';
 
 const of = topic => '/api/topics/' + encodeURIComponent(topic);
 
-export const Produce = ({ topic, partitions }) => html`<${Action} name="produce" label="Produce record" primary dialog=${Write} topic=${topic} partitions=${partitions} />`;
+export const Produce = ({ topic, partitions }) =>
+  html`<${Action} name="produce" label="Produce record" primary dialog=${Write} topic=${topic} partitions=${partitions} />`;
 
 // JSON without the line breaks between its parts, because the tool sends each line as a record.
 function oneLine(text) {
@@ -30,12 +31,35 @@ function Write({ topic, partitions, close }) {
   const value = isTombstone ? null : oneLine(text);
   const parts = [headers, key, isTombstone ? 'NONE' : value];
   const given = parts.filter((part, index) => part || index === 2);
-  const command = value?.includes('\n') ? 'ritsem produce cannot send a multi-line value: it sends each line as a record.'
-    : `printf '${given.map(() => '%s').join('\\t')}\\n' ${given.map(quote).join(' ')} | ` + written(['ritsem produce', option('--topic', topic), option('--partition', partition),
-      headers && ['--property', 'parse.headers=true'], key && ['--property', 'parse.key=true'], isTombstone && ['--property', 'null.marker=NONE'], withSchema && '--with-schema'].filter(Boolean));
+  const command = value?.includes('\n')
+    ? 'ritsem produce cannot send a multi-line value: it sends each line as a record.'
+    : `printf '${given.map(() => '%s').join('\\t')}\\n' ${given.map(quote).join(' ')} | ` +
+      written(
+        [
+          'ritsem produce',
+          option('--topic', topic),
+          option('--partition', partition),
+          headers && ['--property', 'parse.headers=true'],
+          key && ['--property', 'parse.key=true'],
+          isTombstone && ['--property', 'null.marker=NONE'],
+          withSchema && '--with-schema',
+        ].filter(Boolean),
+      );
   return html`<${ActionDialog} title=${'Produce a record to ' + topic} verb="Produce" close=${close} command=${command}
-    request=${{ method: 'POST', path: of(topic) + '/records', body: { key: key || null, value, partition, schema: withSchema,
-      headers: headers.split(',').filter(Boolean).map(one => ({ name: one.split(':')[0], value: one.includes(':') ? one.slice(one.indexOf(':') + 1) : null })) } }}>
+    request=${{
+      method: 'POST',
+      path: of(topic) + '/records',
+      body: {
+        key: key || null,
+        value,
+        partition,
+        schema: withSchema,
+        headers: headers
+          .split(',')
+          .filter(Boolean)
+          .map(one => ({ name: one.split(':')[0], value: one.includes(':') ? one.slice(one.indexOf(':') + 1) : null })),
+      },
+    }}>
     <${Field} label="Key" value=${key} set=${setKey} autofocus placeholder="none" />
     ${!isTombstone && html`<${Field} label="Value" lines="8" class="mono" value=${text} set=${setText} />`}
     ${schema && !isTombstone && html`<label class="check"><input type="checkbox" checked=${withSchema} onChange=${event => setPlain(!event.target.checked)} />Serialize with the topic's latest schema (ID ${schema.id})</label>`}
@@ -46,8 +70,10 @@ function Write({ topic, partitions, close }) {
 }
 
 // The topic from which a dead letter comes; undefined for other records.
-const originOf = record => ['__dlq.errors.topic', 'ritsem.dead.letter.topic']
-  .map(name => record.headers.findLast(header => header.name === name && header.value.format !== 'null')).find(Boolean)?.value.text;
+const originOf = record =>
+  ['__dlq.errors.topic', 'ritsem.dead.letter.topic']
+    .map(name => record.headers.findLast(header => header.name === name && header.value.format !== 'null'))
+    .find(Boolean)?.value.text;
 
 // Nodes resend at most this many records per request.
 const BATCH = 1000;
@@ -55,7 +81,8 @@ const BATCH = 1000;
 const placeOf = record => ({ partition: record.partition, offset: record.offset, origin: originOf(record) });
 
 // search: finds the matches on all pages, if the records are the result of a filter
-export const Resend = ({ records, search, label }) => html`<${Action} name="resend" label=${label} dialog=${Again} records=${records} search=${search} />`;
+export const Resend = ({ records, search, label }) =>
+  html`<${Action} name="resend" label=${label} dialog=${Again} records=${records} search=${search} />`;
 
 function Again({ records: shown, search, close }) {
   const [page] = useState(shown); // a live page keeps changing behind the dialog
@@ -67,8 +94,14 @@ function Again({ records: shown, search, close }) {
   const origins = [...new Set(records.map(record => record.origin))];
   const areLetters = !origins.includes(undefined);
   // In offset order, which preserves the order of each key whatever the timestamps are.
-  const places = [...records].sort((a, b) => a.partition - b.partition || a.offset - b.offset).map(({ partition, offset }) => ({ partition, offset }));
-  const bodies = Array.from({ length: Math.ceil(places.length / BATCH) }, (_, index) => ({ to, origins: areLetters ? origins : [], records: places.slice(index * BATCH, (index + 1) * BATCH) }));
+  const places = [...records]
+    .sort((a, b) => a.partition - b.partition || a.offset - b.offset)
+    .map(({ partition, offset }) => ({ partition, offset }));
+  const bodies = Array.from({ length: Math.ceil(places.length / BATCH) }, (_, index) => ({
+    to,
+    origins: areLetters ? origins : [],
+    records: places.slice(index * BATCH, (index + 1) * BATCH),
+  }));
   return html`<${ActionDialog} title=${`Resend ${plural(records.length, 'record')}`} verb="Resend" close=${close} ready=${!all || all.records?.length > 0}
     request=${{ method: 'POST', path: of(page[0].topic) + '/resend', bodies, progress: sent => plural(Math.min(sent * BATCH, places.length), 'record') + ' resent.' }}
     command=${['ritsem resend', page[0].topic, '--records', places.map(one => `${one.partition}:${one.offset}`).join(','), to || !areLetters ? option('--to', to || 'TOPIC') : origins.map(origin => option('--origin', origin))]}>

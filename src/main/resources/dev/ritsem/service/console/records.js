@@ -2,7 +2,22 @@
 import { useMemo } from '/lib/preact.js';
 import { Copy, Field } from '/actions.js';
 import { JsonLine, JsonTree, member, parseJson } from '/json.js';
-import { bytes, change, count, Current, go, html, listen, plural, useAddress, useContext, useEffect, useRef, useState, withParameters } from '/parts.js';
+import {
+  bytes,
+  change,
+  count,
+  Current,
+  go,
+  html,
+  listen,
+  plural,
+  useAddress,
+  useContext,
+  useEffect,
+  useRef,
+  useState,
+  withParameters,
+} from '/parts.js';
 import { Resend } from '/record-actions.js';
 
 const POLL_MS = 1500;
@@ -12,18 +27,30 @@ const MATCHES_MAX = 10000;
 // Nodes accept request lines of 8 KB, and a cursor has one offset per partition.
 const CURSOR_LENGTH_MAX = 6000;
 
-const STARTS = [['newest', 'Newest'], ['oldest', 'Oldest'], ['offset', 'Offset'], ['time', 'Time']];
-const DECODERS = [['auto', 'Auto'], ['string', 'String'], ['hex', 'Hex'], ['base64', 'Base64'], ['integer', 'Integer'], ['float', 'Float']];
+const STARTS = [
+  ['newest', 'Newest'],
+  ['oldest', 'Oldest'],
+  ['offset', 'Offset'],
+  ['time', 'Time'],
+];
+const DECODERS = [
+  ['auto', 'Auto'],
+  ['string', 'String'],
+  ['hex', 'Hex'],
+  ['base64', 'Base64'],
+  ['integer', 'Integer'],
+  ['float', 'Float'],
+];
 const OPERATIONS = { '"c"': 'insert', '"u"': 'update', '"d"': 'delete', '"r"': 'snapshot', '"t"': 'truncate' };
 const FIRST_PAGE = { older: '', newer: '' };
 
 const idOf = record => record.partition + ':' + record.offset;
-const startOf = view => view.offset ? 'offset' : view.time ? 'time' : view.from || 'newest';
+const startOf = view => (view.offset ? 'offset' : view.time ? 'time' : view.from || 'newest');
 
 // An ISO time in the browser's time zone. Producers can set any timestamp, even one that is no date.
 function localTime(ms) {
   const shifted = new Date(ms - new Date(ms).getTimezoneOffset() * 60000);
-  return ms < 0 || isNaN(shifted) ? String(ms) : shifted.toISOString().slice(0, -1);
+  return ms < 0 || Number.isNaN(shifted.getTime()) ? String(ms) : shifted.toISOString().slice(0, -1);
 }
 
 // ---- Reading
@@ -36,13 +63,17 @@ function readPage(topic, parameters, receive) {
       if (page.done) stop();
       receive({ ...page, records: rows.map(({ record, ...more }) => ({ ...record, ...more })) });
     },
-    fault: ({ error }) => { stop(); receive({ error, records: [] }); },
+    fault: ({ error }) => {
+      stop();
+      receive({ error, records: [] });
+    },
   });
   return stop;
 }
 
 // Why a page may lack records.
-const warningsOf = page => [...page.missing || [], page.warning, page.error, !page.done && 'the search has not finished'].filter(Boolean);
+const warningsOf = page =>
+  [...(page.missing || []), page.warning, page.error, !page.done && 'the search has not finished'].filter(Boolean);
 
 function truncationOf(records) {
   const truncated = records.filter(record => record.truncated).length;
@@ -61,7 +92,8 @@ function readAll(topic, parameters, keep, receive) {
       records.push(...page.records.filter(isResendable).map(keep));
       const [warning] = warningsOf(page);
       if (warning) receive({ error: 'The search is incomplete: ' + warning });
-      else if (records.length > MATCHES_MAX) receive({ error: `More than ${count(MATCHES_MAX)} records match. Narrow the filter.` });
+      else if (records.length > MATCHES_MAX)
+        receive({ error: `More than ${count(MATCHES_MAX)} records match. Narrow the filter.` });
       else if (page.hasOlder) read(page.older.join('.'));
       else receive({ records });
     });
@@ -76,8 +108,17 @@ function prepend(fresh, page, { size, partition }) {
   const records = [...fresh.records, ...page.records];
   const dropped = records.splice(size).reverse();
   const older = fresh.older.map((offset, index) => page.older[index] ?? offset);
-  dropped.forEach(record => { older[partition ? 0 : record.partition] = record.offset + 1; });
-  return { ...fresh, records, older, warning: page.warning || fresh.warning, hasOlder: page.hasOlder || dropped.length > 0, searched: page.searched + fresh.searched };
+  dropped.forEach(record => {
+    older[partition ? 0 : record.partition] = record.offset + 1;
+  });
+  return {
+    ...fresh,
+    records,
+    older,
+    warning: page.warning || fresh.warning,
+    hasOlder: page.hasOlder || dropped.length > 0,
+    searched: page.searched + fresh.searched,
+  };
 }
 
 // The page for some parameters. While `isLive`, new records are added to it.
@@ -90,18 +131,23 @@ function usePage(topic, parameters, isLive, attempt) {
     if (!isLive || !page.done) return;
     const show = next => setState({ request, page: next });
     // Missing partitions and pending transactions can change what is already shown. A filter makes it too expensive to reread it all.
-    const isUnsettled = !parameters.where && (page.missing.length > 0 || page.records.some(record => record.transaction === 'PENDING'));
+    const isUnsettled =
+      !parameters.where && (page.missing.length > 0 || page.records.some(record => record.transaction === 'PENDING'));
     let stop;
     const timer = setTimeout(() => {
       if (document.hidden) show({ ...page });
-      else stop = readPage(topic, { ...parameters, floor: !isUnsettled && page.newer.join('.') }, fresh => {
-        if (fresh.error) show({ ...page, error: fresh.error });
-        else if (!fresh.done) return;
-        else if (isUnsettled) show(fresh);
-        else show(fresh.missing.length > 0 ? { ...page, missing: fresh.missing } : prepend(fresh, page, parameters));
-      });
+      else
+        stop = readPage(topic, { ...parameters, floor: !isUnsettled && page.newer.join('.') }, fresh => {
+          if (fresh.error) show({ ...page, error: fresh.error });
+          else if (!fresh.done) return;
+          else if (isUnsettled) show(fresh);
+          else show(fresh.missing.length > 0 ? { ...page, missing: fresh.missing } : prepend(fresh, page, parameters));
+        });
     }, POLL_MS);
-    return () => { clearTimeout(timer); stop?.(); };
+    return () => {
+      clearTimeout(timer);
+      stop?.();
+    };
   }, [state, request, isLive]);
   return page;
 }
@@ -119,15 +165,33 @@ export function RecordBrowser({ topic, partitions }) {
   const backward = cursor ? !!view.older : isNewestFirst;
   const isPageable = useRef(true);
   const canFollow = isNewestFirst && !cursor && isPageable.current;
-  const page = usePage(topic, { where, partition, keys, values, size, backward, cursor: cursor || view.offset, time: !cursor && view.time }, canFollow && !paused, attempt);
+  const page = usePage(
+    topic,
+    { where, partition, keys, values, size, backward, cursor: cursor || view.offset, time: !cursor && view.time },
+    canFollow && !paused,
+    attempt,
+  );
   isPageable.current = !page.done || page.newer.join('.').length <= CURSOR_LENGTH_MAX;
   const records = backward === isNewestFirst ? page.records : [...page.records].reverse();
   const resendable = records.filter(isResendable);
-  const search = where && isPageable.current && ((keep, receive) => readAll(topic, { where, partition, keys, values }, keep, receive));
+  const search =
+    where &&
+    isPageable.current &&
+    ((keep, receive) => readAll(topic, { where, partition, keys, values }, keep, receive));
   const isSearching = !page.done && !page.error;
-  const turn = (label, direction, isPossible) => html`<button class="plain" disabled=${!page.done || !isPossible || !isPageable.current}
-    onClick=${() => { go(withParameters({ ...FIRST_PAGE, [direction]: page[direction].join('.') })); scrollTo(0, 0); }}>${label}</button>`;
-  const pager = () => isNewestFirst ? [turn('← Newer', 'newer', page.hasNewer), turn('Older →', 'older', page.hasOlder)] : [turn('← Older', 'older', page.hasOlder), turn('Newer →', 'newer', page.hasNewer)];
+  const turn = (
+    label,
+    direction,
+    isPossible,
+  ) => html`<button class="plain" disabled=${!page.done || !isPossible || !isPageable.current}
+    onClick=${() => {
+      go(withParameters({ ...FIRST_PAGE, [direction]: page[direction].join('.') }));
+      scrollTo(0, 0);
+    }}>${label}</button>`;
+  const pager = () =>
+    isNewestFirst
+      ? [turn('← Newer', 'newer', page.hasNewer), turn('Older →', 'older', page.hasOlder)]
+      : [turn('← Older', 'older', page.hasOlder), turn('Newer →', 'newer', page.hasNewer)];
   return html`<${Position} view=${view} partitions=${partitions} again=${() => setAttempt(attempt + 1)} />
     <div class="status">
       <p class="muted small">${page.error ? html`<span class="bad" role="alert">${page.error}</span>` : summary(page, where, backward)}
@@ -142,8 +206,11 @@ export function RecordBrowser({ topic, partitions }) {
     ${page.missing?.length > 0 && html`<p class="bad small">Some records are missing: ${page.missing.slice(0, 5).join('; ')}${page.missing.length > 5 && '; …'}</p>`}
     ${page.warning && html`<p class="warn small">Results may be incomplete: ${page.warning}.</p>`}
     ${!isPageable.current && html`<p class="warn small">This topic has too many partitions to page through all at once. Choose a partition.</p>`}
-    <div class="panel table">${records.length === 0 ? html`<p class="empty">${isSearching ? 'Loading…' : warningsOf(page).length > 0 ? 'The search is incomplete.' : where ? 'No records match the filter.' : 'No records.'}</p>`
-      : html`<${Table} records=${records} view=${view} onOpen=${() => setPaused(true)} />`}</div>
+    <div class="panel table">${
+      records.length === 0
+        ? html`<p class="empty">${isSearching ? 'Loading…' : warningsOf(page).length > 0 ? 'The search is incomplete.' : where ? 'No records match the filter.' : 'No records.'}</p>`
+        : html`<${Table} records=${records} view=${view} onOpen=${() => setPaused(true)} />`
+    }</div>
     ${records.length > 10 && html`<div class="status"><span></span><div class="actions">${pager()}</div></div>`}`;
 }
 
@@ -151,26 +218,45 @@ function summary(page, where, backward) {
   if (page.total == null) return '';
   const found = plural(page.records.length, where ? 'matching record' : 'record');
   if (!page.done) return `Searching: ${found} in ${count(page.searched)} of ${plural(page.total, 'offset')}`;
-  return found + (where ? ` in ${plural(page.searched, 'offset')}` : '') + ((backward ? page.hasOlder : page.hasNewer) ? `; more on ${backward ? 'older' : 'newer'} pages` : '');
+  return (
+    found +
+    (where ? ` in ${plural(page.searched, 'offset')}` : '') +
+    ((backward ? page.hasOlder : page.hasNewer) ? `; more on ${backward ? 'older' : 'newer'} pages` : '')
+  );
 }
 
 // Where to start and what to look for. Selections apply at once, and typed values on Enter.
 function Position({ view, partitions, again }) {
-  const applied = { where: view.where || '', offset: view.offset || '', time: view.time ? localTime(+view.time).slice(0, 19) : '' };
+  const applied = {
+    where: view.where || '',
+    offset: view.offset || '',
+    time: view.time ? localTime(+view.time).slice(0, 19) : '',
+  };
   const [typed, setTyped] = useState({});
   useEffect(() => setTyped({}), [JSON.stringify(applied)]);
   const form = { ...applied, ...typed, start: startOf(view), partition: view.partition || '' };
   const type = name => value => setTyped({ ...typed, [name]: value });
   const apply = changes => {
     const { where, start, partition, offset, time } = { ...form, ...changes };
-    go(withParameters({ ...FIRST_PAGE, where, from: start === 'oldest' && start, partition: partition || (start === 'offset' && '0'),
-      offset: start === 'offset' && (offset || '0'), time: start === 'time' && String(time ? +new Date(time) : Date.now() - 3600000) }));
+    go(
+      withParameters({
+        ...FIRST_PAGE,
+        where,
+        from: start === 'oldest' && start,
+        partition: partition || (start === 'offset' && '0'),
+        offset: start === 'offset' && (offset || '0'),
+        time: start === 'time' && String(time ? +new Date(time) : Date.now() - 3600000),
+      }),
+    );
     again();
   };
-  return html`<form class="toolbar" onSubmit=${event => { event.preventDefault(); apply(); }}>
+  return html`<form class="toolbar" onSubmit=${event => {
+    event.preventDefault();
+    apply();
+  }}>
     <${Field} label="Start from" value=${form.start} set=${start => apply({ start })} options=${STARTS} />
     <${Field} label="Partition" value=${form.partition} set=${partition => apply({ partition })}
-      options=${[...form.start === 'offset' ? [] : [['', 'All']], ...Array.from({ length: partitions }, (_, index) => String(index))]} />
+      options=${[...(form.start === 'offset' ? [] : [['', 'All']]), ...Array.from({ length: partitions }, (_, index) => String(index))]} />
     ${form.start === 'offset' && html`<${Field} label="Offset" value=${form.offset} set=${type('offset')} inputmode="numeric" pattern="[0-9]+" size="10" required />`}
     ${form.start === 'time' && html`<${Field} label="Local time" value=${form.time} set=${type('time')} type="datetime-local" step="1" required />`}
     <${Field} label="Filter" type="search" value=${form.where} set=${type('where')} placeholder="Any text, or key=42 and (value.total>500 or header.source~web)" />
@@ -180,7 +266,9 @@ function Position({ view, partitions, again }) {
 function Display({ view }) {
   const menu = useRef();
   useEffect(() => {
-    const close = event => { if (event.key === 'Escape' || !menu.current.contains(event.target)) menu.current.open = false; };
+    const close = event => {
+      if (event.key === 'Escape' || !menu.current.contains(event.target)) menu.current.open = false;
+    };
     ['pointerdown', 'keydown'].forEach(type => addEventListener(type, close));
     return () => ['pointerdown', 'keydown'].forEach(type => removeEventListener(type, close));
   }, []);
@@ -207,17 +295,32 @@ function interpret(part, keepsEnvelope) {
   const payload = whole.children.length === 2 && member(whole, 'schema') && member(whole, 'payload');
   const tree = payload || whole;
   const operation = member(tree, 'source') && OPERATIONS[member(tree, 'op')?.text];
-  return { ...part, tree, isPayload: !!payload, operation, row: operation && member(tree, operation === 'delete' ? 'before' : 'after') };
+  return {
+    ...part,
+    tree,
+    isPayload: !!payload,
+    operation,
+    row: operation && member(tree, operation === 'delete' ? 'before' : 'after'),
+  };
 }
 
-const fieldOf = (tree, path) => path.split('.').reduce((node, name) => node?.text[0] === '[' && /^\d+$/.test(name) ? node.children[name] : member(node, name), tree);
+const fieldOf = (tree, path) =>
+  path
+    .split('.')
+    .reduce(
+      (node, name) => (node?.text[0] === '[' && /^\d+$/.test(name) ? node.children[name] : member(node, name)),
+      tree,
+    );
 const line = node => node && html`<${JsonLine} text=${node.text.slice(0, PREVIEW_MAX)} />`;
-const plain = (part, max) => part.format === 'null' ? html`<i class="muted">null</i>` : part.text.slice(0, max);
+const plain = (part, max) => (part.format === 'null' ? html`<i class="muted">null</i>` : part.text.slice(0, max));
 const preview = part => line(part.row || part.tree) || plain(part, PREVIEW_MAX);
 
 function Row({ record, view, columns, onOpen }) {
   const [open, setOpen] = useState(idOf(record) === idOf(view));
-  const toggle = () => { if (!open) onOpen(); setOpen(!open); };
+  const toggle = () => {
+    if (!open) onOpen();
+    setOpen(!open);
+  };
   // Reusing the cells keeps a live page of 1,000 rows cheap.
   const cells = useMemo(() => {
     const value = interpret(record.value, view.envelope);
@@ -237,10 +340,20 @@ function Row({ record, view, columns, onOpen }) {
 function Detail({ listed, view }) {
   const [whole, setWhole] = useState();
   const [partition, offset] = idOf(listed).split(':');
-  useEffect(() => listed.truncated ? readPage(listed.topic, { partition, cursor: offset, size: 1, keys: view.keys, values: view.values },
-    page => setWhole(page.records.find(one => one.offset === listed.offset))) : undefined, []);
+  useEffect(
+    () =>
+      listed.truncated
+        ? readPage(listed.topic, { partition, cursor: offset, size: 1, keys: view.keys, values: view.values }, page =>
+            setWhole(page.records.find(one => one.offset === listed.offset)),
+          )
+        : undefined,
+    [],
+  );
   const record = whole || listed;
-  const [key, value] = useMemo(() => [record.key, record.value].map(part => interpret(part, view.envelope)), [record, view.envelope]);
+  const [key, value] = useMemo(
+    () => [record.key, record.value].map(part => interpret(part, view.envelope)),
+    [record, view.envelope],
+  );
   return html`<div class="parts"><section><${Part} name="Value" part=${value} />${record.truncated && html`<p class="warn">This record is truncated.</p>`}</section>
     <section><${Part} name="Key" part=${key} />
       ${record.headers.length > 0 && html`<h3>Headers</h3><dl>${record.headers.map(header => html`<dt>${header.name}</dt><dd>${plain(header.value)}</dd>`)}</dl>`}
@@ -253,7 +366,12 @@ function Detail({ listed, view }) {
 }
 
 function Part({ name, part }) {
-  const facts = [part.tree && part.format === 'text' ? 'JSON' : part.format, part.schema && 'schema ' + part.schema, bytes(part.bytes), part.isPayload && 'showing the payload'];
+  const facts = [
+    part.tree && part.format === 'text' ? 'JSON' : part.format,
+    part.schema && 'schema ' + part.schema,
+    bytes(part.bytes),
+    part.isPayload && 'showing the payload',
+  ];
   return html`<h3>${name} ${part.format !== 'null' && html`<span class="muted">${facts.filter(Boolean).join(' · ')}</span>`}</h3>
     ${part.problem && html`<p class="warn">Could not decode: ${part.problem}</p>`}
     <pre>${part.tree ? html`<${JsonTree} node=${part.tree} />` : plain(part)}</pre>`;

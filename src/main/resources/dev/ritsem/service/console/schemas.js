@@ -15,12 +15,23 @@ export function SchemasPage() {
   const { data, error } = useAnswer('/registry/schemas?latestOnly=true');
   const rows = (data || []).filter(one => one.subject.toLowerCase().includes(search));
   return html`<${WithPermissions}><div class="head"><h1 class="grow">Schemas</h1><${Search} hint="Search subjects" /><${Action} name="register-schema" label="Register schema" primary dialog=${Register} /></div>
-    ${error ? html`<p class="empty">${error}</p>` : !data ? html`<p class="empty">Loading…</p>` : html`<div class="panel table">${rows.length === 0
-      ? html`<p class="empty">${data.length === 0 ? 'No schemas found that you can access.' : 'No subjects found.'}</p>` : html`<table>
+    ${
+      error
+        ? html`<p class="empty">${error}</p>`
+        : !data
+          ? html`<p class="empty">Loading…</p>`
+          : html`<div class="panel table">${
+              rows.length === 0
+                ? html`<p class="empty">${data.length === 0 ? 'No schemas found that you can access.' : 'No subjects found.'}</p>`
+                : html`<table>
       <thead><tr><th>Subject</th><th>Type</th><th class="number">Version</th><th class="number minor">ID</th></tr></thead>
-      <tbody>${rows.slice(0, 500).map(one => html`<tr><td><a href=${'/schemas/' + encodeURIComponent(one.subject)}>${one.subject}</a></td><td>${typeOf(one)}</td>
-        <td class="number">${count(one.version)}</td><td class="number minor">${one.id}</td></tr>`)}</tbody></table>`}</div>
-      ${rows.length > 500 && html`<p class="muted">Showing the first 500 of ${count(rows.length)}.</p>`}`}<//>`;
+      <tbody>${rows.slice(0, 500).map(
+        one => html`<tr><td><a href=${'/schemas/' + encodeURIComponent(one.subject)}>${one.subject}</a></td><td>${typeOf(one)}</td>
+        <td class="number">${count(one.version)}</td><td class="number minor">${one.id}</td></tr>`,
+      )}</tbody></table>`
+            }</div>
+      ${rows.length > 500 && html`<p class="muted">Showing the first 500 of ${count(rows.length)}.</p>`}`
+    }<//>`;
 }
 
 export function SchemaPage({ name }) {
@@ -76,11 +87,15 @@ const LINES_MAX = 3000;
 
 // Two texts side by side: pairs of lines, of which one is missing where they differ.
 export function sideBySide(old, fresh) {
-  if (old.length * fresh.length > LINES_MAX * LINES_MAX) return old.map((line, index) => [line, fresh[index]]).concat(fresh.slice(old.length).map(line => [undefined, line]));
+  if (old.length * fresh.length > LINES_MAX * LINES_MAX)
+    return old
+      .map((line, index) => [line, fresh[index]])
+      .concat(fresh.slice(old.length).map(line => [undefined, line]));
   // common[i][j]: the length of the longest common part of what follows
   const common = Array.from({ length: old.length + 1 }, () => new Uint16Array(fresh.length + 1));
   for (let i = old.length - 1; i >= 0; i--) {
-    for (let j = fresh.length - 1; j >= 0; j--) common[i][j] = old[i] === fresh[j] ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
+    for (let j = fresh.length - 1; j >= 0; j--)
+      common[i][j] = old[i] === fresh[j] ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
   }
   const rows = [];
   let removed = [];
@@ -93,8 +108,10 @@ export function sideBySide(old, fresh) {
   let i = 0;
   let j = 0;
   while (i < old.length || j < fresh.length) {
-    if (i < old.length && j < fresh.length && old[i] === fresh[j]) { flush(); rows.push([old[i++], fresh[j++]]); }
-    else if (j >= fresh.length || i < old.length && common[i + 1][j] >= common[i][j + 1]) removed.push(old[i++]);
+    if (i < old.length && j < fresh.length && old[i] === fresh[j]) {
+      flush();
+      rows.push([old[i++], fresh[j++]]);
+    } else if (j >= fresh.length || (i < old.length && common[i + 1][j] >= common[i][j + 1])) removed.push(old[i++]);
     else added.push(fresh[j++]);
   }
   flush();
@@ -107,7 +124,8 @@ function Comparison({ subject, from, to }) {
   if (error || other) return html`<p class="empty">${error || other}</p>`;
   if (!old || !fresh) return html`<p class="empty">Loading…</p>`;
   const title = schema => `Version ${schema.version}, ID ${schema.id}, ${typeOf(schema)}`;
-  if (from === to) return html`<p class="muted small">${title(fresh)}</p><div class="panel diff"><pre>${lines(fresh).join('\n')}</pre></div>`;
+  if (from === to)
+    return html`<p class="muted small">${title(fresh)}</p><div class="panel diff"><pre>${lines(fresh).join('\n')}</pre></div>`;
   const rows = sideBySide(lines(old), lines(fresh));
   const changed = rows.filter(([left, right]) => left !== right).length;
   return html`<p class="muted small" role="status">${changed === 0 ? 'Both versions have the same text.' : `${plural(changed, 'line')} differ${changed === 1 ? 's' : ''}.`}</p>
@@ -128,10 +146,20 @@ function Register({ subject, close }) {
   const examine = async () => {
     setCheck({ busy: true });
     try {
-      const response = await request(`/registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true`, { method: 'POST', body: JSON.stringify(body) });
+      const response = await request(
+        `/registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true`,
+        { method: 'POST', body: JSON.stringify(body) },
+      );
       const answer = await response.json();
-      setCheck(response.status === 404 ? { ok: `${name} is a new subject, so any valid schema is accepted.` } : !response.ok ? { problems: [answer.message] }
-        : answer.is_compatible ? { ok: `The schema is compatible with ${name}.` } : { problems: answer.messages });
+      setCheck(
+        response.status === 404
+          ? { ok: `${name} is a new subject, so any valid schema is accepted.` }
+          : !response.ok
+            ? { problems: [answer.message] }
+            : answer.is_compatible
+              ? { ok: `The schema is compatible with ${name}.` }
+              : { problems: answer.messages },
+      );
     } catch {
       setCheck({ problems: ['The node is not responding.'] });
     }

@@ -13,7 +13,9 @@ const LISTED_PAUSE_MS = 300;
 // The console caches the cluster's metadata for up to ten seconds, so a new topic does not appear at once.
 async function openWhenListed(name) {
   for (let attempt = 0; attempt < LISTED_ATTEMPTS; attempt++) {
-    const { rows } = await (await request('/api/topics?' + new URLSearchParams({ search: name, internal: 1, limit: 500 }))).json();
+    const { rows } = await (
+      await request('/api/topics?' + new URLSearchParams({ search: name, internal: 1, limit: 500 }))
+    ).json();
     if (rows?.some(row => row.name === name)) break;
     await new Promise(resolve => setTimeout(resolve, LISTED_PAUSE_MS));
   }
@@ -27,8 +29,13 @@ function Create({ close }) {
   const [settings, setSettings] = useState({});
   return html`<${ActionDialog} title="Create a topic" verb="Create topic" close=${close} after=${() => openWhenListed(name)}
     request=${{ method: 'POST', path: '/api/topics', body: { name, partitions, replicas, settings } }}
-    command=${['ritsem topics --create', option('--topic', name || 'NAME'), option('--partitions', partitions), option('--replication-factor', replicas),
-      Object.entries(settings).map(([key, value]) => ['--config', `${key}=${value}`])]}>
+    command=${[
+      'ritsem topics --create',
+      option('--topic', name || 'NAME'),
+      option('--partitions', partitions),
+      option('--replication-factor', replicas),
+      Object.entries(settings).map(([key, value]) => ['--config', `${key}=${value}`]),
+    ]}>
     <${Field} label="Name" value=${name} set=${setName} required autofocus pattern="[a-zA-Z0-9._\\-]+" maxlength="249" title="Letters, digits, dots, underscores and hyphens" />
     <div class="row">
       <${Field} label="Partitions" value=${partitions} set=${setPartitions} type="number" min="1" placeholder="default" hint="The maximum number of active consumers in a group." />
@@ -55,20 +62,34 @@ export function TopicSettings({ topic }) {
 function Change({ topic, after, close }) {
   const { data, error } = useAnswer(of(topic.name) + '/settings');
   const [changed, setChanged] = useState();
-  const before = Object.fromEntries((data || []).filter(one => one.source === 'DYNAMIC_TOPIC_CONFIG').map(one => [one.name, one.value]));
+  const before = Object.fromEntries(
+    (data || []).filter(one => one.source === 'DYNAMIC_TOPIC_CONFIG').map(one => [one.name, one.value]),
+  );
   const values = changed || before;
   const set = Object.entries(values).filter(([name, value]) => before[name] !== value);
   const removed = Object.keys(before).filter(name => !(name in values));
   const settings = Object.fromEntries([...set, ...removed.map(name => [name, null])]);
   const isChanged = set.length + removed.length > 0;
-  const loss = useAnswer(isChanged && `${of(topic.name)}/deleting-settings?${new URLSearchParams([...set.map(one => ['set', one.join('=')]), ...removed.map(name => ['reset', name])])}`);
+  const loss = useAnswer(
+    isChanged &&
+      `${of(topic.name)}/deleting-settings?${new URLSearchParams([...set.map(one => ['set', one.join('=')]), ...removed.map(name => ['reset', name])])}`,
+  );
   const deleting = loss.data || [];
   return html`<${ActionDialog} title=${'Settings of ' + topic.name} verb="Save" after=${after} close=${close} ready=${isChanged && !loss.isOld && !!loss.data} danger=${deleting.length > 0 && topic.name}
     request=${{ method: 'PATCH', path: of(topic.name) + '/settings', body: { settings } }}
-    command=${[isChanged ? 'ritsem configs --alter' : 'ritsem configs --describe', option('--topic', topic.name),
-      set.map(([name, value]) => ['--add-config', `${name}=${value.includes(',') ? `[${value}]` : value}`]), option('--delete-config', removed.join(','))]}>
-    ${error ? html`<p class="refused" role="alert">${error}</p>` : !data ? html`<p class="muted">Loading…</p>`
-      : html`<${Settings} values=${values} set=${setChanged} empty="This topic has no overrides." />`}
+    command=${[
+      isChanged ? 'ritsem configs --alter' : 'ritsem configs --describe',
+      option('--topic', topic.name),
+      set.map(([name, value]) => ['--add-config', `${name}=${value.includes(',') ? `[${value}]` : value}`]),
+      option('--delete-config', removed.join(',')),
+    ]}>
+    ${
+      error
+        ? html`<p class="refused" role="alert">${error}</p>`
+        : !data
+          ? html`<p class="muted">Loading…</p>`
+          : html`<${Settings} values=${values} set=${setChanged} empty="This topic has no overrides." />`
+    }
     ${loss.error && html`<p class="refused" role="alert">${loss.error}</p>`}
     ${deleting.length > 0 && html`<${PossibleLoss} topic=${topic} settings=${deleting} />`}
   <//>`;
@@ -92,8 +113,14 @@ function Grow({ topic, close }) {
 // What is lost without the records of a topic.
 function Loss({ topic, groups }) {
   const { data, error } = useAnswer(of(topic.name) + '/content');
-  const readers = !groups ? 'It is not known which groups read it.' : groups.length === 0 ? 'No group reads it.'
-    : `${plural(groups.length, 'group')} read${groups.length === 1 ? 's' : ''} it: ${groups.slice(0, 5).map(one => one.group).join(', ')}${groups.length > 5 ? ' …' : '.'}`;
+  const readers = !groups
+    ? 'It is not known which groups read it.'
+    : groups.length === 0
+      ? 'No group reads it.'
+      : `${plural(groups.length, 'group')} read${groups.length === 1 ? 's' : ''} it: ${groups
+          .slice(0, 5)
+          .map(one => one.group)
+          .join(', ')}${groups.length > 5 ? ' …' : '.'}`;
   if (data?.records === 0) return html`<p>The topic is empty. ${readers}</p>`;
   return html`<p class="loss"><b>${data ? plural(data.records, 'record') : error ? 'An unknown number of records' : '… records'}</b>${topic.bytes != null && ` (${bytes(topic.bytes)} on all disks)`} will be permanently deleted. ${readers}</p>`;
 }
@@ -119,7 +146,10 @@ const CHOICES = 'String must be one of: ';
 // What can be chosen for a setting; undefined if anything can be written. Lists can have all members.
 function choices({ type, rules }) {
   if (type === 'boolean') return ['true', 'false'];
-  const names = rules.find(rule => rule.startsWith(CHOICES))?.slice(CHOICES.length).split(', ');
+  const names = rules
+    .find(rule => rule.startsWith(CHOICES))
+    ?.slice(CHOICES.length)
+    .split(', ');
   return names && type === 'list' ? [...names, names.join(',')] : names;
 }
 
@@ -137,11 +167,19 @@ function Settings({ values, set, legend, empty }) {
       return html`<div class="setting" key=${name}>
         <${Field} label=${html`<span><span class="mono">${name}</span><span class="muted">${inUnits(name, values[name])}</span></span>`} value=${values[name]} set=${value => set({ ...values, [name]: value })} options=${choices(setting)}
           inputmode=${numeric ? 'numeric' : undefined} pattern=${numeric ? '-?[0-9.]+' : undefined} title=${numeric ? 'A number' : undefined}
-          hint=${[setting.documentation, ...setting.rules.filter(rule => !rule.startsWith(CHOICES)).map(rule => rule + '.'),
-            setting.standard != null && `Default: ${setting.standard || 'empty'}${inUnits(name, setting.standard)}.`].filter(Boolean).join(' ')} />
+          hint=${[
+            setting.documentation,
+            ...setting.rules.filter(rule => !rule.startsWith(CHOICES)).map(rule => rule + '.'),
+            setting.standard != null && `Default: ${setting.standard || 'empty'}${inUnits(name, setting.standard)}.`,
+          ]
+            .filter(Boolean)
+            .join(' ')} />
         <button type="button" class="plain" title="Use the default" aria-label=${`Remove ${name}`} onClick=${() => set(without(name))}>Remove</button></div>`;
     })}
-    <select aria-label="Add a setting" value="" onChange=${event => { add(event.target.value); event.target.value = ''; }}>
+    <select aria-label="Add a setting" value="" onChange=${event => {
+      add(event.target.value);
+      event.target.value = '';
+    }}>
       <option value="">Add a setting…</option>${known.filter(one => !(one.name in values)).map(one => html`<option value=${one.name}>${one.name}</option>`)}</select>
   </fieldset>`;
 }

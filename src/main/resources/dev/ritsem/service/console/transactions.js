@@ -5,9 +5,13 @@ export function TransactionsPage() {
   const search = useAddress().query.get('search') || '';
   return html`<div class="head"><h1 class="grow">Transactions</h1><${Search} hint="Search transactional IDs" /></div>
     <${Live} path=${'/api/transactions?' + new URLSearchParams({ search })}>${({ total, rows, missing }) => html`
-      <div class="panel table">${rows.length === 0 ? html`<p class="empty">No transactional IDs found that you can access.</p>` : html`<table>
+      <div class="panel table">${
+        rows.length === 0
+          ? html`<p class="empty">No transactional IDs found that you can access.</p>`
+          : html`<table>
         <thead><tr><th>Transactional ID</th><th>State</th><th>Open since</th><th class="minor">Timeout</th><th class="minor">Partitions</th></tr></thead>
-        <tbody>${rows.map(row => html`<${Row} key=${row.id} row=${row} />`)}</tbody></table>`}</div>
+        <tbody>${rows.map(row => html`<${Row} key=${row.id} row=${row} />`)}</tbody></table>`
+      }</div>
       ${total > rows.length && html`<p class="muted">Showing ${count(rows.length)} of ${count(total)}, open transactions first. Search to find the rest.</p>`}
       ${missing.map(reason => html`<p class="warn" role="status">Could not read ${reason}</p>`)}`}<//>
     <p class="muted small">To abort an open transaction and fence its producer, run <code>ritsem transactions terminate --transactional-id ID</code>.</p>`;

@@ -1,13 +1,13 @@
 /**
- * One replica of this broker, as two actors: {@link
- * dev.ritsem.broker.replication.replica.ReplicaEntity}, which journals its roles, and its child
- * {@link dev.ritsem.broker.replication.replica.LogOwner} on an event loop, the only writer of the
- * partition's log. What a leader or follower does is in {@code .role}. {@code .hosting} starts and
- * stops replicas, {@code .peer} carries records between brokers, {@code .journal} keeps the
- * journals of persistent actors, {@code .dispatch} gives them threads.
+ * The replicas of this broker. This package is what the rest of the broker sees of them: start
+ * reading at {@link dev.ritsem.broker.replication.Partition} and {@link
+ * dev.ritsem.broker.replication.Replicas}.
  *
- * <p>Start reading at {@link dev.ritsem.broker.replication.Partition}, the interface to the rest of
- * the broker, and go on with {@link dev.ritsem.broker.replication.replica.LogOwner}.
+ * <p>{@code .replica} is one replica with its lifecycle and actors, and {@code .role} what it does
+ * as a leader or follower. {@code .fetch} carries records between brokers, {@code .hosting} starts
+ * and stops replicas, and {@code .healing} repairs them. Optional behaviour attaches at {@code
+ * .extension}. {@code .journal} keeps the journals of persistent actors, and {@code .dispatch}
+ * gives them threads.
  */
 @NullMarked
 package dev.ritsem.broker.replication;

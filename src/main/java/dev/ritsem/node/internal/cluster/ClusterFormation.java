@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * <p>Akka's seed nodes are not used, because only the first seed node can form a cluster: without
  * it no cluster could restart.
  */
+@SuppressWarnings("serial") // Akka's function types are serializable, but never serialized.
 public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Command> {
   private static final Logger logger = LoggerFactory.getLogger("Cluster");
 

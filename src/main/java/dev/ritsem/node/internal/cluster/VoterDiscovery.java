@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * controller.quorum.bootstrap.servers}). It runs before {@link ClusterFormation} and speaks its
  * protocol, so it also answers other nodes that look for the voters.
  */
+@SuppressWarnings("serial") // Akka's function types are serializable, but never serialized.
 public final class VoterDiscovery extends AbstractBehavior<Command> {
   private static final Logger logger = LoggerFactory.getLogger("Cluster");
 

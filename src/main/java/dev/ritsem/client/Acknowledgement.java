@@ -1,14 +1,16 @@
 package dev.ritsem.client;
 
 import akka.Done;
+import akka.annotation.DoNotInherit;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What is to become of a record of a share group, created by {@link ShareMessage}. It takes effect
- * when it reaches {@link Acknowledger}, or with {@link #send}.
+ * A decision to accept, release, reject or renew a record of a share group, created by {@link
+ * ShareMessage}. It takes effect when it reaches {@link Acknowledger}, or with {@link #send}.
  */
+@DoNotInherit
 public interface Acknowledgement {
   /** The record's partition. */
   TopicPartition partition();
@@ -16,7 +18,7 @@ public interface Acknowledgement {
   /** The record's offset. */
   long offset();
 
-  /** What is to become of the record. */
+  /** Whether the record is accepted, released, rejected or renewed. */
   AcknowledgeType type();
 
   /**

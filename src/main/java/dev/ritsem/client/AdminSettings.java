@@ -66,7 +66,10 @@ public final class AdminSettings {
     return new AdminSettings(config.with(setting, value));
   }
 
-  /** The way to the brokers, instead of TCP to {@code bootstrap.servers}. */
+  /**
+   * Connects through a connector, such as that of an embedded node, instead of {@code
+   * bootstrap.servers}.
+   */
   public AdminSettings withConnector(Connector connector) {
     return new AdminSettings(config.withConnector(connector));
   }

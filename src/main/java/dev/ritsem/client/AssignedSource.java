@@ -9,11 +9,11 @@ import org.apache.kafka.common.TopicPartition;
  * A partition that is assigned to the source, as a source of its own. It completes when the
  * partition is revoked; when the partition is assigned again, a new one is emitted.
  *
- * <p>Each runs once and at its own pace: a slow stream does not hold up other partitions. If the
- * stream behind it fails, a new source is emitted after a pause, from the committed offset on (or,
- * where no offsets are committed, from the first record that the stream did not take). If the
- * stream cancels, the partition is not read until it is sought or assigned again. All of them end
- * with the partitioned source itself, also when that is cancelled.
+ * <p>Each partition source can be materialized only once, and a slow one does not delay the others.
+ * If its downstream fails, a new source is emitted after a backoff. That source starts at the
+ * committed offset or, if no offsets are committed, at the first record that was not consumed. If
+ * its downstream cancels, the partition is not read until you call {@link Control#seek} or it is
+ * assigned again. All partition sources end when the outer source ends or is cancelled.
  *
  * @param <A> type of the attachment
  * @param <E> type of the elements

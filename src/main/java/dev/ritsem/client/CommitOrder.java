@@ -1,6 +1,6 @@
 package dev.ritsem.client;
 
-/** The meaning of a committed record for the earlier records of its partition. */
+/** Whether committing a record also commits the earlier records of its partition. */
 public enum CommitOrder {
   /**
    * Each record is committed by itself, and the committed offset stops before the first record that

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param maxBatchBytes size of keys and values, in bytes, that triggers a commit, at least 1
  * @param maxInterval maximum time that a record waits to be committed
  * @param parallelism maximum number of in-flight commits, at least 1
- * @param order what a commit means for earlier records
+ * @param order whether committing a record also commits the earlier records of its partition
  * @param failurePolicy whether a failed commit fails the stream
  * @param failureListener notified of every failed commit, on the stream's thread
  */
@@ -98,7 +98,7 @@ public record CommitterSettings(
     return copy(maxBatch, maxBatchBytes, maxInterval, commits);
   }
 
-  /** The meaning of a commit for earlier records. */
+  /** Whether committing a record also commits the earlier records of its partition. */
   public CommitterSettings withOrder(CommitOrder order) {
     return new CommitterSettings(
         maxBatch, maxBatchBytes, maxInterval, parallelism, order, failurePolicy, failureListener);

@@ -1,6 +1,7 @@
 package dev.ritsem.client;
 
 import akka.Done;
+import akka.annotation.DoNotInherit;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * The control of a running source, its materialized value. Thread-safe. Commands that a source can
  * no longer execute fail with an {@link IllegalStateException}.
  */
+@DoNotInherit
 public interface Control {
   /**
    * Completes the source: it stops emitting and discards prefetched records. Emitted records

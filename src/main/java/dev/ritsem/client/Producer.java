@@ -8,7 +8,6 @@ import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.ConsumerMessage.Committable;
-import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.sink.EnvelopeFlowStage;
 import dev.ritsem.client.internal.sink.ProducerSinkStage;
 import java.util.List;
@@ -25,7 +24,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * acknowledged within {@code delivery.timeout.ms}.
  *
  * <p>If a pass-through value is a consumed record or its offset, the produced records inherit its
- * W3C trace headers; see {@link ProducerKeys#TRACE_PROPAGATION_ENABLE}.
+ * W3C trace headers; set {@code ritsem.client.trace.propagation.enable} to {@code false} to disable
+ * this.
  *
  * @see SendProducer for writing without a stream
  */

@@ -1,5 +1,6 @@
 package dev.ritsem.client;
 
+import akka.annotation.DoNotInherit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -10,6 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * @param <K> type of the key
  * @param <V> type of the value
  */
+@DoNotInherit
 public interface ShareMessage<K, V> {
   /** The record; {@link ConsumerRecord#deliveryCount} is 1 at its first delivery. */
   ConsumerRecord<K, V> record();

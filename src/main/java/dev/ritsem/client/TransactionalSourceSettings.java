@@ -11,7 +11,7 @@ import java.time.Duration;
  *     stream needs its own
  * @param maxBatch consumed records after which a transaction is committed, at least 1
  * @param maxInterval longest time that a transaction is open before its commit
- * @param order what a record in a transaction means for earlier records of its partition
+ * @param order whether committing a record also commits the earlier records of its partition
  */
 public record TransactionalSourceSettings(
     String transactionalId, int maxBatch, Duration maxInterval, CommitOrder order) {
@@ -44,7 +44,7 @@ public record TransactionalSourceSettings(
     return new TransactionalSourceSettings(transactionalId, maxBatch, interval, order);
   }
 
-  /** The meaning of a record in a transaction for earlier records. */
+  /** Whether committing a record also commits the earlier records of its partition. */
   public TransactionalSourceSettings withOrder(CommitOrder order) {
     return new TransactionalSourceSettings(transactionalId, maxBatch, maxInterval, order);
   }

@@ -44,8 +44,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>If one of the node's actors fails beyond repair, the node stops; see {@link
  * RitsemNode#stopped}.
  *
- * <p>The node stands alone. A node of a cluster restarts its actor system when the cluster has
- * removed it, so it has one of its own: {@link RitsemNode#start}.
+ * <p>A hosted node cannot join a cluster, because a cluster member must be able to restart its
+ * actor system. Use {@link RitsemNode#start} for cluster members.
  */
 public final class HostedNode implements AutoCloseable {
   private static final Duration LOOPS_LIMIT = Duration.ofSeconds(5);

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a {@code String} parameter that gets what clients take as {@code bootstrap.servers}; see
- * {@link RitsemTest}.
+ * Marks a {@code String} parameter that gets the value for {@code bootstrap.servers}; see {@link
+ * RitsemTest}.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

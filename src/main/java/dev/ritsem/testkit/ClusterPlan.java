@@ -4,12 +4,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a cluster for tests is made of: immutable; every {@code with} method gives a changed copy.
+ * The configuration of a test cluster. Immutable: every {@code with} method returns a modified
+ * copy.
  *
- * @param nodes how many, from 1 to 9; of three and more, the first three keep the metadata
- * @param manualClock whether the nodes' time can be moved
- * @param settings of all nodes, by name; they go before what the kit sets, which is little:
- *     addresses, data directories, and values that make a small cluster quick
+ * @param nodes the number of nodes, from 1 to 9. With three or more, the first three are metadata
+ *     voters; otherwise only the first is
+ * @param manualClock whether the test can advance the nodes' clock
+ * @param settings the settings of every node, by name; they override the test kit's defaults
  */
 public record ClusterPlan(int nodes, boolean manualClock, Map<String, String> settings) {
   private static final int NODES_MAX = 9;
@@ -22,17 +23,17 @@ public record ClusterPlan(int nodes, boolean manualClock, Map<String, String> se
     settings = Map.copyOf(settings);
   }
 
-  /** That many nodes with default settings. */
+  /** Returns the plan for this number of nodes with default settings. */
   public static ClusterPlan of(int nodes) {
     return new ClusterPlan(nodes, false, Map.of());
   }
 
-  /** The same with time that can be moved. */
+  /** Returns a copy whose nodes use a {@link TestClock} that the test can advance. */
   public ClusterPlan withManualClock() {
     return new ClusterPlan(nodes, true, settings);
   }
 
-  /** The same with one setting more. */
+  /** Returns a copy that applies this setting to every node. */
   public ClusterPlan with(String name, String value) {
     Map<String, String> more = new HashMap<>(settings);
     more.put(name, value);

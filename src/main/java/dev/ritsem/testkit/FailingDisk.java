@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The disk of a test's node: the machine's, until the test makes it fail. A failed disk can still
- * be read and takes nothing more, as one that was mounted read-only after an error. Thread-safe.
+ * Injects disk faults into a test node. A failed disk rejects writes but still allows reads, like a
+ * file system that was remounted read-only. Thread-safe.
  */
 public final class FailingDisk {
   private final Disk disk;
@@ -24,23 +24,26 @@ public final class FailingDisk {
     this.disk = disk;
   }
 
-  /** From now on nothing can be written. */
+  /** Makes all writes fail. */
   public void fail() {
     fail("");
   }
 
-  /** From now on nothing can be written below a directory of this name, one of several. */
+  /**
+   * Makes writes fail only under the directory with this name, such as one entry of {@code
+   * log.dirs}.
+   */
   public void fail(String directory) {
     where = directory;
     failed = true;
   }
 
-  /** From now on the disk says that no space is left, and takes what is written all the same. */
+  /** Makes the disk report no free space. Writes still succeed. */
   public void fill() {
     full = true;
   }
 
-  /** The disk works again; a node that has seen it fail needs a new start. */
+  /** Clears all disk faults. Restart the node if one of its writes has failed. */
   public void repair() {
     failed = false;
     full = false;

@@ -18,7 +18,7 @@ public final class Link implements AutoCloseable {
     CLIENTS,
     /** Other nodes, for the records of partitions that this one leads. */
     REPLICATION,
-    /** Other nodes, with membership, heartbeats and what the controller decides. */
+    /** Cluster membership, heartbeat and metadata traffic from other nodes. */
     CONTROL
   }
 
@@ -44,24 +44,27 @@ public final class Link implements AutoCloseable {
     return proxy.port();
   }
 
-  /** Ends every connection with a reset; new ones are taken. */
+  /** Resets all open connections. New connections are still accepted. */
   public void dropConnections() {
     proxy.resetConnections();
   }
 
-  /** Drops all data in silence, until {@link #heal}. */
+  /**
+   * Simulates a network partition: connections stay open, but their data is held back until {@link
+   * #heal}.
+   */
   public void cut() {
     requests.hold();
     responses.hold();
   }
 
-  /** Everything arrives that much later, in each direction. */
+  /** Adds this latency in each direction, until {@link #heal}. */
   public void delay(Duration by) {
     requests.delay(by);
     responses.delay(by);
   }
 
-  /** Ends the faults; what waited passes now. */
+  /** Clears all faults of this link and delivers the data that was held back. */
   public void heal() {
     requests.open();
     responses.open();

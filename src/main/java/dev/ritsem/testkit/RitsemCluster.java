@@ -36,9 +36,9 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes in this JVM for a test, their data in a temporary directory, and what a test needs to use
- * and to inject faults. Any client can be pointed at {@link #bootstrapServers}; streams of this JVM
- * may skip the sockets with {@link #inProcess}.
+ * A test cluster that runs in this JVM, stores its data in a temporary directory, and supports
+ * fault injection. Any client can be pointed at {@link #bootstrapServers}; streams of this JVM may
+ * skip the sockets with {@link #inProcess}.
  *
  * <p>Its methods block, for at most a minute or two, and are called by one thread at a time. After
  * {@link #close} no thread, port or file is left.
@@ -67,12 +67,12 @@ public final class RitsemCluster implements AutoCloseable {
     this.system = ActorSystem.create(Behaviors.empty(), "test-streams", quiet());
   }
 
-  /** One node, ready for clients. */
+  /** Starts a single node, and waits until it serves clients. */
   public static RitsemCluster start() {
     return start(ClusterPlan.of(1));
   }
 
-  /** A running cluster; all of its nodes serve clients. */
+  /** Starts a cluster, and waits until all of its nodes serve clients. */
   public static RitsemCluster start(ClusterPlan plan) {
     RitsemCluster cluster = new RitsemCluster(plan);
     try {
@@ -104,7 +104,7 @@ public final class RitsemCluster implements AutoCloseable {
 
   // ---- To use it
 
-  /** What clients take as {@code bootstrap.servers}: all nodes, running or not. */
+  /** The value for {@code bootstrap.servers}: all nodes, running or not. */
   public String bootstrapServers() {
     return nodes.values().stream().map(TestNode::bootstrapServer).collect(Collectors.joining(","));
   }
@@ -121,17 +121,20 @@ public final class RitsemCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** The way past the sockets to the first node that runs. */
+  /**
+   * Returns a connector that reaches the first running node without a socket. Pass it to {@code
+   * withConnector} in a client's settings.
+   */
   public Connector inProcess() {
     return runningNodes().get(0).inProcess();
   }
 
-  /** Runs the test's streams; ends with the cluster. */
+  /** Returns an actor system for the test's streams. It terminates when the cluster is closed. */
   public ActorSystem<Void> system() {
     return system;
   }
 
-  /** A client for topics, groups and the rest; closed with the cluster. */
+  /** An admin client, which is closed with the cluster. */
   public Admin admin() {
     Admin made = admin;
     if (made == null) {
@@ -141,7 +144,7 @@ public final class RitsemCluster implements AutoCloseable {
     return made;
   }
 
-  /** For streams that write to this cluster over TCP. */
+  /** Settings for streams that produce over TCP. */
   public <K, V> ProducerSettings<K, V> producerSettings(
       Serializer<K> keySerializer, Serializer<V> valueSerializer) {
     return ProducerSettings.create(keySerializer, valueSerializer)
@@ -164,7 +167,7 @@ public final class RitsemCluster implements AutoCloseable {
   }
 
   /**
-   * Makes a topic.
+   * Creates a topic.
    *
    * @param replicas 0 for as many as there are nodes, up to three
    */
@@ -173,7 +176,10 @@ public final class RitsemCluster implements AutoCloseable {
     Waiting.of(admin().createTopic(new NewTopic(name, partitions, (short) count).configs(configs)));
   }
 
-  /** The nodes that run, by number. */
+  /**
+   * Returns the running nodes, ordered by node ID. Throws an {@link IllegalStateException} if none
+   * is running.
+   */
   public List<RitsemNode> runningNodes() {
     List<RitsemNode> running = new ArrayList<>();
     for (TestNode node : nodes.values()) {
@@ -191,7 +197,7 @@ public final class RitsemCluster implements AutoCloseable {
   /**
    * The time of the nodes.
    *
-   * @throws IllegalStateException if the plan leaves it to the machine
+   * @throws IllegalStateException if the cluster was started without a manual clock
    */
   public TestClock clock() {
     TestClock own = clock;
@@ -203,7 +209,7 @@ public final class RitsemCluster implements AutoCloseable {
 
   // ---- Faults
 
-  /** The number of the node that leads a partition. Waits while there is none. */
+  /** The ID of the node that leads a partition. Waits while there is none. */
   public int leader(String topic, int partition) {
     return Waiting.until(
         topic + "-" + partition + " had no leader",
@@ -220,7 +226,7 @@ public final class RitsemCluster implements AutoCloseable {
   /**
    * Kills the node that leads a partition.
    *
-   * @return its number, to {@link #startNode} it again
+   * @return its ID, to {@link #startNode} it again
    */
   public int killLeader(String topic, int partition) {
     int leader = leader(topic, partition);
@@ -233,7 +239,7 @@ public final class RitsemCluster implements AutoCloseable {
     Waiting.of(node(id).leave().kill());
   }
 
-  /** Stops a node in order. */
+  /** Shuts a node down gracefully. */
   public void stopNode(int id) {
     Waiting.of(node(id).leave().stop());
   }
@@ -246,7 +252,10 @@ public final class RitsemCluster implements AutoCloseable {
     startMissing(List.of(node(id)));
   }
 
-  /** The way to a node. */
+  /**
+   * Returns the link for injecting network faults into one kind of traffic to a node. A single-node
+   * cluster has only {@link Kind#CLIENTS}.
+   */
   public Link link(int id, Kind kind) {
     return node(id).link(kind);
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <ul>
  *   <li>{@link RitsemCluster}: the cluster and its faults;
- *   <li>{@link dev.ritsem.node.internal.RunningNode}: the first node;
+ *   <li>{@link dev.ritsem.node.RitsemNode}: the first node;
  *   <li>{@link akka.actor.typed.ActorSystem}: runs the test's streams, and ends with the cluster;
  *   <li>{@link dev.ritsem.client.Admin};
  *   <li>{@link TestClock}, with {@link #manualClock};

@@ -6,15 +6,17 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Where a group continues after a reset of its offsets; see {@link Admin#planOffsetReset}. */
 public sealed interface OffsetTarget {
-  /** The offset that a query finds; the end of a partition in which it finds none. */
+  /** Resets to the offset that the query finds, or to the end of the partition if it finds none. */
   record At(OffsetQuery query) implements OffsetTarget {}
 
-  /** The committed offset, even outside the log; the end of a partition without one. */
+  /**
+   * Keeps the committed offset, even outside the log. A partition without one is reset to its end.
+   */
   record Current() implements OffsetTarget {}
 
   /**
-   * Some records after the committed offset, or before it if negative. Skips partitions without
-   * one.
+   * Moves the committed offset by this number of records, backwards if negative. Partitions without
+   * a committed offset are skipped.
    */
   record Shift(long records) implements OffsetTarget {}
 

@@ -1,6 +1,7 @@
 package dev.ritsem.client.persistence;
 
 import akka.actor.ClassicActorSystemProvider;
+import akka.annotation.DoNotInherit;
 import akka.persistence.query.PersistenceQuery;
 import akka.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import akka.persistence.query.javadsl.EventsByPersistenceIdQuery;
@@ -15,6 +16,7 @@ import akka.persistence.query.typed.javadsl.EventsBySliceQuery;
  * opaque and exclusive, and can be stored with Akka Serialization. All queries emit the events of
  * an entity in order, as stored, without applying event adapters.
  */
+@DoNotInherit
 public interface RitsemReadJournal
     extends EventsByPersistenceIdQuery,
         CurrentEventsByPersistenceIdQuery,

@@ -1,11 +1,13 @@
 package dev.ritsem.client.state;
 
+import akka.annotation.DoNotInherit;
 import java.util.Optional;
 
 /**
  * The value and the timer of one key, for {@link Topology#process}. Valid until the function that
  * received it returns.
  */
+@DoNotInherit
 public interface KeyContext<K, S> {
   /** The key of the record or timer. */
   K key();

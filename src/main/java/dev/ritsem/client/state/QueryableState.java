@@ -1,6 +1,5 @@
 package dev.ritsem.client.state;
 
-import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.Blueprint;
 import dev.ritsem.client.internal.state.Blueprint.Kind;
 import dev.ritsem.client.internal.state.StateQuery;
@@ -16,8 +15,8 @@ import java.util.function.Function;
  * Thread-safe.
  *
  * <p>A query waits while the key's task is moving or restoring, and fails with Kafka's {@code
- * TimeoutException} after {@link StateKeys#QUERY_TIMEOUT_MS}. An instance that has not yet noticed
- * that it lost a task may answer with older state.
+ * TimeoutException} after {@code query.timeout.ms}. An instance that has not yet noticed that it
+ * lost a task may answer with older state.
  */
 public final class QueryableState {
   private final Blueprint blueprint;

@@ -36,8 +36,8 @@ import org.apache.kafka.common.serialization.Serdes;
  * transaction fails.
  *
  * <p>Windows, timers and expiry follow <em>stream time</em>: the highest timestamp that an operator
- * has seen in its partition. On a quiet topic it keeps running; see {@link
- * StateKeys#IDLE_TIMEOUT_MS}.
+ * has seen in its partition. If no record arrives for {@code idle.timeout.ms}, stream time advances
+ * with the clock.
  */
 public final class Topology {
   private final Blueprint blueprint;

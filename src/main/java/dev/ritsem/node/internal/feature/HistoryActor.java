@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The actor that owns a node's {@link HistoryRecorder} and sends its changes to the controller. */
+@SuppressWarnings("serial") // Akka's function types are serializable, but never serialized.
 final class HistoryActor extends AbstractBehavior<HistoryActor.Command> {
   /** Changes that come together are compared once. */
   private static final Duration COMPARE_DELAY = Duration.ofMillis(500);

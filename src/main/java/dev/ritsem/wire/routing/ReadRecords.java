@@ -77,7 +77,10 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
             LogRecord record = records.next();
             if (record.offset() >= next) {
               found.add(new ReadRecord(record, !records.isCut()));
-              bytes += record.bytesInMemory();
+              // What was cut off was inflated all the same.
+              bytes +=
+                  Math.max(
+                      record.bytesInMemory(), records.isCut() ? COMPRESSED_VALUE_BYTES_MAX : 0);
               next = record.offset() + 1;
             }
           }

@@ -8,6 +8,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ControlRecordType;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordHeader;
+import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -56,6 +57,19 @@ class ReadRecordsTest {
       ReadRecords read = ReadRecords.of(builder.build(), 0, List.of(), 10_000_000);
 
       assertThat(read.records()).map(ReadRecords.ReadRecord::isWhole).containsExactly(false, true);
+    }
+  }
+
+  @Test
+  void recordsThatAreCutCountTowardTheLimit() {
+    try (BatchBuilder builder = new BatchBuilder(Compression.GZIP)) {
+      for (int i = 0; i < 2; i++) {
+        builder.append(
+            0, null, ByteBuffer.allocate(RecordIterator.BOUNDED_BYTES_MAX + 1), List.of());
+      }
+
+      assertThat(ReadRecords.ofIntact(builder.build(), 0, List.of(), 1_000_000).next())
+          .isEqualTo(1);
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -206,15 +207,28 @@ class RestConsumersTest {
 
     rest.delete(next(), idle);
 
-    assertThat(
-            rest.cluster()
-                .admin()
-                .listConsumerGroupOffsets("sharers")
-                .toCompletableFuture()
-                .join()
-                .values())
-        .map(OffsetAndMetadata::offset)
-        .containsExactly(3L);
+    assertThat(offsetsOf("sharers").values()).map(OffsetAndMetadata::offset).containsExactly(3L);
+  }
+
+  @Test
+  void aFirstReadDoesNotRewindAnExplicitCommit() throws Exception {
+    rest.cluster().createTopic("skipped", 3, 3, Map.of());
+    write("skipped", 0, 9);
+    String consumer = create("skippers", "a", "");
+    post(consumer + "/assignments", "{\"partitions\":[{\"topic\":\"skipped\",\"partition\":0}]}");
+    String end = "{\"offsets\":[{\"topic\":\"skipped\",\"partition\":0,\"offset\":%d}]}";
+    assertThat(post(consumer + "/positions", end.formatted(3)).statusCode()).isEqualTo(204);
+    assertThat(post(consumer + "/offsets", end.formatted(2)).statusCode()).isEqualTo(204);
+    Map<TopicPartition, OffsetAndMetadata> committed = offsetsOf("skippers");
+
+    assertThat(get(consumer + "/records?timeout=100").body()).isEqualTo("[]");
+    rest.delete(next(), consumer);
+
+    assertThat(offsetsOf("skippers")).isNotEmpty().isEqualTo(committed);
+  }
+
+  private static Map<TopicPartition, OffsetAndMetadata> offsetsOf(String group) {
+    return rest.cluster().admin().listConsumerGroupOffsets(group).toCompletableFuture().join();
   }
 
   @Test

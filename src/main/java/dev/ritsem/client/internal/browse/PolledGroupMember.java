@@ -246,7 +246,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   /** Commits any offsets in the name of this consumer. */
   public CompletionStage<Void> commit(Map<TopicPartition, Long> offsets) {
-    return commit(() -> offsets, NO_EPOCH).thenAccept(committed -> {});
+    return commit(() -> offsets, NO_EPOCH)
+        .thenAccept(
+            committed -> calls().tell(core -> resetTo.keySet().removeAll(committed.keySet())));
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.ritsem.tool.cli.output;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.UncheckedIOException;
@@ -25,8 +24,9 @@ public final class JsonOutput {
     return text(MAPPER.writer(), value);
   }
 
-  static JsonNode tree(Object value) {
-    return MAPPER.valueToTree(value);
+  /** The value as maps, lists and scalars. */
+  static Object plain(Object value) {
+    return MAPPER.convertValue(value, Object.class);
   }
 
   private static String text(ObjectWriter writer, Object value) {

@@ -21,9 +21,7 @@ public final class OutputOption {
 
     /** One result of a sequence: a line of JSON, or a YAML document. */
     public String element(Object value) {
-      return this == YAML
-          ? "---\n" + YamlText.of(JsonOutput.tree(value))
-          : JsonOutput.line(value) + "\n";
+      return this == YAML ? "---\n" + YamlText.of(value) : JsonOutput.line(value) + "\n";
     }
   }
 
@@ -61,10 +59,7 @@ public final class OutputOption {
 
   /** Prints the command's only result as indented JSON or as YAML. */
   public void print(Object value) {
-    write(
-        format == Format.YAML
-            ? YamlText.of(JsonOutput.tree(value))
-            : JsonOutput.indented(value) + "\n");
+    write(format == Format.YAML ? YamlText.of(value) : JsonOutput.indented(value) + "\n");
   }
 
   /** Prints one of several results as a line of JSON or as a YAML document. */

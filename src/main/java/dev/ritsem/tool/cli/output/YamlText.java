@@ -1,7 +1,5 @@
 package dev.ritsem.tool.cli.output;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
@@ -10,7 +8,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 
-/** Writes JSON as YAML in its block style. */
+/** Writes what {@link JsonOutput} would write, as YAML in its block style. */
 final class YamlText {
   /** Texts that every version of YAML takes for nothing but text; others are quoted. */
   private static final Pattern PLAIN =
@@ -18,7 +16,7 @@ final class YamlText {
 
   private YamlText() {}
 
-  static String of(JsonNode value) {
+  static String of(Object value) {
     DumperOptions options = new DumperOptions();
     options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
     options.setSplitLines(false);
@@ -31,6 +29,6 @@ final class YamlText {
             return super.representScalar(tag, text, isQuoted ? ScalarStyle.DOUBLE_QUOTED : style);
           }
         };
-    return new Yaml(quoting, options).dump(new ObjectMapper().convertValue(value, Object.class));
+    return new Yaml(quoting, options).dump(JsonOutput.plain(value));
   }
 }

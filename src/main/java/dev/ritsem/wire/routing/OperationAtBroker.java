@@ -83,6 +83,7 @@ record OperationAtBroker<K, V>(
 
   private CoordinatorNotAvailableException notReady(Set<K> keys) {
     return new CoordinatorNotAvailableException(
-        "Broker %s is not ready or no longer responsible for %s".formatted(broker, keys));
+        "Broker %s is not ready or no longer responsible for %s"
+            .formatted(broker, keys.size() == 1 ? keys : keys.size() + " keys"));
   }
 }

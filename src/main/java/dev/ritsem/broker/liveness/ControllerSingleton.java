@@ -30,6 +30,7 @@ import dev.ritsem.broker.metadata.publishing.ImageFeed;
 import dev.ritsem.broker.metadata.publishing.ImageFetchRequest;
 import dev.ritsem.broker.metadata.quorum.ObserverStatus;
 import dev.ritsem.broker.metadata.quorum.Voter;
+import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.Supervised;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import java.util.ArrayList;
@@ -111,7 +112,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
   public static Behavior<ControllerMessage> create(
       Parts parts, UnaryOperator<CommitListener> commits) {
     return Supervised.restarting(
-        "controller", Behaviors.setup(context -> new ControllerSingleton(context, parts, commits)));
+        Restarts.CONTROLLER,
+        Behaviors.setup(context -> new ControllerSingleton(context, parts, commits)));
   }
 
   private ControllerSingleton(

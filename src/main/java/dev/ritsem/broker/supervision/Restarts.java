@@ -12,12 +12,20 @@ import java.util.stream.Stream;
 
 /** The failures of a node's actors since its process has started. Thread-safe. */
 public final class Restarts {
+  /** The name under which failures of the controller are counted. */
+  public static final String CONTROLLER = "controller";
+
   private static final int KEPT_MAX = 100;
 
   /** A node cannot recover if one actor has ended so many runs in a row, each of them short. */
   private static final int FAILED_RUNS = 3;
 
   private static final long SHORT_RUN_MS = Duration.ofMinutes(1).toMillis();
+
+  /** The same for the controller, which restarts in place after at most five seconds. */
+  private static final int FAILED_CONTROLLERS = 10;
+
+  private static final long SHORT_CONTROLLER_MS = Duration.ofSeconds(15).toMillis();
 
   private final Clock clock;
   private final History ofActors = new History();
@@ -81,17 +89,27 @@ public final class Restarts {
         .toList();
   }
 
-  /** The actor that restarts of the node do not help; empty once the node has run for a minute. */
+  /**
+   * The actor that restarts do not help: one that keeps ending the node, or the controller, whose
+   * own restarts keep it from moving to another node. Empty again once the failures have ceased.
+   */
   public Optional<String> keepsFailing() {
-    List<Restart> last = ofNode.restarts(true).limit(FAILED_RUNS).toList();
+    Stream<Restart> ofController =
+        ofActors.restarts(false).filter(restart -> restart.actor().equals(CONTROLLER));
+    return inARow(ofNode.restarts(true), FAILED_RUNS, SHORT_RUN_MS)
+        .or(() -> inARow(ofController, FAILED_CONTROLLERS, SHORT_CONTROLLER_MS));
+  }
+
+  /** The actor of the latest restarts, if it is the same and none was followed by a long run. */
+  private static Optional<String> inARow(Stream<Restart> newestFirst, int count, long shortMs) {
+    List<Restart> last = newestFirst.limit(count).toList();
     long laterMs = 0;
     for (Restart restart : last) {
-      if (restart.ageMs() - laterMs >= SHORT_RUN_MS
-          || !restart.actor().equals(last.get(0).actor())) {
+      if (restart.ageMs() - laterMs >= shortMs || !restart.actor().equals(last.get(0).actor())) {
         return Optional.empty();
       }
       laterMs = restart.ageMs();
     }
-    return last.size() < FAILED_RUNS ? Optional.empty() : Optional.of(last.get(0).actor());
+    return last.size() < count ? Optional.empty() : Optional.of(last.get(0).actor());
   }
 }

@@ -35,6 +35,24 @@ class RestartsTest {
     assertThat(restarts.keepsFailing().isPresent()).isEqualTo(keepsFailing);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "controller, 10, 14, true",
+    "controller, 9, 5, false",
+    "controller, 10, 15, false",
+    "scrubber, 10, 5, false"
+  })
+  void aNodeCannotRecoverIfItsControllerFailsTenTimesInARow(
+      String actor, int failures, int pauseSeconds, boolean keepsFailing) {
+    for (int i = 0; i < failures; i++) {
+      restarts.ofActor(actor);
+      restarts.ofActor("history");
+      clock.advanceMs(1_000L * pauseSeconds);
+    }
+
+    assertThat(restarts.keepsFailing().isPresent()).isEqualTo(keepsFailing);
+  }
+
   @Test
   void theHistoryIsBoundedInSizeAndAgeButTheCountsAreNot() {
     restarts.ofNode("replicas");

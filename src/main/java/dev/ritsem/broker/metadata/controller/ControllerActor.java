@@ -26,6 +26,7 @@ import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.quorum.ObserverStatus;
 import dev.ritsem.broker.metadata.quorum.QuorumNode;
 import dev.ritsem.broker.metadata.quorum.QuorumStatus;
+import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
@@ -138,7 +139,7 @@ public final class ControllerActor
                     }));
     // All that matters is in the journal, so the actor recovers from any other failure.
     return Supervised.restarting(
-        "controller",
+        Restarts.CONTROLLER,
         Behaviors.supervise(controller)
             .onFailure(ForeignJournalException.class, SupervisorStrategy.stop()));
   }

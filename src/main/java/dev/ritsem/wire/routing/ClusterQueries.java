@@ -50,8 +50,7 @@ public record ClusterQueries(ClusterClient cluster) {
 
   /** The metadata of all topics that the caller may describe. */
   public CompletionStage<MetadataResponseData> topics() {
-    return cluster.metadata(
-        new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false));
+    return cluster.metadata(new MetadataRequestData().setTopics(null));
   }
 
   /** The groups that a broker coordinates; an empty filter matches all. */

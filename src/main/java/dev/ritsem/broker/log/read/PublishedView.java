@@ -136,6 +136,8 @@ public record PublishedView(
   }
 
   /**
+   * Reads batches, for a consumer or for a repair.
+   *
    * @param isForRepair whether to return batches with doubtful offsets, which a patch checks itself
    */
   public LogRead read(

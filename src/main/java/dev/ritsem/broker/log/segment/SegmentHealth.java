@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** What readers have found out about the file of a segment. Thread-safe. */
 public final class SegmentHealth {
   /**
+   * The known damage of the file.
+   *
    * @param damage in order
    * @param isSuspect whether there may be more
    */

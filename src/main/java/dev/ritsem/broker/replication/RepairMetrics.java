@@ -69,6 +69,14 @@ public final class RepairMetrics {
         .toList();
   }
 
+  /** The offsets of a partition that were repaired from a time on, as far as they are kept. */
+  public synchronized List<OffsetRange> repairedSince(TopicPartition partition, long timeMs) {
+    return latest.stream()
+        .filter(one -> one.partition().equals(partition) && one.timeMs() >= timeMs)
+        .map(Repair::offsets)
+        .toList();
+  }
+
   /** The partitions whose replicas this broker has been unable to compare for long. */
   public List<IntegrityReport.Uncompared> uncompared() {
     return uncompared;

@@ -84,6 +84,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   private final Parts parts;
   private final TimerScheduler<Command> timers;
   private final LogWorkers workers;
+  private final long startMs;
   private final SortedSet<OffsetRange> damaged =
       new TreeSet<>(Comparator.comparingLong(OffsetRange::from));
   private long nextOffset;
@@ -95,6 +96,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
     super(context);
     this.timers = timers;
     this.parts = parts;
+    this.startMs = parts.clock().nowMs();
     this.workers =
         new LogWorkers(context, parts.blockingIo(), parts.clock(), parts.bytesPerSecond());
     context.getSelf().tell(new Attempt());
@@ -162,6 +164,9 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   }
 
   private Behavior<Command> finish(@Nullable String failure) {
+    // Between two attempts a log can be opened, found damaged by another reader, and replaced.
+    damaged.addAll(
+        parts.registry().repairMetrics().repairedSince(parts.id().topicPartition(), startMs));
     parts.result().complete(new Result(List.copyOf(damaged), rebuiltFiles, failure));
     return Behaviors.stopped();
   }

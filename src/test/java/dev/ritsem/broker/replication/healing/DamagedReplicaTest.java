@@ -16,6 +16,7 @@ import dev.ritsem.broker.metadata.topic.ElectionType;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicRequest;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
+import dev.ritsem.broker.replication.RepairMetrics;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.hosting.ReplicationTestCluster;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
@@ -165,6 +166,43 @@ class DamagedReplicaTest {
       assertThat(verify(verifications, false).findings().get(0).found())
           .containsExactly(new OffsetRange(7, 8));
       awaitRepair(cluster, intact);
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+
+  @Test
+  void aVerificationReportsDamageThatAnotherReaderHadRepairedMeanwhile() throws Exception {
+    ActorTestKit kit = ActorTestKit.create();
+    try (ReplicationTestCluster cluster = start(Settings.defaults())) {
+      ReplicaHandle replica = (ReplicaHandle) cluster.partition(TWO);
+      ReplicaRegistry registry = new ReplicaRegistry();
+      registry.add(replica);
+      OffsetRange repaired = new OffsetRange(7, 8);
+      Executor disk =
+          task -> {
+            registry
+                .repairMetrics()
+                .repaired(
+                    new RepairMetrics.Repair(
+                        replica.id().topicPartition(), repaired, cluster.clock.nowMs()));
+            task.run();
+          };
+      var verifications =
+          kit.spawn(
+              RequestedVerifications.create(
+                  registry,
+                  () -> ClusterImage.EMPTY,
+                  cluster.clock,
+                  disk,
+                  request -> request.reply().complete(ReplicaComparison.Result.EQUAL)));
+
+      verify(verifications, /* start= */ true);
+
+      Patience.await("the log is verified", () -> verify(verifications, false).pending() == 0);
+      assertThat(verify(verifications, false).findings())
+          .flatMap(one -> one.found())
+          .containsExactly(repaired);
     } finally {
       kit.shutdownTestKit();
     }

@@ -73,7 +73,7 @@ public final class LogVerification implements LogWork {
     }
     SegmentVerifier current = verifier == null ? nextVerifier() : verifier;
     if (current == null) {
-      return End.DONE;
+      return log.isOpen() ? End.DONE : End.OVERTAKEN;
     }
     Segment segment = view.segments().get(index);
     if (!log.isOpen()) {
@@ -88,7 +88,10 @@ public final class LogVerification implements LogWork {
       if (current.isDone()) {
         view.verified(index, current);
         damagedDerivedFiles.addAndGet(suspectOnly ? 0 : log.derivedFiles().verify(view, index));
-        nextOffset = view.endOffsetOf(index);
+        // If the log was closed during this step, what it has found is not recorded.
+        if (log.isOpen() && !segment.health().isRemoved()) {
+          nextOffset = view.endOffsetOf(index);
+        }
       }
       return new More(bytes);
     } catch (IOException e) {

@@ -258,7 +258,13 @@ class DifferentReplicasTest {
         new TopicRequest.AlterReassignments(
             List.of(new NewReassignment(ReplicationTestCluster.PARTITION, List.of(1))), true));
 
-    Patience.await("the others are removed", () -> cluster.registration().replicas().size() == 1);
+    Patience.await(
+        "the others are removed",
+        () -> {
+          // A proposal that is refused while the replica counts as offline is repeated later.
+          cluster.clock.advanceMs(50);
+          return cluster.registration().replicas().size() == 1;
+        });
     assertThat(cluster.segments(ONE)).isNotEmpty();
   }
 

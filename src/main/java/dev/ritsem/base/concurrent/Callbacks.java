@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a chain of stages that nobody waits for. A stage keeps an exception of its callback to
+ * The end of a chain of stages that is never awaited. A stage keeps an exception of its callback to
  * itself, so these methods log it.
  */
 public final class Callbacks {

@@ -73,7 +73,7 @@ public record StoredScramCredentials(
         token == null || token.isExpired(clock.nowMs())
             ? KafkaPrincipal.ANONYMOUS
             : SecurityUtils.parseKafkaPrincipal(token.owner());
-    // A token without an owner authenticates nobody.
+    // A token without an owner is rejected.
     if (!owner.equals(KafkaPrincipal.ANONYMOUS)) {
       return new TokenCredential(
           owner.getName(), Objects.requireNonNull(token).expiryMs(), credential);

@@ -259,6 +259,13 @@ ritsem.log:type=LogManager:
 ritsem.network:type=SocketServer:
   CertificateExpirySeconds: Expiry time of the listener's certificate, in seconds since the epoch.
 
+ritsem.server:type=MemoryBudget:
+  DurableBytes: Estimated heap of one kind of durable state.
+  EvictionsPerSec: Connections, sessions and other transient holdings that the heaviest user has lost.
+  LimitBytes: The part of the [memory budget](../concepts/security.md#the-memory-budget) that users share.
+  RefusalsPerSec: Requests for new durable state that were refused.
+  UsedBytes: Estimated heap that clients make the node hold.
+
 ritsem.server:type=ShareGroupDeadLetters:
   LostPerSec: Records that should have been written to a dead-letter topic but were not.
   WrittenPerSec: Records written to a dead-letter topic.

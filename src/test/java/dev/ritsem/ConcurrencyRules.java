@@ -44,7 +44,9 @@ class ConcurrencyRules {
           "base/concurrent/Lazy",
           "base/limit/Limiter",
           "base/limit/LruCache",
+          "base/limit/MemoryBudget",
           "base/limit/SharedBudget",
+          "node/internal/memory/",
           "base/concurrent/SingleFlight",
           "base/limit/TokenBucket",
           // Caches with their own rules for loading or expiry.

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -37,6 +38,9 @@ public interface ServiceContext {
   Settings settings();
 
   Clock clock();
+
+  /** Is charged with whatever a user makes the service hold. */
+  MemoryBudget memory();
 
   /** Repeats calls for long enough to outlast a leader change. The node closes it. */
   Retries retries();

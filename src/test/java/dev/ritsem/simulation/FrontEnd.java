@@ -4,7 +4,9 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.broker.metadata.config.EffectiveSettings;
@@ -29,6 +31,7 @@ import dev.ritsem.node.internal.feature.RequestHandlers;
 import dev.ritsem.node.internal.feature.StopOrder;
 import dev.ritsem.node.internal.feature.TopicFeature;
 import dev.ritsem.node.internal.feature.TransactionFeature;
+import dev.ritsem.node.internal.memory.MetadataMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +67,8 @@ final class FrontEnd {
       ActorSystem<?> system,
       ImagePublisher images,
       Controller controller,
-      Replicas replicas) {}
+      Replicas replicas,
+      MemoryBudget memory) {}
 
   FrontEnd(BrokerProcess process, Parts parts) {
     this.process = process;
@@ -115,9 +119,13 @@ final class FrontEnd {
         new NodeContext.Machine(
             SimulatedThreads.EVENT_LOOPS,
             machine.disk(),
+            Heap.REAL,
+            parts.memory(),
             ClockAndRandomness.of(machine.clock(), cluster.random())),
         parts.system(),
         cluster.mutation().seenByFrontEnd(parts.replicas()),
+        new MetadataMemory(
+            parts.memory(), parts.images(), parts.replicas(), cluster.scenario()::settings),
         List::of,
         new Metrics(),
         new RequestHandlers(),

@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
@@ -35,6 +36,7 @@ final class SimulatedBroker {
   private final Machine machine;
 
   private final ImagePublisher images = new ImagePublisher();
+  private final MemoryBudget memory = MemoryBudget.unlimited();
   private final PeerTraffic peers;
   private final Replicas replicas;
   private final FrontEnd frontEnd;
@@ -67,6 +69,7 @@ final class SimulatedBroker {
                 () -> settings,
                 machine.clock(),
                 machine.disk(),
+                memory,
                 directories,
                 locked.offline(),
                 images,
@@ -78,7 +81,8 @@ final class SimulatedBroker {
                 cluster.random()::nextLong,
                 ReplicaHost.spawned(),
                 List.of(new KeyIndexExtension(Runtime.getRuntime().maxMemory()))));
-    FrontEnd.Parts parts = new FrontEnd.Parts(threads, system, images, controller, replicas);
+    FrontEnd.Parts parts =
+        new FrontEnd.Parts(threads, system, images, controller, replicas, memory);
     this.frontEnd = new FrontEnd(process, parts);
     this.registration =
         new RegisterBroker(

@@ -30,18 +30,29 @@ public final class HeapExhaustion {
 
   /** Whether the error is the effect of a full heap. */
   public static boolean isCauseOf(Throwable error) {
-    return error instanceof OutOfMemoryError
-        && ManagementFactory.getMemoryPoolMXBeans().stream()
-            .anyMatch(pool -> isOldGeneration(pool) && isFull(pool.getCollectionUsage()));
+    return error instanceof OutOfMemoryError && isOldGenerationFullerThan(FULL);
+  }
+
+  /** See {@link Heap#isFullerThan}. */
+  static boolean isFullerThan(double share) {
+    // This spares a node with enough memory the start of the management beans.
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2
+        && isOldGenerationFullerThan(share);
+  }
+
+  private static boolean isOldGenerationFullerThan(double share) {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .anyMatch(pool -> isOldGeneration(pool) && isFullerThan(share, pool.getCollectionUsage()));
   }
 
   private static boolean isOldGeneration(MemoryPoolMXBean pool) {
     return pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported();
   }
 
-  static boolean isFull(@Nullable MemoryUsage afterCollection) {
+  static boolean isFullerThan(double share, @Nullable MemoryUsage afterCollection) {
     return afterCollection != null
         && afterCollection.getMax() > 0
-        && afterCollection.getUsed() > FULL * afterCollection.getMax();
+        && afterCollection.getUsed() > share * afterCollection.getMax();
   }
 }

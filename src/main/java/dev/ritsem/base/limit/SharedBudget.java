@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limited amount, such as bytes or connections, that many owners share: addresses of
@@ -13,21 +14,31 @@ import java.util.TreeSet;
  * largest claim; of those of similar size, the oldest. So one owner may use all that no other
  * needs, and others still get their part.
  *
+ * <p>A {@linkplain #pin pinned} claim cannot be taken back. It counts against its owner, but owners
+ * without such claims always keep a quarter of the limit between them.
+ *
  * <p>Thread-safe.
  *
  * @param <K> the owners
  */
 public final class SharedBudget<K> {
-  private final long limit;
+  private static final int UNPINNED_PART = 4;
+
   private final long ownerLimit;
 
   /** Guarded by this, like all below. */
+  private long limit;
+
   private long used;
+  private long pinned;
+  private long lostClaims;
 
   /** Numbers claims and owners, the oldest lowest. A sorted set drops what compares as equal. */
   private long numbers;
 
   private final Map<K, Owner> owners = new HashMap<>();
+
+  /** The owners with claims that can be taken back. */
   private final TreeSet<Owner> largestOwners =
       new TreeSet<>(
           Comparator.comparingLong((Owner owner) -> -owner.amount)
@@ -37,6 +48,7 @@ public final class SharedBudget<K> {
     private final K key;
     private final long number = ++numbers;
     private long amount;
+    private long pinnedAmount;
 
     /**
      * Less than twice as much is similar: otherwise a client that logs in holds more than those
@@ -54,38 +66,77 @@ public final class SharedBudget<K> {
 
   /** A part of the budget that something holds until it is released, or taken back. */
   public final class Claim {
-    private final Runnable onLost;
+    /** Null if the claim is pinned. */
+    private final @Nullable Runnable onLost;
 
-    /** Guarded by the budget, like all below. */
-    private final long number = ++numbers;
+    private final long number;
 
+    /** Written under the budget's lock, like all below. */
     private K owner;
-    private long amount;
-    private boolean ended;
 
-    private Claim(K owner, Runnable onLost) {
+    private volatile long amount;
+    private volatile boolean lost;
+    private boolean released;
+
+    private Claim(K owner, long number, @Nullable Runnable onLost) {
       this.owner = owner;
+      this.number = number;
       this.onLost = onLost;
     }
 
-    /** Holds more, or less if it is negative. Without effect after the end. */
+    /** Holds more, or less if it is negative. Without effect after a loss or the release. */
     public void add(long more) {
-      change(this, owner, more);
+      change(() -> set(owner, lost ? 0 : amount + more));
     }
 
-    /** Belongs to another owner from now on. Without effect after the end. */
+    /**
+     * Holds this amount, also after a loss: for something that shrinks instead of ending. Takes no
+     * lock if nothing changes.
+     */
+    public void resize(long wanted) {
+      if (wanted != amount) {
+        change(
+            () -> {
+              lost = false;
+              set(owner, wanted);
+            });
+      }
+    }
+
+    /** Belongs to another owner from now on. */
     public void moveTo(K another) {
-      change(this, another, 0);
+      change(() -> set(another, amount));
+    }
+
+    public long amount() {
+      return amount;
+    }
+
+    /** Whether the claim was taken back. */
+    public boolean isLost() {
+      return lost;
     }
 
     /** Ends the claim. */
     public void release() {
-      end(this);
+      synchronized (SharedBudget.this) {
+        set(owner, 0);
+        released = true;
+      }
+    }
+
+    private void set(K newOwner, long newAmount) {
+      if (!released) {
+        count(this, -1);
+        owner = newOwner;
+        amount = newAmount;
+        count(this, 1);
+      }
     }
   }
 
   public SharedBudget(long limit) {
-    this(limit, limit);
+    this(limit, Long.MAX_VALUE);
   }
 
   /**
@@ -99,70 +150,110 @@ public final class SharedBudget<K> {
   /**
    * Holds a part of the budget.
    *
-   * @param onLost called once, by any thread, if the part is taken back. It must not block
+   * @param onLost called by any thread when the part is taken back. It must not block, nor wait for
+   *     a lock under which claims are changed
    */
   public Claim claim(K owner, long amount, Runnable onLost) {
+    return open(owner, amount, onLost);
+  }
+
+  /** Holds a part for work that cannot be interrupted, even beyond the limit. */
+  public Claim pin(K owner, long amount) {
+    return open(owner, amount, null);
+  }
+
+  /**
+   * The same, unless pinned claims would take half of the limit for this owner, or three quarters
+   * for all; then returns null. One claim always fits, however large.
+   */
+  public @Nullable Claim tryPin(K owner, long amount) {
+    Claim claim = pin(owner, 0);
+    change(
+        () -> {
+          Owner known = owners.get(owner);
+          long own = known == null ? 0 : known.pinnedAmount;
+          if (own < limit / 2 && pinned < limit - limit / UNPINNED_PART) {
+            claim.set(owner, Math.max(1, amount));
+          }
+        });
+    return claim.amount == 0 ? null : claim;
+  }
+
+  private Claim open(K owner, long amount, @Nullable Runnable onLost) {
     Claim claim;
     synchronized (this) {
-      claim = new Claim(owner, onLost);
-      attach(claim);
+      claim = new Claim(owner, ++numbers, onLost);
     }
-    claim.add(amount);
+    claim.resize(amount);
     return claim;
+  }
+
+  /** Changes the limit, and takes back what exceeds it. */
+  public void limitTo(long newLimit) {
+    change(() -> limit = newLimit);
+  }
+
+  public synchronized long limit() {
+    return limit;
   }
 
   public synchronized long used() {
     return used;
   }
 
-  private void change(Claim claim, K owner, long more) {
-    List<Claim> lost = new ArrayList<>(0);
+  /** How many claims were taken back so far. */
+  public synchronized long lostClaims() {
+    return lostClaims;
+  }
+
+  /** What each owner holds. */
+  public synchronized Map<K, Long> byOwner() {
+    Map<K, Long> amounts = new HashMap<>();
+    owners.forEach((key, owner) -> amounts.put(key, owner.amount));
+    return amounts;
+  }
+
+  private void change(Runnable change) {
+    List<Runnable> losers = new ArrayList<>(0);
     synchronized (this) {
-      if (claim.ended) {
-        return;
-      }
-      detach(claim);
-      claim.owner = owner;
-      claim.amount += more;
-      attach(claim);
-      while (used > limit || (used > ownerLimit && largestOwners.first().amount > ownerLimit)) {
+      change.run();
+      while (!largestOwners.isEmpty() && holdsTooMuch(largestOwners.first())) {
         Claim largest = largestOwners.first().largestClaims.first();
-        end(largest);
-        lost.add(largest);
+        largest.set(largest.owner, 0);
+        largest.lost = true;
+        lostClaims++;
+        losers.add(largest.onLost);
       }
     }
-    lost.forEach(one -> one.onLost.run());
+    losers.forEach(Runnable::run);
   }
 
-  private synchronized void end(Claim claim) {
-    if (!claim.ended) {
-      claim.ended = true;
-      detach(claim);
+  private boolean holdsTooMuch(Owner largest) {
+    return largest.amount > ownerLimit
+        || (used > limit && (largest.pinnedAmount > 0 || used - pinned > limit / UNPINNED_PART));
+  }
+
+  /** Adds a claim to the sums, or subtracts it. An empty one is not known to the budget. */
+  private void count(Claim claim, int sign) {
+    if (claim.amount == 0) {
+      return;
     }
-  }
-
-  private void attach(Claim claim) {
     Owner owner = owners.computeIfAbsent(claim.owner, Owner::new);
     largestOwners.remove(owner);
-    owner.largestClaims.add(claim);
-    owner.amount += claim.amount;
-    used += claim.amount;
-    largestOwners.add(owner);
-  }
-
-  private void detach(Claim claim) {
-    Owner owner = owners.get(claim.owner);
-    if (owner == null) {
-      throw new IllegalStateException("the claim has no owner");
-    }
-    largestOwners.remove(owner);
-    owner.largestClaims.remove(claim);
-    owner.amount -= claim.amount;
-    used -= claim.amount;
-    if (owner.largestClaims.isEmpty()) {
-      owners.remove(owner.key);
+    owner.amount += sign * claim.amount;
+    used += sign * claim.amount;
+    if (claim.onLost == null) {
+      owner.pinnedAmount += sign * claim.amount;
+      pinned += sign * claim.amount;
+    } else if (sign > 0) {
+      owner.largestClaims.add(claim);
     } else {
+      owner.largestClaims.remove(claim);
+    }
+    if (!owner.largestClaims.isEmpty()) {
       largestOwners.add(owner);
+    } else if (owner.amount == 0) {
+      owners.remove(owner.key);
     }
   }
 }

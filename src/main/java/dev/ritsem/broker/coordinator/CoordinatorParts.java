@@ -1,6 +1,8 @@
 package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import java.util.concurrent.Executor;
 
@@ -12,7 +14,7 @@ import java.util.concurrent.Executor;
  * @param <M> the state machines
  * @param lease requests are answered only while it is valid
  * @param blockingIo executor that loads partitions
- * @param entitiesMax of a partition; beyond it, no new ones are made
+ * @param use under which the entities are charged to the memory budget
  */
 record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>(
     CoordinatorSettings settings,
@@ -21,4 +23,5 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     Clock clock,
     LeadershipLease lease,
     Executor blockingIo,
-    int entitiesMax) {}
+    MemoryBudget memory,
+    MemoryUse use) {}

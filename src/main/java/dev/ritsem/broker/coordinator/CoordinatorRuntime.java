@@ -9,6 +9,8 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -81,7 +83,7 @@ public final class CoordinatorRuntime<
    *     broker may be the coordinator
    * @param blockingIo executor that loads partitions
    * @param dispatcher runs the actors of partitions and entities
-   * @param entitiesMax of a partition; beyond it, no new ones are made
+   * @param use under which the entities are charged to the memory budget
    */
   public record Parts(
       BrokerId self,
@@ -91,7 +93,8 @@ public final class CoordinatorRuntime<
       Clock clock,
       Executor blockingIo,
       Function<TopicIdPartition, DispatcherSelector> dispatcher,
-      int entitiesMax) {}
+      MemoryBudget memory,
+      MemoryUse use) {}
 
   /**
    * Starts to follow the metadata image.
@@ -114,7 +117,8 @@ public final class CoordinatorRuntime<
             parts.clock(),
             parts.lease(),
             parts.blockingIo(),
-            parts.entitiesMax());
+            parts.memory(),
+            parts.use());
     ConcurrentMap<Integer, CoordinatorHandle> handles = new ConcurrentHashMap<>();
     UndeliveredMessages.listen(system);
     ActorRef<CoordinatorSupervisor.Command> supervisor =

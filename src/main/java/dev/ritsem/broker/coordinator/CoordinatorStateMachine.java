@@ -81,6 +81,12 @@ public interface CoordinatorStateMachine<E, Q> {
   void unloaded();
 
   /**
+   * About what the logged and the transient state take in the heap, in bytes. Called after each
+   * decision, so it must be cheap while nothing changes.
+   */
+  long heapBytes();
+
+  /**
    * Whether the state machine can be removed with its timers: it has no logged state and no waiting
    * requests. The next request creates it again.
    */

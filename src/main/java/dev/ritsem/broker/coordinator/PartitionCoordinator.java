@@ -281,17 +281,6 @@ final class PartitionCoordinator<
           .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes are waiting to be appended");
       return;
     }
-    if (machines.weight() >= shared.entitiesMax()
-        && !machines.isRunning(message.request().entityId())) {
-      message
-          .request()
-          .refuse(
-              ErrorCode.COORDINATOR_NOT_AVAILABLE,
-              ("%s already has %d entities and cannot accept more: delete some, or increase the"
-                      + " node's heap size")
-                  .formatted(leadership.id().topicPartition(), machines.size()));
-      return;
-    }
     machines.handle((Q) message.request());
   }
 
@@ -404,7 +393,8 @@ final class PartitionCoordinator<
             epochs.current(),
             batch.guard(),
             batch.markerVersion(),
-            () -> self.tell(new AppendStored(batch))),
+            () -> self.tell(new AppendStored(batch)),
+            /* account= */ null),
         result -> self.tell(new AppendEnded(batch, result)));
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ResponseCallback<R> {
   void send(R response);
+
+  /** The account in the memory budget that pays for what the request stores. */
+  default String account() {
+    return MemoryBudget.NODE;
+  }
 
   /**
    * Fails the request.

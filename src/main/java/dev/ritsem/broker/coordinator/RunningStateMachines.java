@@ -27,9 +27,6 @@ final class RunningStateMachines<
     E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
   private static final long NANOS_PER_MS = 1_000_000L;
 
-  /** An id of this length takes about as much memory as the rest of an entity. */
-  private static final int ID_LENGTH_PER_ENTITY = 2_000;
-
   private final CoordinatorParts<E, Q, M> shared;
   private final StateMachineFactory<M> factory;
   private final Consumer<PendingWrite> writes;
@@ -39,7 +36,6 @@ final class RunningStateMachines<
   /** By producer id: the entities with events of its open transaction. */
   private final Map<Long, Set<String>> openTransactions = new HashMap<>();
 
-  private long weight;
   private ClusterImage image;
   private @Nullable Failure failure;
 
@@ -65,16 +61,7 @@ final class RunningStateMachines<
     return running.size();
   }
 
-  /** The number of entities, where one with a long id counts as several. */
-  long weight() {
-    return weight;
-  }
-
-  private static int weight(String entityId) {
-    return 1 + entityId.length() / ID_LENGTH_PER_ENTITY;
-  }
-
-  boolean isRunning(String entityId) {
+  private boolean isRunning(String entityId) {
     return running.containsKey(entityId);
   }
 
@@ -100,11 +87,17 @@ final class RunningStateMachines<
   }
 
   private void add(String entityId, M machine) {
-    weight += weight(entityId);
     running.put(
         entityId,
         new StateMachineCore<>(
-            entityId, machine, factory, shared.format(), shared.clock(), shared.lease(), writes));
+            entityId,
+            machine,
+            factory,
+            shared.format(),
+            shared.clock(),
+            shared.lease(),
+            new EntityMemory(shared.memory(), shared.use(), entityId),
+            writes));
   }
 
   /** Passes a request to its state machine, which is created if necessary. */
@@ -144,9 +137,7 @@ final class RunningStateMachines<
   }
 
   private void remove(String entityId, StateMachineCore<E, Q, M> core) {
-    if (running.remove(entityId) != null) {
-      weight -= weight(entityId);
-    }
+    running.remove(entityId);
     deadlines.remove(entityId);
     core.unloaded();
   }
@@ -233,6 +224,5 @@ final class RunningStateMachines<
   void stopAll() {
     running.values().forEach(StateMachineCore::unloaded);
     running.clear();
-    weight = 0;
   }
 }

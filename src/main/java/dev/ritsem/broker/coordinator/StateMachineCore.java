@@ -52,6 +52,7 @@ final class StateMachineCore<
   /** Unsettled writes, oldest first; their events are already replayed. */
   private final Deque<Open> open = new ArrayDeque<>();
 
+  private final EntityMemory memory;
   private M machine;
   private ClusterImage image;
   private long lastWrite;
@@ -70,7 +71,9 @@ final class StateMachineCore<
       CoordinatorEventFormat<E> format,
       Clock clock,
       LeadershipLease lease,
+      EntityMemory memory,
       Consumer<PendingWrite> writes) {
+    this.memory = memory;
     this.entityId = entityId;
     this.machine = machine;
     this.factory = factory;
@@ -159,6 +162,7 @@ final class StateMachineCore<
 
   void transactionEnded(long producerId, boolean committed) {
     machine.transactionEnded(producerId, committed);
+    memory.resize(machine.heapBytes());
     if (!open.isEmpty()) {
       open.getLast().ended().add(new EndedTransaction(producerId, committed));
     }
@@ -270,6 +274,7 @@ final class StateMachineCore<
   /** This broker is no longer the coordinator: fails all waiting requests. */
   void unloaded() {
     timers.clear();
+    memory.release();
     List<Open> lost = List.copyOf(open);
     open.clear();
     guarded(machine::unloaded);
@@ -282,7 +287,7 @@ final class StateMachineCore<
   }
 
   private void call(@Nullable Q request, Consumer<StateMachineOutput<E>> decision) {
-    Decision output = new Decision();
+    Decision output = new Decision(request);
     try {
       decision.accept(output);
       output.complete();
@@ -297,6 +302,7 @@ final class StateMachineCore<
       HeapExhaustion.report(fault);
       restart(request, output, fault);
     }
+    memory.resize(machine.heapBytes());
   }
 
   /** Replaces a failed state machine by a new one with the logged state before the call. */
@@ -311,7 +317,7 @@ final class StateMachineCore<
     failed.answers.forEach(answer -> answer.fail(ErrorCode.UNKNOWN_SERVER_ERROR));
     guarded(broken::unloaded);
     machine = factory.create(entityId);
-    Decision output = new Decision();
+    Decision output = new Decision(null);
     machine.rollBack(before, ErrorCode.UNKNOWN_SERVER_ERROR, clock.nowMs(), output);
     machine.loaded(clock.nowMs(), output);
     machine.topicsChanged(image, clock.nowMs(), output);
@@ -338,6 +344,24 @@ final class StateMachineCore<
     private @Nullable Object savepoint;
     private long bytes;
 
+    /** Null if no client asked for this decision. */
+    private final @Nullable ResponseCallback<?> client;
+
+    private boolean isAdmitted;
+
+    Decision(@Nullable Q request) {
+      this.client = request == null ? null : request.reply();
+      this.isAdmitted = !machine.isEmpty();
+    }
+
+    @Override
+    public void requireMemory(long more) {
+      if (client != null && more > 0) {
+        memory.require(client.account(), more);
+        isAdmitted = true;
+      }
+    }
+
     @Override
     public void append(E event) {
       add(CoordinatorStateMachine.NO_PRODUCER, (short) -1, null, event);
@@ -351,6 +375,9 @@ final class StateMachineCore<
 
     private void add(long ofProducer, short epoch, @Nullable VerificationGuard verified, E event) {
       if (savepoint == null) {
+        if (!isAdmitted) {
+          requireMemory(machine.heapBytes());
+        }
         savepoint = machine.savepoint();
         producerId = ofProducer;
         producerEpoch = epoch;

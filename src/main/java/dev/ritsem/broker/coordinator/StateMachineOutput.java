@@ -12,6 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 public interface StateMachineOutput<E> {
   /**
+   * Checks that the client may add about so many bytes to the entity. Must be called before the
+   * first change. The first event of an empty entity is checked without this call.
+   *
+   * @throws dev.ritsem.base.WireException COORDINATOR_NOT_AVAILABLE, after which clients back off,
+   *     if the memory budget has no room
+   */
+  void requireMemory(long bytes);
+
+  /**
    * Appends an event to the partition. It is replayed before this returns, although it is not in
    * the log yet. All events of one call are appended as one batch, whole or not at all.
    */

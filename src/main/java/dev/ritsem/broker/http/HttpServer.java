@@ -3,7 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
-import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.BindFaults;
 import dev.ritsem.wire.transport.ClosingIoHandler;
@@ -59,9 +59,6 @@ public final class HttpServer {
   private static final int HEADER_BYTES_MAX = 16_384;
   private static final int PART_BYTES_MAX = 65_536;
 
-  /** What all bodies may take. At the limit, the user with the most loses a connection. */
-  private static final int BODY_PART_OF_HEAP = 16;
-
   private static final int WORKERS = 2;
 
   /** Smaller responses are not compressed. */
@@ -87,6 +84,7 @@ public final class HttpServer {
    * @param sites whose pages may call this node
    * @param failureDelayMs before a wrong password is answered
    * @param authorizer null if every user may do everything
+   * @param memory is charged with the bodies of requests and responses
    * @param random makes the keys of sessions, so it must be hard to predict
    */
   public HttpServer(
@@ -96,6 +94,7 @@ public final class HttpServer {
       HttpSites sites,
       int failureDelayMs,
       @Nullable Authorizer authorizer,
+      MemoryBudget memory,
       Clock clock,
       RandomGenerator random) {
     this.address = address;
@@ -119,7 +118,7 @@ public final class HttpServer {
             new SiteCheck(known, sites.origins(), login.isOpen() && !login.encrypts()),
             connections,
             workers,
-            new SharedBudget<>(Runtime.getRuntime().maxMemory() / BODY_PART_OF_HEAP),
+            memory.transients(),
             authorizer);
   }
 

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * A {@link Limiter} for the requests, consumers or streams of HTTP users that refuses with status
- * 429. A user below the limit may exceed it with one large request. Thread-safe.
+ * 429. Thread-safe.
  */
 public final class UserLimit {
   private static final int RETRY_S = 10;
@@ -45,12 +45,7 @@ public final class UserLimit {
    * @throws HttpException if the user or this node has as many as allowed
    */
   public void add(String user) {
-    add(user, 1);
-  }
-
-  private void add(String user, int amount) {
-    long beyond = amount - 1L;
-    if (!held.tryAcquire(user, amount, max + beyond, ofUserMax + beyond)) {
+    if (!held.tryAcquire(user, 1, max, ofUserMax)) {
       throw refusal(user);
     }
   }
@@ -70,15 +65,15 @@ public final class UserLimit {
   }
 
   /**
-   * Does some work that holds an amount until it ends, even if the client has left before.
+   * Does some work that counts until it ends, even if the client has left before.
    *
    * @return fails with an {@link HttpException}, without the work, if the user or this node holds
    *     too much already
    */
-  public <T> CompletionStage<T> during(String user, int amount, Supplier<CompletionStage<T>> work) {
-    add(user, amount);
+  public <T> CompletionStage<T> during(String user, Supplier<CompletionStage<T>> work) {
+    add(user);
     return CompletableFuture.completedFuture(user)
         .thenCompose(begun -> work.get())
-        .whenComplete((done, failure) -> held.release(user, amount));
+        .whenComplete((done, failure) -> remove(user));
   }
 }

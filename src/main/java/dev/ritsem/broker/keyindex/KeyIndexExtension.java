@@ -14,7 +14,7 @@ public final class KeyIndexExtension implements ReplicaExtension {
   private final KeyIndexMemory memory;
 
   /**
-   * @param heapBytes the size of the heap, of which all indexes together take a part
+   * @param heapBytes what all indexes together may take
    */
   public KeyIndexExtension(long heapBytes) {
     this.memory = new KeyIndexMemory(heapBytes);

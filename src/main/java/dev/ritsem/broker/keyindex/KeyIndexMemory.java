@@ -19,17 +19,14 @@ public final class KeyIndexMemory {
    */
   private static final int ENTRY_BYTES = 112 + 72 + 232;
 
-  private static final int PART_OF_HEAP = 8;
-
   private final Limiter<TopicId> caches = new Limiter<>();
   private final Limiter<TopicId> tails = new Limiter<>();
   private final Limiter<TopicId> appends = new Limiter<>();
   private final long entriesMax;
 
-  /** However small the heap is, the largest batch fits. */
-  public KeyIndexMemory(long heapBytes) {
-    this.entriesMax =
-        Math.max(2L * KeySequences.BATCH_RECORDS_MAX, heapBytes / PART_OF_HEAP / ENTRY_BYTES);
+  /** However few the bytes are, the largest batch fits. */
+  public KeyIndexMemory(long bytes) {
+    this.entriesMax = Math.max(2L * KeySequences.BATCH_RECORDS_MAX, bytes / ENTRY_BYTES);
   }
 
   Reservation forCache(TopicId topic) {

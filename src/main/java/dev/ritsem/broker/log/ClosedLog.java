@@ -34,6 +34,9 @@ public record ClosedLog(
   /** Keeps the state small. Most logs have records of a few leader epochs. */
   private static final int EPOCHS_MAX = 20;
 
+  /** A log with more stays open. */
+  static final int PRODUCERS_MAX = 64;
+
   /** The state of a log that has no files yet. */
   public static ClosedLog unwritten(TopicIdPartition id) {
     return new ClosedLog(id, 0, 0, 0, 0, 0, LeaderEpochs.NONE);

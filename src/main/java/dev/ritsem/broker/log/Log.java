@@ -546,14 +546,30 @@ public final class Log implements Checkpointed {
         && !awaitsAttention();
   }
 
-  /** Whether files wait for their removal, damage for a repair, or copies for a comparison. */
+  /**
+   * Whether files wait for their removal, damage for a repair, copies for a comparison, or many
+   * producers for their expiry: the memory budget would lose sight of them in a closed log.
+   */
   private boolean awaitsAttention() {
-    return !chain.deleted().isEmpty() || integrity.isSuspect() || copyMark.exists();
+    return !chain.deleted().isEmpty()
+        || integrity.isSuspect()
+        || copyMark.exists()
+        || producers.size() > ClosedLog.PRODUCERS_MAX;
   }
 
-  /** Forgets producers that have been silent for too long. */
-  public int expireProducers() {
-    return producers.expire(clock.nowMs(), config.producerIdExpirationMs());
+  /** Forgets producers that have been silent for too long, which is less if memory is short. */
+  public int expireProducers(boolean isCrowded) {
+    return producers.expire(clock.nowMs(), config.producerIdExpirationMs(), isCrowded);
+  }
+
+  /** How many producers take memory. For the writer's thread. */
+  public int producerCount() {
+    return producers.size();
+  }
+
+  /** Whether a batch would add a producer. For the writer's thread. */
+  public boolean isNewProducer(RecordBatch batch) {
+    return producers.isNew(batch);
   }
 
   /** How this log is compacted. */

@@ -68,6 +68,11 @@ public final class RegistryStateMachine
   }
 
   @Override
+  public long heapBytes() {
+    return state.sizeInBytes();
+  }
+
+  @Override
   public boolean isEmpty() {
     return state.isEmpty();
   }

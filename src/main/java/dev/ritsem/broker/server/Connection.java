@@ -95,6 +95,11 @@ public interface Connection {
         : client;
   }
 
+  /** The name of the {@link #owner} in the node's memory budget. */
+  default String account() {
+    return owner().toString();
+  }
+
   /** The services that the client's requests pass through. */
   default RequestServices services() {
     return RequestServices.NONE;

@@ -9,4 +9,12 @@ import java.util.concurrent.ScheduledExecutorService;
  * @param eventLoop handles its requests
  */
 public record InProcessConnection(String listenerName, ScheduledExecutorService eventLoop)
-    implements Connection {}
+    implements Connection {
+  /** The account of all these clients in the memory budget. */
+  public static final String ACCOUNT = "(in-process clients)";
+
+  @Override
+  public String account() {
+    return ACCOUNT;
+  }
+}

@@ -60,6 +60,9 @@ final class PendingRequest implements Reply, Runnable {
   /** What the response takes while it waits for earlier ones. */
   private long waitingBytes;
 
+  /** What the objects of the request and of its handling take. */
+  private long objectBytes;
+
   PendingRequest(SocketConnection connection, RequestFrame request, int frameBytes) {
     this.connection = connection;
     this.api = request.api();
@@ -133,6 +136,28 @@ final class PendingRequest implements Reply, Runnable {
     } else {
       connection.eventLoop().execute(() -> connection.closeFaulty(reason));
     }
+  }
+
+  @Override
+  public String account() {
+    return connection.account();
+  }
+
+  @Override
+  public void hold(long bytes) {
+    if (connection.eventLoop().inEventLoop()) {
+      connection.hold(this, bytes);
+    } else {
+      connection.eventLoop().execute(() -> connection.hold(this, bytes));
+    }
+  }
+
+  void holds(long bytes) {
+    objectBytes += bytes;
+  }
+
+  long objectBytes() {
+    return objectBytes;
   }
 
   private void deliver() {

@@ -1,29 +1,46 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.ConnectionMemory;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered requests of one connection, in the order of their responses. Their frames, and
- * responses that wait for earlier ones, count as memory of the node. Used on the connection's event
- * loop.
+ * The unanswered requests of one connection, in the order of their responses. Their frames and
+ * objects, and responses that wait for earlier ones, count as memory of the node. Used on the
+ * connection's event loop.
  */
 final class PendingRequests {
   private final ArrayDeque<PendingRequest> oldestFirst = new ArrayDeque<>();
   private final ConnectionMemory memory;
   private final RequestMetrics.Recorders metrics;
   private final Clock clock;
+  private final SharedBudget<String> budget;
+
+  /** What was reserved for the request that is being decoded. */
+  private long decodedBytes;
+
+  /** The objects of the requests after the connection has closed; null before. */
+  private SharedBudget<String>.@Nullable Claim orphans;
+
   private long frameBytes;
   private boolean sending;
 
   PendingRequests(ServerParts parts, ConnectionMemory memory, EventLoop loop) {
     this.memory = memory;
+    this.budget = parts.known();
     this.metrics = parts.requests().recordersOf(loop);
     this.clock = parts.clock();
+  }
+
+  /** Reserves memory for objects that the decoder is about to make; false if there is none. */
+  boolean reserve(long bytes) {
+    decodedBytes += bytes;
+    return memory.objects(bytes);
   }
 
   /**
@@ -34,6 +51,35 @@ final class PendingRequests {
     oldestFirst.addLast(request);
     frameBytes += request.frameBytes();
     memory.reserve(request.frameBytes());
+    request.holds(decodedBytes);
+    decodedBytes = 0;
+  }
+
+  /** A request holds more objects, unless it is answered already. */
+  void hold(PendingRequest request, long bytes) {
+    if (!request.isReady()) {
+      request.holds(bytes);
+      countObjects(bytes);
+    }
+  }
+
+  private void countObjects(long more) {
+    if (orphans == null) {
+      boolean unused = memory.objects(more);
+    } else {
+      orphans.add(more);
+    }
+  }
+
+  /**
+   * The connection is closed. Requests that wait in a queue, such as the controller's, still count
+   * against their client, which could otherwise leave any number of them behind.
+   */
+  void outliveConnection(String account) {
+    if (!oldestFirst.isEmpty()) {
+      orphans =
+          budget.pin(account, oldestFirst.stream().mapToLong(PendingRequest::objectBytes).sum());
+    }
   }
 
   /**
@@ -114,5 +160,6 @@ final class PendingRequests {
     frameBytes -= request.frameBytes();
     memory.release(request.frameBytes());
     memory.waiting(-request.waitingBytes());
+    countObjects(-request.objectBytes());
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -23,6 +24,17 @@ public interface Reply {
   default void sendLazily(Supplier<ApiMessage> response) {
     send(response.get());
   }
+
+  /** The account in the memory budget that pays for what the request stores. */
+  default String account() {
+    return MemoryBudget.NODE;
+  }
+
+  /**
+   * Charges the client, until the response is sent, for memory that the size of the request does
+   * not show. Unlike the other methods, it may be called several times.
+   */
+  default void hold(long bytes) {}
 
   /** Ends the request without a response: a produce request with acks=0. */
   void sendNothing();

@@ -9,12 +9,12 @@ import dev.ritsem.wire.transport.RequestMemory;
  * What all connections of a node share.
  *
  * @param unauthenticated memory of connections whose clients have yet to authenticate
- * @param known memory of the other connections, without their requests
+ * @param known the transient holdings of the node's memory budget
  */
 record ServerParts(
     RequestMemory memory,
-    SharedBudget<Object> unauthenticated,
-    SharedBudget<Object> known,
+    SharedBudget<String> unauthenticated,
+    SharedBudget<String> known,
     ServerCounters counters,
     RequestMetrics requests,
     BoundedLog log,

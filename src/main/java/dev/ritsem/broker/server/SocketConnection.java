@@ -77,6 +77,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final PendingRequests pending;
   private final List<Runnable> closeListeners = new ArrayList<>(2);
   private final List<Runnable> nextRequestListeners = new ArrayList<>(1);
+  private volatile String account = "";
   private Software software = Software.UNKNOWN;
 
   // Written on the event loop, and read by others without order.
@@ -136,8 +137,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             memory,
             this,
             this::onFault);
-    this.decoder = new RequestDecoder(dispatcher.versions(), parts.clock());
     this.pending = new PendingRequests(parts, memory, channel.eventLoop());
+    this.decoder = new RequestDecoder(dispatcher.versions(), parts.clock(), pending::reserve);
     this.openedNanos = parts.clock().nanoTime();
     this.lastExchangeNanos = openedNanos;
   }
@@ -186,9 +187,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         .map(tls -> tls.engine().getSession());
   }
 
-  private SharedBudget<Object>.Claim claim(
-      SharedBudget<Object> budget, Object owner, String reasonIfLost) {
-    return budget.claim(owner, CONNECTION_BYTES, () -> connection.drop(reasonIfLost));
+  private SharedBudget<String>.Claim claim(
+      SharedBudget<String> budget, Object owner, String reasonIfLost) {
+    return budget.claim(owner.toString(), CONNECTION_BYTES, () -> connection.drop(reasonIfLost));
   }
 
   @Override
@@ -213,13 +214,14 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       return;
     }
     Object owner = owner();
+    account = owner.toString();
     memory.ofKnown(
         owner,
         claim(
             parts.known(),
             owner,
-            "connections and unread responses exceed the memory limit, and this client"
-                + " uses the most"));
+            "connections, pending requests and unread responses exceed the memory budget, and"
+                + " this client uses the most"));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);
     }
@@ -269,6 +271,16 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   @Override
   public KafkaPrincipal principal() {
     return authentication.principal();
+  }
+
+  @Override
+  public String account() {
+    return account;
+  }
+
+  /** A pending request holds more objects. */
+  void hold(PendingRequest request, long bytes) {
+    pending.hold(request, bytes);
   }
 
   @Override
@@ -516,6 +528,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       pending.newest().sendNothing();
     }
     pending.discardReady();
+    pending.outliveConnection(account);
     if (throttle != null) {
       throttle.end();
     }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.broker.Endpoint;
@@ -65,13 +66,8 @@ public final class SocketServer {
 
   private static final long SWEEP_MS = 1_000;
 
-  /**
-   * Connections may take this part of what requests may: those of clients that have yet to
-   * authenticate, and the others.
-   */
+  /** Clients that have yet to authenticate may take this part of what requests may. */
   private static final int UNAUTHENTICATED_PART = 8;
-
-  private static final int KNOWN_PART = 2;
 
   /** With little memory for requests there is still some for connections. */
   private static final int CONNECTIONS_BYTES_MIN = 1_000_000;
@@ -118,25 +114,25 @@ public final class SocketServer {
 
   /**
    * @param loops carry the connections; they are not closed with the server
+   * @param memory is charged with the connections of known clients
    */
-  public SocketServer(SocketServerSettings settings, EventLoops loops, Clock clock) {
+  public SocketServer(
+      SocketServerSettings settings, EventLoops loops, MemoryBudget memory, Clock clock) {
     this.settings = settings;
     this.loops = loops;
     this.parts =
         new ServerParts(
             new RequestMemory(settings.queuedRequestBytesMax()),
-            budget(UNAUTHENTICATED_PART),
-            budget(KNOWN_PART),
+            new SharedBudget<>(
+                Math.max(
+                    CONNECTIONS_BYTES_MIN,
+                    settings.queuedRequestBytesMax() / UNAUTHENTICATED_PART)),
+            memory.transients(),
             new ServerCounters(),
             new RequestMetrics(clock),
             new BoundedLog(log, clock),
             clock);
     this.connectionCount = new ConnectionCount(settings.limits());
-  }
-
-  private SharedBudget<Object> budget(int part) {
-    return new SharedBudget<>(
-        Math.max(CONNECTIONS_BYTES_MIN, settings.queuedRequestBytesMax() / part));
   }
 
   /**

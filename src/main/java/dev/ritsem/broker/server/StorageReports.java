@@ -16,6 +16,7 @@ import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.wire.calls.LogDirectoryDetails.OpenFiles;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.wire.calls.RemoteCopy;
+import dev.ritsem.wire.calls.ResourceReport;
 import dev.ritsem.wire.calls.StorageReport;
 import dev.ritsem.wire.calls.StorageReport.Copy;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ public record StorageReports(
     Replicas replicas,
     ImagePublisher images,
     Restarts restarts,
+    Supplier<ResourceReport> resources,
     boolean hasRemoteStorage,
     Clock clock) {
   private static final Logger log = LoggerFactory.getLogger(StorageReports.class);
@@ -62,7 +65,8 @@ public record StorageReports(
         files.areMany() ? files : OpenFiles.UNKNOWN,
         copies(image),
         IntegrityReports.of(self, image, replicas, clock.nowMs()),
-        restarts.recent());
+        restarts.recent(),
+        resources.get());
   }
 
   /** None if the directory cannot be read; DescribeLogDirs reports it as failed then. */

@@ -6,6 +6,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -43,9 +44,6 @@ public final class TieredStorage {
   private static final Logger logger = LoggerFactory.getLogger(TieredStorage.class);
 
   private static final long CHECK_INTERVAL_MS = 500;
-
-  /** The part of the heap's size that downloaded records may take, outside of the heap. */
-  private static final int PART_OF_HEAP = 8;
 
   private static final int INDEX_PART = 4;
 
@@ -89,7 +87,10 @@ public final class TieredStorage {
       ClockAndRandomness sources) {}
 
   public TieredStorage(Parts parts) {
-    this(parts, new TierThreads(parts.settings()), Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
+    this(
+        parts,
+        new TierThreads(parts.settings()),
+        INDEX_PART * MemoryArea.REMOTE_INDEXES.bytes(parts.settings().get()));
   }
 
   /**

@@ -95,7 +95,7 @@ final class ConnectWorkers {
               + " add one with: ritsem configs --alter --broker-defaults --add-config"
               + " ritsem.connect.workers=HOST:8083");
     }
-    return waiting.during(user, 1, () -> send(workers, 0, method, path, body));
+    return waiting.during(user, () -> send(workers, 0, method, path, body));
   }
 
   private CompletableFuture<HttpReply.Document> send(

@@ -4,7 +4,7 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
-import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.wire.calls.KeyRead;
@@ -23,7 +23,7 @@ record KeyReadRoute(
     KeyReader reader,
     UserTopics topics,
     UserQuotas quotas,
-    UserLimit pending,
+    UserMemory pending,
     Executor threads) {
   private static final int RECORDS_MAX = 1_000;
 
@@ -46,7 +46,7 @@ record KeyReadRoute(
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()));
     return pending.during(
         call.owner(),
-        1,
+        KeyPageReply.PAGE_BYTES,
         () ->
             quotas
                 .mayRead(call.access())

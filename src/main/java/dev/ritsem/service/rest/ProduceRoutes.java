@@ -6,7 +6,7 @@ import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
-import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.service.rest.format.CloudEvents;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.service.rest.format.ProduceBody;
@@ -39,7 +39,7 @@ record ProduceRoutes(
     TopicWriter writer,
     SchemaEncoder encoder,
     UserQuotas quotas,
-    UserLimit waiting) {
+    UserMemory waiting) {
   private static final int BODY_BYTES_MAX = 10_000_000;
   private static final String PARTITION_KEY = "partitionkey";
   private static final String LINES = "application/x-ndjson";

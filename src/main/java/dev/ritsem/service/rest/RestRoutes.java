@@ -5,7 +5,7 @@ import akka.stream.Materializer;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.http.BodySchemas;
 import dev.ritsem.broker.http.HttpRoute;
-import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.client.internal.transport.NodeConnector;
@@ -25,14 +25,6 @@ import java.util.stream.Stream;
 
 /** The paths of Kafka's REST APIs, for the cluster of one node. */
 final class RestRoutes {
-  /** What records that wait to be written may take, of all users and of each. */
-  private static final int WAITING_PART_OF_HEAP = 16;
-
-  private static final int WAITING_OF_USER_PART_OF_HEAP = 32;
-
-  /** The heap for the pages of reads by key. One user may take half of it. */
-  private static final int PAGES_PART_OF_HEAP = 8;
-
   private final ProduceRoutes produce;
   private final KeyAppendRoute appendToKey;
   private final KeyReadRoute readKey;
@@ -49,6 +41,7 @@ final class RestRoutes {
    */
   RestRoutes(ServiceContext node, Executor threads) {
     UserTopics topics = new UserTopics(node);
+    UserMemory memory = new UserMemory(node.memory());
     UserQuotas quotas = new UserQuotas(node);
     this.cluster = new ClusterRoutes(node);
     this.lags = new LagRoutes(cluster, node.newMonitor(threads));
@@ -70,6 +63,7 @@ final class RestRoutes {
                             node.clock()),
                     node::schemasOf,
                     Materializer.matFromSystem(node.system())),
+                node.memory(),
                 node.clock(),
                 PatternThread.start(),
                 threads));
@@ -86,10 +80,7 @@ final class RestRoutes {
                     new RemoteRegistry(node.brokersOf(user, RestService.CLIENT_ID), node.nodeId()),
                 node.clock()),
             quotas,
-            new UserLimit(
-                "bytes of pending writes",
-                partOfHeap(WAITING_PART_OF_HEAP),
-                partOfHeap(WAITING_OF_USER_PART_OF_HEAP)));
+            memory);
     // A ReadKey call can occupy its connection for seconds, which must not delay the node's other
     // calls.
     BrokerClient keyLeaders = node.brokers().withOwnConnections();
@@ -98,19 +89,8 @@ final class RestRoutes {
             produce,
             ProducerPool.settings(new NodeConnector(keyLeaders, node.nodeId(), node.clock())),
             node.system());
-    int pages = partOfHeap(PAGES_PART_OF_HEAP) / KeyPageReply.PAGE_BYTES;
     this.readKey =
-        new KeyReadRoute(
-            node,
-            new KeyReader(keyLeaders, threads),
-            topics,
-            quotas,
-            new UserLimit("reads by key", pages, pages / 2),
-            threads);
-  }
-
-  private static int partOfHeap(int part) {
-    return (int) Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / part);
+        new KeyReadRoute(node, new KeyReader(keyLeaders, threads), topics, quotas, memory, threads);
   }
 
   LocalConsumers consumers() {

@@ -15,13 +15,15 @@ import org.apache.kafka.common.TopicPartition;
  * @param copies in the remote storage, of the partitions that the node leads
  * @param integrity of the whole node; only its first directory has it
  * @param restarts of the node's actors; only its first directory has them
+ * @param resources of the whole node; only its first directory has them
  */
 public record LogDirectoryDetails(
     List<Stray> strays,
     OpenFiles files,
     Map<TopicPartition, RemoteCopy> copies,
     IntegrityReport integrity,
-    List<Restart> restarts) {
+    List<Restart> restarts,
+    ResourceReport resources) {
 
   public LogDirectoryDetails {
     strays = List.copyOf(strays);
@@ -35,7 +37,7 @@ public record LogDirectoryDetails(
 
   public LogDirectoryDetails(
       List<Stray> strays, OpenFiles files, Map<TopicPartition, RemoteCopy> copies) {
-    this(strays, files, copies, IntegrityReport.NONE, List.of());
+    this(strays, files, copies, IntegrityReport.NONE, List.of(), ResourceReport.NONE);
   }
 
   /**

@@ -21,10 +21,17 @@ public record StorageReport(
     OpenFiles files,
     List<Copy> copies,
     IntegrityReport integrity,
-    List<Restart> restarts) {
+    List<Restart> restarts,
+    ResourceReport resources) {
   /** The report for a broker that does not have the call, such as Apache Kafka's. */
   public static final StorageReport NONE =
-      new StorageReport(Map.of(), OpenFiles.UNKNOWN, List.of(), IntegrityReport.NONE, List.of());
+      new StorageReport(
+          Map.of(),
+          OpenFiles.UNKNOWN,
+          List.of(),
+          IntegrityReport.NONE,
+          List.of(),
+          ResourceReport.NONE);
 
   /** How far a partition is copied to the remote storage. */
   public record Copy(String topic, int partition, RemoteCopy state) {
@@ -47,6 +54,7 @@ public record StorageReport(
             .filter(copy -> partitions.contains(copy.id()))
             .collect(Collectors.toMap(Copy::id, Copy::state)),
         isFirst ? integrity : IntegrityReport.NONE,
-        isFirst ? restarts : List.of());
+        isFirst ? restarts : List.of(),
+        isFirst ? resources : ResourceReport.NONE);
   }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -40,6 +41,9 @@ final class BoundedReader implements Readable {
   /** Fields between two readings of the clock. */
   private static final int FIELDS_PER_CLOCK_READING = 16;
 
+  /** The objects for one element of an array: in the request, its handling and its response. */
+  private static final int ELEMENT_BYTES = 320;
+
   private static final int VARINT_BYTES_MAX = 5;
   private static final int VARLONG_BYTES_MAX = 10;
 
@@ -52,14 +56,20 @@ final class BoundedReader implements Readable {
   private final ByteBuffer buffer;
   private final Clock clock;
   private final short version;
+  private final LongPredicate memory;
   private int fields;
   private long startNanos;
 
   /** The number read last, which may be the length of an array. */
   private int lastNumber;
 
-  /** For a message of a client. */
-  BoundedReader(ByteBuffer buffer, Clock clock, short version) {
+  /**
+   * For a message of a client.
+   *
+   * @param memory reserves bytes, or refuses the message
+   */
+  BoundedReader(ByteBuffer buffer, Clock clock, short version, LongPredicate memory) {
+    this.memory = memory;
     this.buffer = buffer;
     this.clock = clock;
     this.version = version;
@@ -67,7 +77,7 @@ final class BoundedReader implements Readable {
 
   /** For a message of a broker. */
   static BoundedReader trusting(ByteBuffer buffer, Clock clock) {
-    return new BoundedReader(buffer, clock, TRUSTED);
+    return new BoundedReader(buffer, clock, TRUSTED, bytes -> true);
   }
 
   @Override
@@ -104,6 +114,8 @@ final class BoundedReader implements Readable {
   @Override
   public byte[] readArray(int length) {
     checkLength(length);
+    // A string is a second copy, with up to two bytes for each.
+    reserve(2L * length);
     byte[] bytes = new byte[length];
     buffer.get(bytes);
     return bytes;
@@ -180,6 +192,9 @@ final class BoundedReader implements Readable {
   /** The generated classes call this between the length of an array and its elements. */
   @Override
   public int remaining() {
+    if (lastNumber > 0 && lastNumber <= buffer.remaining()) {
+      reserve((long) lastNumber * ELEMENT_BYTES);
+    }
     if (version != TRUSTED
         && lastNumber >= KeyCollisions.ELEMENTS_MIN
         && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
@@ -195,7 +210,13 @@ final class BoundedReader implements Readable {
 
   @Override
   public Readable slice() {
-    return new BoundedReader(buffer.slice(), clock, version);
+    return new BoundedReader(buffer.slice(), clock, version, bytes -> true);
+  }
+
+  void reserve(long bytes) {
+    if (!memory.test(bytes)) {
+      throw malformed("the node has no memory for a request of this size");
+    }
   }
 
   private void checkLength(int length) {

@@ -5,6 +5,7 @@ import dev.ritsem.wire.protocol.MalformedRequestException.Reason;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,10 +28,15 @@ import org.jspecify.annotations.Nullable;
 public final class RequestDecoder {
   private static final short FIRST_FLEXIBLE_HEADER = 2;
   private static final int TAGS_MAX = 10_000;
+
+  /** The objects of any request while it is handled. */
+  private static final int REQUEST_BYTES = 512;
+
   private static final byte[] NO_CLIENT_ID = new byte[0];
 
   private final ApiVersionTable table;
   private final Clock clock;
+  private final LongPredicate memory;
   private byte[] lastClientIdBytes = NO_CLIENT_ID;
   private String lastClientId = "";
 
@@ -41,6 +47,16 @@ public final class RequestDecoder {
    * @param clock limits the time for decoding a request
    */
   public RequestDecoder(ApiVersionTable table, Clock clock) {
+    this(table, clock, bytes -> true);
+  }
+
+  /**
+   * The same for a client whose memory is limited.
+   *
+   * @param memory reserves bytes before objects are made of them, or refuses the request
+   */
+  public RequestDecoder(ApiVersionTable table, Clock clock, LongPredicate memory) {
+    this.memory = memory;
     this.table = table;
     this.clock = clock;
   }
@@ -79,8 +95,9 @@ public final class RequestDecoder {
     if (!table.serves(key, version)) {
       return unsupported(api, version, correlationId);
     }
-    BoundedReader reader = new BoundedReader(frame, clock, version);
+    BoundedReader reader = new BoundedReader(frame, clock, version, memory);
     String clientId = readClientId(frame);
+    reader.reserve(REQUEST_BYTES + (clientId == null ? 0 : clientId.length()));
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
     }

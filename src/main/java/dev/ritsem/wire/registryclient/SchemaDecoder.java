@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * and the value. Schemas come from a registry. Thread-safe.
  */
 public final class SchemaDecoder {
-  /** What the schemas may take. */
-  private static final int PART_OF_HEAP = 16;
 
   private static final Duration WAIT = Duration.ofSeconds(3);
 
@@ -88,14 +86,10 @@ public final class SchemaDecoder {
   }
 
   private static SchemaDecoder of(
-      SchemaLookup registry, boolean certain, Duration wait, Clock clock) {
+      SchemaLookup registry, boolean certain, Duration wait, long cacheBytes, Clock clock) {
     return new SchemaDecoder(
         new KnownSchemas(
-            registry::read,
-            Runtime.getRuntime().maxMemory() / PART_OF_HEAP,
-            IdleThreads.of("ritsem-schemas", 1),
-            wait,
-            clock),
+            registry::read, cacheBytes, IdleThreads.of("ritsem-schemas", 1), wait, clock),
         certain);
   }
 
@@ -105,8 +99,9 @@ public final class SchemaDecoder {
    * @param properties of a node or client, others among them
    * @throws SettingsException if they cannot be used
    */
-  public static Optional<SchemaDecoder> of(Map<String, String> properties, Clock clock) {
-    return of(properties, WAIT, clock);
+  public static Optional<SchemaDecoder> of(
+      Map<String, String> properties, long cacheBytes, Clock clock) {
+    return of(properties, WAIT, cacheBytes, clock);
   }
 
   /**
@@ -115,12 +110,12 @@ public final class SchemaDecoder {
    * @param wait how long readers wait for schemas that they see for the first time
    */
   public static Optional<SchemaDecoder> of(
-      Map<String, String> properties, Duration wait, Clock clock) {
+      Map<String, String> properties, Duration wait, long cacheBytes, Clock clock) {
     if (properties.getOrDefault(SchemaSettings.URL_NAME, "").isBlank()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(of(new RegistryClient(properties), true, wait, clock));
+      return Optional.of(of(new RegistryClient(properties), true, wait, cacheBytes, clock));
     } catch (KafkaException e) {
       throw new SettingsException(
           "Invalid TLS settings for the schema registry: " + e.getMessage(), e);
@@ -132,8 +127,9 @@ public final class SchemaDecoder {
    *
    * @param wait how long readers wait for schemas that they see for the first time
    */
-  public static SchemaDecoder of(RemoteRegistry registry, Duration wait, Clock clock) {
-    return of(new ClusterLookup(registry), false, wait, clock);
+  public static SchemaDecoder of(
+      RemoteRegistry registry, Duration wait, long cacheBytes, Clock clock) {
+    return of(new ClusterLookup(registry), false, wait, cacheBytes, clock);
   }
 
   /**

@@ -26,4 +26,9 @@ public record ClientNetwork(InetAddress first) {
       throw new IllegalStateException("invalid IP address length", e);
     }
   }
+
+  @Override
+  public String toString() {
+    return first.getHostAddress();
+  }
 }

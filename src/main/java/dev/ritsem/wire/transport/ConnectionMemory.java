@@ -6,19 +6,25 @@ import dev.ritsem.wire.transport.RequestMemory.Share;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one connection. What it takes itself, responses that the client does not read, and
- * those that wait for earlier ones are a claim of a {@link SharedBudget}: without room the
- * connection is closed. Requests are in the owner's share of the {@link RequestMemory}: without
- * room the connection has to wait. Those of a client that has yet to authenticate belong to the
- * claim too, so that it neither waits for other clients nor delays them.
+ * The memory of one connection. What it takes itself, the objects of its pending requests,
+ * responses that the client does not read, and those that wait for earlier ones are a claim of a
+ * {@link SharedBudget}: without room the connection is closed. Requests are in the owner's share of
+ * the {@link RequestMemory}: without room the connection has to wait. Those of a client that has
+ * yet to authenticate belong to the claim too, so that it neither waits for other clients nor
+ * delays them.
  *
  * <p>Used on the connection's event loop only.
  */
 public final class ConnectionMemory {
   private static final RequestMemory UNLIMITED = new RequestMemory(Long.MAX_VALUE);
 
+  /** The claim covers objects in steps, so that ordinary requests do not take the budget's lock. */
+  private static final int OBJECT_STEP_BYTES = 8_192;
+
+  private static final int OBJECT_SLACK_BYTES = 4 * OBJECT_STEP_BYTES;
+
   /** Without a claim the connection is one that this node has made. */
-  private SharedBudget<Object>.@Nullable Claim claim;
+  private SharedBudget<String>.@Nullable Claim claim;
 
   private final RequestMemory requests;
   private Share share;
@@ -36,6 +42,8 @@ public final class ConnectionMemory {
 
   private long unreadBytes;
   private long waitingBytes;
+  private long objectBytes;
+  private long claimedObjectBytes;
   private boolean ended;
 
   /**
@@ -58,7 +66,7 @@ public final class ConnectionMemory {
    *
    * @param held is released when the connection has ended, or belongs to another owner
    */
-  public void ofUnauthenticated(SharedBudget<Object>.Claim held) {
+  public void ofUnauthenticated(SharedBudget<String>.Claim held) {
     replaceClaim(held);
     held.add(requestBytes);
   }
@@ -68,7 +76,7 @@ public final class ConnectionMemory {
    *
    * @param held as above
    */
-  public void ofKnown(Object owner, SharedBudget<Object>.Claim held) {
+  public void ofKnown(Object owner, SharedBudget<String>.Claim held) {
     anonymous = false;
     replaceClaim(held);
     if (!ended && !share.belongsTo(owner)) {
@@ -82,12 +90,12 @@ public final class ConnectionMemory {
     }
   }
 
-  private void replaceClaim(SharedBudget<Object>.Claim held) {
+  private void replaceClaim(SharedBudget<String>.Claim held) {
     if (claim != null) {
       claim.release();
     }
     claim = held;
-    held.add(unreadBytes + waitingBytes);
+    held.add(unreadBytes + waitingBytes + claimedObjectBytes);
     if (ended) {
       held.release();
     }
@@ -148,6 +156,24 @@ public final class ConnectionMemory {
     if (claim != null && more != 0) {
       claim.add(more);
     }
+  }
+
+  /**
+   * The objects of requests take more, or less if it is negative.
+   *
+   * @return false if the connection has lost its memory, and is about to be closed
+   */
+  public boolean objects(long more) {
+    objectBytes += more;
+    if (claim == null) {
+      return true;
+    }
+    long needed = objectBytes / OBJECT_STEP_BYTES * OBJECT_STEP_BYTES;
+    if (needed > claimedObjectBytes || needed < claimedObjectBytes - OBJECT_SLACK_BYTES) {
+      claim.add(needed - claimedObjectBytes);
+      claimedObjectBytes = needed;
+    }
+    return !claim.isLost();
   }
 
   /** Whether a frame should get no more memory than it needs at once. */

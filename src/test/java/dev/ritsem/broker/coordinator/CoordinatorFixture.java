@@ -6,6 +6,8 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Added;
@@ -34,7 +36,6 @@ import java.util.concurrent.locks.LockSupport;
  * leads, by the image and in the replica each, and when a load may run.
  */
 final class CoordinatorFixture {
-  static final int ENTITIES_MAX = 50;
   static final BrokerId SELF = new BrokerId(1);
   static final BrokerId OTHER = new BrokerId(2);
   static final int PARTITIONS = 2;
@@ -42,6 +43,7 @@ final class CoordinatorFixture {
   private static final TopicId TOPIC_ID = new TopicId(1, 2);
 
   final List<FakePartition> partitions = new ArrayList<>();
+  final MemoryBudget memory = new MemoryBudget(1_000_000);
   final AtomicBoolean lease = new AtomicBoolean(true);
 
   /** In which leader epochs coordinators began, of all partitions. */
@@ -79,7 +81,8 @@ final class CoordinatorFixture {
                 SystemClock.INSTANCE,
                 loads,
                 id -> DispatcherSelector.defaultDispatcher(),
-                ENTITIES_MAX),
+                memory,
+                MemoryUse.GROUPS),
             new CoordinatorSettings(topic, Compression.NONE, 1024, 5_000),
             Counters.FORMAT,
             leaderEpoch -> {

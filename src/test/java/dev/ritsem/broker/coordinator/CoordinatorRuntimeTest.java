@@ -64,21 +64,20 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
-  void aCrowdedPartitionServesOnlyItsEntities() {
+  void withoutMemoryOnlyExistingEntitiesAreServed() {
     serve(1);
     add(1);
-    List<String> names =
+
+    List<String> answers =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> "more-" + i)
             .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
-            .limit(CoordinatorFixture.ENTITIES_MAX)
+            .limit(100)
+            .map(name -> broker.tell(name, Action.ADD, 1).await())
             .toList();
-    for (String name : names.subList(1, names.size())) {
-      assertThat(broker.tell(name, Action.ADD, 1).await()).isEqualTo("1");
-    }
 
-    assertThat(broker.tell(names.get(0), Action.ADD, 1).await())
-        .isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    assertThat(answers).startsWith("1").endsWith("COORDINATOR_NOT_AVAILABLE");
+    assertThat(broker.memory.used()).isBetween(broker.memory.limit() / 2, broker.memory.limit());
     assertThat(add(1)).isEqualTo("2");
   }
 

@@ -97,6 +97,11 @@ final class Counters {
     }
 
     @Override
+    public long heapBytes() {
+      return 10_000;
+    }
+
+    @Override
     public void handle(Request request, long nowMs, StateMachineOutput<Added> output) {
       switch (request.action()) {
         case ADD -> {

@@ -2,6 +2,8 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -57,6 +59,7 @@ public final class SimulatedEntity<
             format,
             clock,
             LeadershipLease.ALWAYS,
+            new EntityMemory(MemoryBudget.unlimited(), MemoryUse.GROUPS, entityId),
             write -> log.accept(new Append(write.number(), stored(write.entries()))));
   }
 

@@ -4,6 +4,8 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.AppendQueue.Batch;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
@@ -80,7 +82,8 @@ public final class SimulatedLeadership<
                 clock,
                 LeadershipLease.ALWAYS,
                 Runnable::run,
-                Integer.MAX_VALUE),
+                MemoryBudget.unlimited(),
+                MemoryUse.GROUPS),
             factory,
             ClusterImage.EMPTY,
             appends::offer);
@@ -144,7 +147,8 @@ public final class SimulatedLeadership<
             leaderEpoch,
             batch.guard(),
             batch.markerVersion(),
-            () -> mailbox.execute(() -> stored(batch))),
+            () -> mailbox.execute(() -> stored(batch)),
+            null),
         error -> mailbox.execute(() -> answered(batch, error)));
   }
 

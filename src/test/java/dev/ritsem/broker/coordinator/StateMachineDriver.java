@@ -2,6 +2,8 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.testing.ManualClock;
@@ -32,6 +34,7 @@ public final class StateMachineDriver<
   private static final int STEPS_MAX = 100_000;
 
   private final String entityId;
+  private final MemoryBudget memory = new MemoryBudget(200 << 20);
   private final StateMachineFactory<M> factory;
   private final CoordinatorEventFormat<E> format;
   private final ManualClock clock;
@@ -271,6 +274,10 @@ public final class StateMachineDriver<
     }
   }
 
+  public MemoryBudget memory() {
+    return memory;
+  }
+
   private StateMachineCore<E, Q, M> freshCore() {
     return new StateMachineCore<>(
         entityId,
@@ -279,6 +286,7 @@ public final class StateMachineDriver<
         format,
         clock,
         LeadershipLease.ALWAYS,
+        new EntityMemory(memory, MemoryUse.GROUPS, entityId),
         pending::add);
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
@@ -115,6 +116,7 @@ class HttpLoginTest {
             new HttpSites(Set.of(), Set.of()),
             0,
             null,
+            new MemoryBudget(Runtime.getRuntime().maxMemory() / 16),
             clock,
             new SecureRandom());
     url = URI.create(server.start().orElseThrow());

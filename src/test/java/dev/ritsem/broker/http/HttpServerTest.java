@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
 import java.io.BufferedReader;
@@ -106,6 +107,7 @@ class HttpServerTest {
             new HttpSites(Set.of("Broker-1.Example.com"), Set.of("https://shop.example.com")),
             0,
             null,
+            new MemoryBudget(Runtime.getRuntime().maxMemory() / 16),
             SystemClock.INSTANCE,
             new SecureRandom());
     servers.add(server);

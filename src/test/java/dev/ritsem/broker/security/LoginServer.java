@@ -2,6 +2,7 @@ package dev.ritsem.broker.security;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.server.RawClient;
@@ -51,7 +52,8 @@ final class LoginServer implements AutoCloseable {
     given.put("listener.security.protocol.map", LISTENER + ":SASL_PLAINTEXT");
     Settings settings = NodeSettings.of(given);
     loops = EventLoops.of(eventLoops);
-    server = new SocketServer(SocketServerSettings.of(settings), loops, clock);
+    server =
+        new SocketServer(SocketServerSettings.of(settings), loops, MemoryBudget.unlimited(), clock);
     server.secure(settings, credentials);
     server.bind();
     server.serve(

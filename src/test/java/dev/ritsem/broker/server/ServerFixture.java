@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.wire.transport.EventLoops;
@@ -35,7 +36,12 @@ public final class ServerFixture implements AutoCloseable {
     given.put("listeners", new Settings.Given("PLAINTEXT://127.0.0.1:0", "test"));
     settings.forEach((key, value) -> given.put(key, new Settings.Given(value, "test")));
     List<Setting<?>> declared = SocketServerSettings.section().settings();
-    server = new SocketServer(SocketServerSettings.of(Settings.of(declared, given)), loops, clock);
+    server =
+        new SocketServer(
+            SocketServerSettings.of(Settings.of(declared, given)),
+            loops,
+            MemoryBudget.unlimited(),
+            clock);
     server.bind();
   }
 

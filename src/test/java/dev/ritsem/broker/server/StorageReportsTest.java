@@ -11,6 +11,7 @@ import dev.ritsem.wire.calls.LogDirectoryDetails;
 import dev.ritsem.wire.calls.LogDirectoryDetails.OpenFiles;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.wire.calls.RemoteCopy;
+import dev.ritsem.wire.calls.ResourceReport;
 import dev.ritsem.wire.calls.Restart;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.calls.RitsemCalls;
@@ -71,11 +72,13 @@ class StorageReportsTest {
                     OpenFiles.UNKNOWN,
                     List.of(new StorageReport.Copy("t", 0, copy)),
                     integrity,
-                    restarts)));
+                    restarts,
+                    ResourceReport.NONE)));
 
     assertThat(received.of("/a", Set.of(), true))
         .isEqualTo(
-            new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(), integrity, restarts));
+            new LogDirectoryDetails(
+                List.of(), OpenFiles.UNKNOWN, Map.of(), integrity, restarts, ResourceReport.NONE));
     assertThat(received.of("/b", Set.of(tiered), false))
         .isEqualTo(new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(tiered, copy)));
   }

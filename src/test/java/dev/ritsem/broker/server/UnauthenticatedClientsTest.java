@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.server.handler.access.SaslAuthenticateHandler;
@@ -78,7 +79,8 @@ class UnauthenticatedClientsTest {
                 "-1",
                 "queued.max.request.bytes",
                 String.valueOf(MEMORY_BYTES)));
-    SocketServer server = new SocketServer(SocketServerSettings.of(settings), loops, clock);
+    SocketServer server =
+        new SocketServer(SocketServerSettings.of(settings), loops, MemoryBudget.unlimited(), clock);
     started = server;
     server.secure(settings, (user, mechanism) -> null);
     server.bind();

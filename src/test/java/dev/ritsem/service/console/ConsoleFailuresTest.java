@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.http.HttpAddress;
 import dev.ritsem.broker.http.HttpLogin;
@@ -198,6 +199,7 @@ class ConsoleFailuresTest {
             new HttpSites(Set.of(), Set.of()),
             0,
             authorizer,
+            new MemoryBudget(Runtime.getRuntime().maxMemory() / 16),
             SystemClock.INSTANCE,
             new SecureRandom());
     servers.add(server);

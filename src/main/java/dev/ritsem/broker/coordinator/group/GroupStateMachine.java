@@ -54,6 +54,9 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   /** Pause between two batches of removals, so that other appends get their turn. */
   private static final long BETWEEN_REMOVALS_MS = 10;
 
+  /** The cores of an empty group. */
+  private static final int GROUP_BYTES = 3_500;
+
   private final String groupId;
   private final OffsetSettings settings;
   private final GroupOffsets offsets;
@@ -324,6 +327,15 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   @Override
   public void unloaded() {
     protocols.forEach(GroupProtocol::unloaded);
+  }
+
+  @Override
+  public long heapBytes() {
+    long bytes = GROUP_BYTES + offsets.heapBytes();
+    for (GroupProtocol protocol : protocols) {
+      bytes += protocol.heapBytes();
+    }
+    return bytes;
   }
 
   @Override

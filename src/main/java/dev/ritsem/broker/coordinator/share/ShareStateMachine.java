@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShareStateMachine
     implements CoordinatorStateMachine<ShareStateEvent, ShareStateRequest> {
+  /** These sizes include the copy that the partition's leader holds while the group reads. */
+  private static final long PARTITION_BYTES = 2_000;
+
+  private static final long BATCH_BYTES = 200;
+
   private final SharePartitionKey key;
   private final int updatesPerSnapshot;
   private @Nullable Stored stored;
@@ -266,6 +271,14 @@ public final class ShareStateMachine
   @Override
   public void unloaded() {
     // No request waits.
+  }
+
+  @Override
+  public long heapBytes() {
+    Stored present = stored;
+    return PARTITION_BYTES
+        + key.groupId().length()
+        + (present == null ? 0 : present.state().batches().size() * BATCH_BYTES);
   }
 
   @Override

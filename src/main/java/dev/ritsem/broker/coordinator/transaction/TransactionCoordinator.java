@@ -87,6 +87,11 @@ public final class TransactionCoordinator {
       ResponseCallback<R> reply, R needed, Runnable again) {
     return new ResponseCallback<>() {
       @Override
+      public String account() {
+        return reply.account();
+      }
+
+      @Override
       public void send(R response) {
         if (response.equals(needed)) {
           again.run();

@@ -51,6 +51,12 @@ public final class TransactionStateMachine
   /** Requests that may wait for the end of the previous transaction. */
   static final int WAITING_MAX = 64;
 
+  private static final int MACHINE_BYTES = 800;
+  private static final int ALWAYS_ADMITTED_PARTITIONS = 4;
+
+  /** A partition of the transaction with its marker, and a topic name of the greatest length. */
+  private static final long PARTITION_BYTES = 400;
+
   private final String transactionalId;
   private final TransactionSettings settings;
   private final TransactionMarkers markers;
@@ -177,6 +183,12 @@ public final class TransactionStateMachine
       StateMachineOutput<TransactionEvent> output) {
     ProducerFencing.requireNewest(transactionalId, request.producer(), current);
     boolean open = current.state() == TransactionState.ONGOING;
+    long added =
+        request.partitions().stream().filter(one -> !current.partitions().contains(one)).count();
+    // Small transactions of known producers go on while memory is short.
+    if (current.partitions().size() + added > ALWAYS_ADMITTED_PARTITIONS) {
+      output.requireMemory(added * PARTITION_BYTES);
+    }
     // Without partitions it begins a transaction all the same: one that can be committed, as in
     // Kafka.
     if (!open || !current.partitions().containsAll(request.partitions())) {
@@ -484,6 +496,13 @@ public final class TransactionStateMachine
       one.refuse(ErrorCode.NOT_COORDINATOR, null);
     }
     markers.forget();
+  }
+
+  @Override
+  public long heapBytes() {
+    TransactionMetadata current = logged;
+    int partitions = current == null ? 0 : current.partitions().size();
+    return MACHINE_BYTES + Math.max(ALWAYS_ADMITTED_PARTITIONS, partitions) * PARTITION_BYTES;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.log.compaction;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.broker.log.config.CleanerSettings;
 
 /**
@@ -17,9 +18,6 @@ public record CleanerLimits(
   /** Small enough for a stop or a throttle to take effect soon. */
   private static final long STEP_BYTES_MAX = 16 << 20;
 
-  /** Upper limit for the memory of all compactions, as a fraction of the heap. */
-  private static final int HEAP_PARTS = 4;
-
   private static final int STEPS_PER_SECOND = 4;
   private static final int BUFFER_BYTES_MIN = 4096;
   private static final int BUFFER_BYTES_MAX = 1 << 20;
@@ -29,7 +27,7 @@ public record CleanerLimits(
     int threads = Math.max(1, settings.get(CleanerSettings.THREADS));
     double perSecond = settings.get(CleanerSettings.IO_MAX_BYTES_PER_SECOND);
     int buffer = settings.get(CleanerSettings.IO_BUFFER_SIZE) / threads / 2;
-    long heapMax = Runtime.getRuntime().maxMemory() / HEAP_PARTS;
+    long heapMax = MemoryArea.COMPACTION.bytes(settings);
     return new CleanerLimits(
         Math.min(settings.get(CleanerSettings.DEDUPE_BUFFER_SIZE), heapMax) / threads,
         Math.min(1, settings.get(CleanerSettings.IO_BUFFER_LOAD_FACTOR)),

@@ -40,7 +40,7 @@ public final class CleanerSettings {
           .documentation(
               "Maximum memory for key deduplication, at 24 bytes per key, divided among"
                   + " log.cleaner.threads. Allocated only during compaction and capped at a"
-                  + " quarter of the heap.")
+                  + " seventh of ritsem.memory.budget.bytes.")
           .addTo(DECLARED);
 
   public static final Setting<Double> IO_BUFFER_LOAD_FACTOR =

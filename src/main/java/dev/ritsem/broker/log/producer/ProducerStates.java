@@ -73,6 +73,16 @@ public final class ProducerStates {
     return producers.isEmpty();
   }
 
+  /** The producers that take memory, including those whose first batch was refused. */
+  public int size() {
+    return producers.size() + unknownProducers.size();
+  }
+
+  /** Whether a batch would add a producer. */
+  public boolean isNew(RecordBatch batch) {
+    return batch.hasProducerId() && !producers.containsKey(batch.producerId());
+  }
+
   public Collection<ProducerState> all() {
     return Collections.unmodifiableCollection(producers.values());
   }
@@ -319,12 +329,21 @@ public final class ProducerStates {
     return Math.min(highWatermark, Math.max(end, logStartOffset));
   }
 
-  /** Removes producers that were idle for too long and have no open transaction. */
-  public int expire(long nowMs, long expirationMs) {
+  /**
+   * Removes producers that were idle for too long and have no open transaction.
+   *
+   * @param isCrowded whether the node's memory is short
+   */
+  public int expire(long nowMs, long expirationMs, boolean isCrowded) {
+    if (isCrowded) {
+      unknownProducers.clear();
+    }
     unknownProducers.clearIfFull();
     int before = producers.size();
     long idleMsMax =
-        before < PRODUCERS_MAX / 2 ? expirationMs : Math.min(expirationMs, CROWDED_EXPIRATION_MS);
+        isCrowded || before >= PRODUCERS_MAX / 2
+            ? Math.min(expirationMs, CROWDED_EXPIRATION_MS)
+            : expirationMs;
     producers
         .values()
         .removeIf(

@@ -55,6 +55,10 @@ final class UnknownProducerSequences {
     }
   }
 
+  int size() {
+    return refused.size();
+  }
+
   void clear() {
     refused.clear();
   }

@@ -168,7 +168,7 @@ public final class LogLoader {
     for (String name : files.namesEndingIn(LogFileNames.REPLAY)) {
       Removal.delete(disk, directory.resolve(name));
     }
-    producers.expire(nowMs, config.producerIdExpirationMs());
+    producers.expire(nowMs, config.producerIdExpirationMs(), /* isCrowded= */ false);
     return loaded(producers, replayFrom, files, mark);
   }
 

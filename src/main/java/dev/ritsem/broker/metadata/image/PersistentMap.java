@@ -18,7 +18,7 @@ import scala.math.Ordering;
  *
  * @param <K> keys, in natural order
  */
-public final class PersistentMap<K extends Comparable<K>, V> {
+public final class PersistentMap<K extends Comparable<K>, V> implements Iterable<V> {
   private static final PersistentMap<?, ?> EMPTY =
       new PersistentMap<>(
           new TreeMap<String, Object>(
@@ -64,6 +64,11 @@ public final class PersistentMap<K extends Comparable<K>, V> {
   /** The values, ordered by key. */
   public Collection<V> values() {
     return new Values<>(entries);
+  }
+
+  @Override
+  public Iterator<V> iterator() {
+    return values().iterator();
   }
 
   /** The values of all keys at or above the given one, ordered by key. */

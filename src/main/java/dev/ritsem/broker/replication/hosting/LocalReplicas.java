@@ -10,6 +10,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogSettings;
@@ -110,6 +111,7 @@ public final class LocalReplicas implements Replicas {
       Supplier<Settings> settings,
       Clock clock,
       Disk disk,
+      MemoryBudget memory,
       List<LogDirectory> directories,
       List<Path> offlineDirectories,
       ImagePublisher images,
@@ -162,6 +164,7 @@ public final class LocalReplicas implements Replicas {
                         parts.settings(),
                         placement,
                         registry,
+                        parts.memory(),
                         parts.host(),
                         parts.extensions(),
                         parts.brokerEpoch(),

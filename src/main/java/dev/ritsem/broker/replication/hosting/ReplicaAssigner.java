@@ -240,6 +240,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         parts.placement().place(id),
         parts.lease(),
         parts.registry().metricsOf(id),
+        parts.memory(),
         healing.comparer(),
         parts.extensions().stream().filter(one -> one.appliesTo(config)).findFirst().orElse(null));
   }

@@ -21,6 +21,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.file.FileFaults;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogMove;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -150,6 +151,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       Supplier<Settings> settings,
       LogDirectoryPlacement placement,
       ReplicaRegistry registry,
+      MemoryBudget memory,
       ReplicaHost host,
       List<ReplicaExtension> extensions,
       LongSupplier brokerEpoch,

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.repair.LogRepair;
@@ -22,6 +23,9 @@ import dev.ritsem.broker.replication.replica.LogTasks.Task;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.supervision.Supervised;
+import dev.ritsem.wire.record.RecordBatch;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +71,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private final LogTasks tasks;
   private final RoleSwitcher role;
   private final ManifestReports manifests;
+  private final ProducerMemory producers;
 
   /** The last role from the parent; null before the first. */
   private LogOwnerCommand.@Nullable RoleCommand assigned;
@@ -91,6 +96,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     this.partition = parts.partition();
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
     this.manifests = new ManifestReports(parts.parent());
+    this.producers = new ProducerMemory(partition.memory());
     this.role = new RoleSwitcher(this, parts, context.getSelf(), timers, tasks);
   }
 
@@ -156,6 +162,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       fail("cannot open the log", opened.fault());
     } else {
       partition.opened(log);
+      producers.follow(log.producerCount());
       log.reconfigure(partition.status().config());
       ActorRef<LogOwnerCommand> self = getContext().getSelf();
       log.integrity().onChange(() -> self.tell(LogOwnerCommand.IntegrityChanged.MESSAGE));
@@ -229,7 +236,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private Behavior<LogOwnerCommand> onAppend(LogOwnerCommand.Append append) {
     LeaderRole leader = role.leader();
     if (leader != null && log != null) {
-      if (!role.extension().takes(append)) {
+      if (admitsProducer(append, leader, log) && !role.extension().takes(append)) {
         append.applyTo(leader, log);
       }
     } else if (waitsForRole()) {
@@ -239,8 +246,29 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     }
     if (leader != null && log != null) {
       manifests.sendIfOutdated(log);
+      producers.follow(
+          log.producerCount(),
+          Objects.requireNonNullElse(append.request().account(), MemoryBudget.NODE));
+      partition.chargeRefusals();
     }
     return this;
+  }
+
+  /**
+   * Refuses a new producer without memory. After THROTTLING_QUOTA_EXCEEDED librdkafka would give
+   * up.
+   */
+  private boolean admitsProducer(LogOwnerCommand.Append append, LeaderRole leader, Log open) {
+    String account = append.request().account();
+    RecordBatch first = append.request().firstBatch();
+    if (account == null || !open.isNewProducer(first)) {
+      return true;
+    }
+    Optional<MemoryBudget.Refusal> refusal = producers.admit(account);
+    refusal.ifPresent(
+        why ->
+            leader.refuse(first, append.listener(), ErrorCode.NOT_ENOUGH_REPLICAS, why.message()));
+    return refusal.isEmpty();
   }
 
   private Behavior<LogOwnerCommand> onAskLeader(LogOwnerCommand.AskLeader<?, ?> request) {
@@ -322,6 +350,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     applyToFollower(command);
     Runnable truncation = role.takeTruncation();
     if (truncation == null && log != null) {
+      producers.follow(log.producerCount());
       manifests.sendIfOutdated(log);
     }
     return truncation == null || log == null
@@ -381,12 +410,14 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
           rebuildDerivedFiles();
         }
         case PRODUCER_EXPIRATION -> {
-          open.expireProducers();
+          open.expireProducers(partition.memory().isCrowded());
+          producers.follow(open.producerCount());
           partition.refusedBatches().forgetOld();
           LeaderRole leader = role.leader();
           if (leader != null) {
             leader.guards().forgetUnsettled();
           }
+          partition.chargeRefusals();
         }
         case FLUSH -> {}
       }
@@ -517,6 +548,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     stash.clear();
     partition.becomeIdle(idle);
     role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The replica is idle");
+    producers.follow(0);
     log = null;
     // A follower may wait for records that were being read.
     partition.waiters().fireNews();
@@ -560,6 +592,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   /** Call it after the reason is published, so that refused requests get it. */
   private void stopServing(ErrorCode reason, String message) {
     role.end(reason, message);
+    producers.follow(0);
     log = null;
     tasks.forgetAll();
     starting = false;

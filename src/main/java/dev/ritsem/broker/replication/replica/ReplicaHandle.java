@@ -8,6 +8,8 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.log.ActiveFile;
 import dev.ritsem.broker.log.Checkpointed;
 import dev.ritsem.broker.log.ClosedLog;
@@ -51,7 +53,17 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaHandle implements Partition {
   private static final long NOTHING_READABLE = -2L;
 
+  /** The account for what replicas remember of batches that they have not stored. */
+  private static final String REFUSALS_ACCOUNT = "(refused batches)";
+
+  private static final int REFUSAL_BYTES = 200;
+
+  /** Refusals are charged in steps, so that a few of them take no lock. */
+  private static final int REFUSALS_PER_STEP = 32;
+
   private final TopicIdPartition id;
+  private final MemoryBudget memory;
+  private final SharedBudget<String>.Claim refusalMemory;
   private final LogHome home;
   private final LeadershipLease lease;
   private final ProgressWaiters waiters = new ProgressWaiters();
@@ -95,7 +107,7 @@ public final class ReplicaHandle implements Partition {
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics) {
-    this(id, config, home, lease, metrics, ReplicaComparer.NONE, null);
+    this(id, config, home, lease, metrics, MemoryBudget.unlimited(), ReplicaComparer.NONE, null);
   }
 
   /**
@@ -108,9 +120,10 @@ public final class ReplicaHandle implements Partition {
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics,
+      MemoryBudget memory,
       ReplicaComparer comparer,
       @Nullable ReplicaExtension extension) {
-    this(id, config, home, lease, metrics, comparer, extension, new RefusedBatches());
+    this(id, config, home, lease, metrics, memory, comparer, extension, new RefusedBatches());
   }
 
   private ReplicaHandle(
@@ -119,9 +132,12 @@ public final class ReplicaHandle implements Partition {
       LogHome home,
       LeadershipLease lease,
       BrokerTopicMetrics metrics,
+      MemoryBudget memory,
       ReplicaComparer comparer,
       @Nullable ReplicaExtension extension,
       RefusedBatches refusedBatches) {
+    this.memory = memory;
+    this.refusalMemory = memory.transients().claim(REFUSALS_ACCOUNT, 0, this::forgetRefusals);
     this.extension = extension;
     this.comparer = comparer;
     this.refusedBatches = refusedBatches;
@@ -139,7 +155,15 @@ public final class ReplicaHandle implements Partition {
   public ReplicaHandle movedTo(LogHome other) {
     ReplicaHandle moved =
         new ReplicaHandle(
-            id, status().config(), other, lease, metrics, comparer, extension, refusedBatches);
+            id,
+            status().config(),
+            other,
+            lease,
+            metrics,
+            memory,
+            comparer,
+            extension,
+            refusedBatches);
     moved.keep(isrHandover);
     return moved;
   }
@@ -272,6 +296,31 @@ public final class ReplicaHandle implements Partition {
   @Override
   public void refused(RecordBatch batch, ErrorCode error) {
     refusedBatches.add(batch, error);
+    chargeRefusals();
+  }
+
+  MemoryBudget memory() {
+    return memory;
+  }
+
+  /** Claims the memory of refused batches, and of transactions that await their verification. */
+  void chargeRefusals() {
+    VerificationGuards guards = guards(status());
+    long count = (long) refusedBatches.size() + (guards == null ? 0 : guards.size());
+    refusalMemory.resize(count / REFUSALS_PER_STEP * REFUSALS_PER_STEP * REFUSAL_BYTES);
+  }
+
+  private void forgetRefusals() {
+    refusedBatches.clear();
+    VerificationGuards guards = guards(status());
+    if (guards != null) {
+      guards.clear();
+    }
+  }
+
+  private static @Nullable VerificationGuards guards(ReplicaStatus status) {
+    IdleState idle = status.idle();
+    return idle != null && idle.leads() ? idle.guards() : status.guards();
   }
 
   /** The refused batches that may be sent again. */
@@ -311,7 +360,7 @@ public final class ReplicaHandle implements Partition {
     ReplicaStatus now = status();
     IdleState idle = now.idle();
     Log led = now.log();
-    VerificationGuards guards = idle != null && idle.leads() ? idle.guards() : now.guards();
+    VerificationGuards guards = guards(now);
     if (idle != null) {
       idle.need();
     }
@@ -319,6 +368,7 @@ public final class ReplicaHandle implements Partition {
       AppendResult refusal = refusal();
       throw new WireException(refusal.error(), Objects.toString(refusal.message(), ""));
     }
+    chargeRefusals();
     return adds || now.config().verifiesTransactions()
         ? guards.guard(led, producerId, producerEpoch, baseSequence, adds)
         : null;
@@ -595,6 +645,7 @@ public final class ReplicaHandle implements Partition {
   /** The replica has failed or stopped. Requests are refused on the caller's thread. */
   public void goOffline(ErrorCode reason) {
     announce(lifecycle.offline(reason));
+    refusalMemory.resize(0);
   }
 
   /** Publishes another configuration. */

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param onStored runs when the leader's log has the records and the response waits for other
  *     replicas: they are not rejected any more. Not run if the result is known at once. Must not
  *     block; may be null
+ * @param account in the memory budget, which pays for a new producer; null for a broker's own
+ *     records, which are always admitted
  */
 public record AppendRequest(
     ValidatedBatches batches,
@@ -40,7 +42,8 @@ public record AppendRequest(
     int expectedLeaderEpoch,
     @Nullable VerificationGuard guard,
     short markerVersion,
-    @Nullable Runnable onStored) {
+    @Nullable Runnable onStored,
+    @Nullable String account) {
   /** Any leader may append. */
   public static final int ANY_EPOCH = -1;
 
@@ -56,12 +59,22 @@ public record AppendRequest(
     }
   }
 
-  /** A client's request: for any leader epoch. */
+  /** A client's request. */
+  public static AppendRequest ofClient(
+      ValidatedBatches batches,
+      short acks,
+      int timeoutMs,
+      @Nullable VerificationGuard guard,
+      String account) {
+    return new AppendRequest(batches, acks, timeoutMs, ANY_EPOCH, guard, (short) 0, null, account);
+  }
+
+  /** A request for any leader epoch. */
   public AppendRequest(ValidatedBatches batches, short acks, int timeoutMs) {
     this(batches, acks, timeoutMs, ANY_EPOCH);
   }
 
-  /** Without {@link #onStored}. */
+  /** A broker's own request without {@link #onStored}. */
   public AppendRequest(
       ValidatedBatches batches,
       short acks,
@@ -69,7 +82,7 @@ public record AppendRequest(
       int expectedLeaderEpoch,
       @Nullable VerificationGuard guard,
       short markerVersion) {
-    this(batches, acks, timeoutMs, expectedLeaderEpoch, guard, markerVersion, null);
+    this(batches, acks, timeoutMs, expectedLeaderEpoch, guard, markerVersion, null, null);
   }
 
   /** A request that neither begins nor ends a transaction. */

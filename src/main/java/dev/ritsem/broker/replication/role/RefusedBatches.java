@@ -22,6 +22,7 @@ public final class RefusedBatches {
   static final int PRODUCERS_MAX = 10_000;
 
   private final Map<Long, Refused> newest = new LinkedHashMap<>();
+  private volatile int size;
 
   /** The newest refusal of a producer's epoch. */
   private static final class Refused {
@@ -57,6 +58,7 @@ public final class RefusedBatches {
       if (newest.size() > PRODUCERS_MAX) {
         newest.remove(newest.keySet().iterator().next());
       }
+      size = newest.size();
     }
   }
 
@@ -90,6 +92,17 @@ public final class RefusedBatches {
         : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
   }
 
+  /** How many producers are remembered. */
+  public int size() {
+    return size;
+  }
+
+  /** Forgets all; their producers then get the errors that Kafka gives. */
+  public synchronized void clear() {
+    newest.clear();
+    size = 0;
+  }
+
   /** Removes the entries that already existed at the last call. */
   public synchronized void forgetOld() {
     for (Iterator<Refused> all = newest.values().iterator(); all.hasNext(); ) {
@@ -99,5 +112,6 @@ public final class RefusedBatches {
       }
       next.old = true;
     }
+    size = newest.size();
   }
 }

@@ -74,6 +74,10 @@ public final class VerificationGuards {
     }
   }
 
+  public int size() {
+    return count;
+  }
+
   public boolean isEmpty() {
     return count == 0;
   }
@@ -125,6 +129,11 @@ public final class VerificationGuards {
   /** The leader's role is over. */
   public synchronized void forgetAll() {
     ended = true;
+    clear();
+  }
+
+  /** Forgets all guards; their producers are told to retry. */
+  public synchronized void clear() {
     guards.values().forEach(all -> all.values().forEach(VerificationGuard::forget));
     guards.clear();
     count = 0;

@@ -6,6 +6,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.log.config.TopicSettings;
@@ -44,6 +45,7 @@ public final class DelayedDelivery {
   private final ImagePublisher images;
   private final BrokerClient brokers;
   private final CoordinatorLocator groups;
+  private final MemoryBudget memory;
   private final Clock clock;
   private final BiConsumer<Long, Runnable> scheduler;
   private final Executor blocking;
@@ -68,6 +70,7 @@ public final class DelayedDelivery {
       ImagePublisher images,
       BrokerClient brokers,
       CoordinatorLocator groups,
+      MemoryBudget memory,
       Clock clock,
       BiConsumer<Long, Runnable> scheduler,
       Executor blocking) {
@@ -75,6 +78,7 @@ public final class DelayedDelivery {
     this.images = images;
     this.brokers = brokers;
     this.groups = groups;
+    this.memory = memory;
     this.clock = clock;
     this.scheduler = scheduler;
     this.blocking = blocking;
@@ -192,7 +196,7 @@ public final class DelayedDelivery {
       Key key = new Key(delayed.id(), n, leaderEpoch);
       if (running.add(key)) {
         DelayTopic source = new DelayTopic(delayed, n, images, brokers, groups, blocking);
-        step(key, new DelayedPartition(source, target, leaderEpoch, clock, blocking));
+        step(key, new DelayedPartition(source, target, leaderEpoch, memory, clock, blocking));
       }
     }
   }

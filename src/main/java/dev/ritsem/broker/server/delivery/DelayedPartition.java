@@ -3,6 +3,8 @@ package dev.ritsem.broker.server.delivery;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.read.LogView;
@@ -55,6 +57,11 @@ final class DelayedPartition {
 
   private static final long UNKNOWN = -1;
   private static final int WAITING_MAX = 100_000;
+
+  /** The records that a partition keeps in memory after it has lost its claim. */
+  private static final int WAITING_MIN = 256;
+
+  private static final long WAITING_BYTES = 80;
   private static final int LATE_MAX = 1_000;
   private static final int RECORDS_MAX = 500;
   private static final int READ_BYTES = 1 << 20;
@@ -74,6 +81,7 @@ final class DelayedPartition {
   private final int leaderEpoch;
   private final Clock clock;
   private final Executor blocking;
+  private final SharedBudget<String>.Claim memory;
 
   /** Null before the state is known. */
   private @Nullable DeliverySchedule schedule;
@@ -95,7 +103,17 @@ final class DelayedPartition {
    * @param blocking reads the target's log
    */
   DelayedPartition(
-      DelayTopic source, Partition target, int leaderEpoch, Clock clock, Executor blocking) {
+      DelayTopic source,
+      Partition target,
+      int leaderEpoch,
+      MemoryBudget budget,
+      Clock clock,
+      Executor blocking) {
+    // The next step notices the loss.
+    this.memory =
+        budget
+            .transients()
+            .claim("(delayed records of %s)".formatted(target.id().topic()), 0, () -> {});
     this.source = source;
     this.target = target;
     this.leaderEpoch = leaderEpoch;
@@ -113,6 +131,7 @@ final class DelayedPartition {
         || targetLog == null
         || !view.config().value(TopicSettings.DELAYED_DELIVERY)
         || !source.goesTo(target.id())) {
+      memory.release();
       return CompletableFuture.completedFuture(ENDED);
     }
     DeliverySchedule known = schedule;
@@ -124,6 +143,7 @@ final class DelayedPartition {
           ? load(targetLog)
           : CompletableFuture.completedFuture(POLL_MS);
     }
+    charge(known);
     if (known.mustReadAgain()) {
       return source
           .records()
@@ -144,6 +164,16 @@ final class DelayedPartition {
     return deliver(known, 0L);
   }
 
+  private void charge(DeliverySchedule known) {
+    if (!memory.isLost()) {
+      memory.resize(known.size() / WAITING_MIN * WAITING_MIN * WAITING_BYTES);
+    }
+    if (memory.isLost()) {
+      known.keepAtMost(WAITING_MIN);
+      memory.resize(WAITING_MIN * WAITING_BYTES);
+    }
+  }
+
   private CompletionStage<Long> onRead(DeliverySchedule known, CommittedRecords.Fetched read) {
     read.records()
         .forEach(
@@ -151,6 +181,7 @@ final class DelayedPartition {
                 known.add(
                     new WaitingRecord(
                         DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record))));
+    charge(known);
     boolean more = read.next() > known.next();
     known.readTo(read.next());
     if (more) {

@@ -67,13 +67,23 @@ final class DeliverySchedule {
       late.add(read);
     } else if (horizon == null || read.compareTo(horizon) < 0) {
       waiting.add(read);
-      if (waiting.size() > waitingMax) {
-        drop(waiting.last());
-        waiting.remove(waiting.last());
-      }
+      keepAtMost(waitingMax);
     } else {
       drop(read);
     }
+  }
+
+  /** Drops the latest records; they are read again when their time comes. */
+  void keepAtMost(int records) {
+    while (waiting.size() > records) {
+      drop(waiting.last());
+      waiting.remove(waiting.last());
+    }
+  }
+
+  /** How many records are in memory. */
+  int size() {
+    return waiting.size() + late.size();
   }
 
   private void drop(WaitingRecord dropped) {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.forwarding;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -77,16 +78,17 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
       throw new WireException(
           ErrorCode.INVALID_REQUEST, frame.api().name + " requests cannot be forwarded.");
     }
+    Connection forwarded = new ForwardedConnection(context.connection(), user, services);
     dispatcher.dispatch(
         new RequestContext(
-            new ForwardedConnection(context.connection(), user, services),
+            forwarded,
             frame.api(),
             frame.version(),
             frame.correlationId(),
             frame.clientId(),
             frame.versionUnsupported()),
         frame.body(),
-        new ForwardedReply(frame.api(), frame.version(), reply));
+        new ForwardedReply(frame.api(), frame.version(), forwarded.account(), reply));
   }
 
   /** A broker of another release may send versions that this one does not know. */

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends the response to a forwarded request in an Envelope response. */
-record ForwardedReply(ApiKeys api, short version, Reply envelope) implements Reply {
+record ForwardedReply(ApiKeys api, short version, String account, Reply envelope) implements Reply {
   private static final Logger log = LoggerFactory.getLogger(ForwardedReply.class);
 
   @Override
@@ -43,6 +43,11 @@ record ForwardedReply(ApiKeys api, short version, Reply envelope) implements Rep
       all.put(response.slices().get(i).toByteBuffer());
     }
     return all.put(inline.limit(end)).flip();
+  }
+
+  @Override
+  public void hold(long bytes) {
+    envelope.hold(bytes);
   }
 
   @Override

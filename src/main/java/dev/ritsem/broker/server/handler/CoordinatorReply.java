@@ -53,6 +53,11 @@ public final class CoordinatorReply<R, T>
   }
 
   @Override
+  public String account() {
+    return client.account();
+  }
+
+  @Override
   public void send(R response) {
     deliver(response, answer);
   }

@@ -3,12 +3,14 @@ package dev.ritsem.broker.server.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Connection;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The share session of a member on this broker: the partitions that each of its fetches reads. Used
@@ -21,15 +23,28 @@ public final class ShareSession {
   private final String groupId;
   private final String memberId;
   private final Connection connection;
+  private final SharedBudget<String>.Claim memory;
   private final Set<SharePartitionKey> partitions = new LinkedHashSet<>();
   private int nextEpoch = 1;
   private volatile int size;
   private volatile boolean hasEnded;
 
-  ShareSession(String groupId, String memberId, Connection connection) {
+  /**
+   * @param memory makes the session's claim
+   */
+  ShareSession(
+      String groupId,
+      String memberId,
+      Connection connection,
+      Function<ShareSession, SharedBudget<String>.Claim> memory) {
     this.groupId = groupId;
     this.memberId = memberId;
     this.connection = connection;
+    this.memory = memory.apply(this);
+  }
+
+  SharedBudget<String>.Claim memory() {
+    return memory;
   }
 
   String groupId() {
@@ -95,6 +110,7 @@ public final class ShareSession {
 
   void end() {
     hasEnded = true;
+    memory.release();
   }
 
   /** Checks the epoch of a request and expects the next one. */

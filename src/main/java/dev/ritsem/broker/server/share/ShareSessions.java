@@ -2,6 +2,8 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Connection;
 import java.util.List;
@@ -22,17 +24,20 @@ public final class ShareSessions {
   /** The session epoch that ends a session. */
   public static final int FINAL_EPOCH = -1;
 
-  /** The limit for all sessions together; a client may name partitions that do not exist. */
-  private static final int PARTITIONS_MAX = 1_000_000;
+  /** The member's names are charged separately. */
+  private static final int SESSION_BYTES = 400;
+
+  private static final int PARTITION_BYTES = 120;
 
   private final SharePartitions partitions;
   private final int sizeMax;
+  private final MemoryBudget memory;
   private final Map<Member, ShareSession> sessions = new ConcurrentHashMap<>();
 
   /** Connections whose end is watched. */
   private final Set<Connection> watched = ConcurrentHashMap.newKeySet();
 
-  /** Sessions that ended with their connection. */
+  /** Sessions that ended with their connection, or lost their memory. */
   private final LongAdder evictions = new LongAdder();
 
   private record Member(String groupId, String memberId) {}
@@ -40,7 +45,8 @@ public final class ShareSessions {
   /**
    * @param sizeMax maximum number of sessions
    */
-  public ShareSessions(SharePartitions partitions, int sizeMax) {
+  public ShareSessions(SharePartitions partitions, int sizeMax, MemoryBudget memory) {
+    this.memory = memory;
     this.partitions = partitions;
     this.sizeMax = sizeMax;
   }
@@ -64,8 +70,23 @@ public final class ShareSessions {
       throw new WireException(
           ErrorCode.SHARE_SESSION_LIMIT_REACHED, "Too many share sessions on this broker.");
     }
-    ShareSession session = new ShareSession(groupId, memberId, connection);
-    sessions.put(member, session);
+    ShareSession session =
+        new ShareSession(
+            groupId,
+            memberId,
+            connection,
+            opened ->
+                memory
+                    .transients()
+                    .claim(
+                        connection.account(),
+                        0,
+                        () -> connection.eventLoop().execute(() -> evict(opened))));
+    ShareSession replaced = sessions.put(member, session);
+    if (replaced != null) {
+      replaced.memory().release();
+    }
+    charge(session);
     if (watched.add(connection)) {
       connection.onClose(() -> closed(connection));
     }
@@ -92,22 +113,36 @@ public final class ShareSessions {
   /**
    * Adds partitions to a session.
    *
-   * @throws WireException INVALID_REQUEST if it has too many; SHARE_SESSION_LIMIT_REACHED if all
-   *     have too many, and it is ended
+   * @throws WireException INVALID_REQUEST if it has too many; SHARE_SESSION_LIMIT_REACHED if there
+   *     is no memory for them, and it is ended
    */
   public void add(ShareSession session, List<SharePartitionKey> keys) {
     int before = session.size();
     session.addAll(keys);
-    if (session.size() > before && partitionCount() > PARTITIONS_MAX) {
-      end(session);
-      throw new WireException(
-          ErrorCode.SHARE_SESSION_LIMIT_REACHED,
-          "Too many partitions in the share sessions of this broker.");
+    if (session.size() > before) {
+      charge(session);
     }
   }
 
-  private long partitionCount() {
-    return sessions.values().stream().mapToLong(ShareSession::size).sum();
+  private void charge(ShareSession session) {
+    session
+        .memory()
+        .resize(
+            SESSION_BYTES
+                + HeapSize.of(session.groupId())
+                + HeapSize.of(session.memberId())
+                + (long) session.size() * PARTITION_BYTES);
+    if (session.memory().isLost()) {
+      end(session);
+      throw new WireException(
+          ErrorCode.SHARE_SESSION_LIMIT_REACHED,
+          "This broker has no memory for the share session.");
+    }
+  }
+
+  private void evict(ShareSession session) {
+    evictions.increment();
+    end(session);
   }
 
   /** Ends a session and releases the records that its member holds. */
@@ -132,10 +167,6 @@ public final class ShareSessions {
     sessions.values().stream()
         .filter(session -> session.connection().equals(connection))
         .toList()
-        .forEach(
-            session -> {
-              evictions.increment();
-              end(session);
-            });
+        .forEach(this::evict);
   }
 }

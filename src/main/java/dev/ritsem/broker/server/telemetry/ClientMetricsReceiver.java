@@ -51,7 +51,7 @@ public final class ClientMetricsReceiver {
 
   private final Clock clock;
   private final int bytesMax;
-  private final SharedBudget<Object> memory;
+  private final SharedBudget<String> memory;
   private final Executor worker;
 
   /** By the client's instance id, the oldest push first. Guarded by this. */
@@ -75,7 +75,7 @@ public final class ClientMetricsReceiver {
    */
   public record Request(
       Uuid instance,
-      Object owner,
+      String owner,
       TelemetryClient client,
       byte compression,
       ByteBuffer bytes,
@@ -85,7 +85,7 @@ public final class ClientMetricsReceiver {
   private final class Push {
     private final Uuid instance;
     private final long expiryNanos;
-    private final SharedBudget<Object>.Claim claim;
+    private final SharedBudget<String>.Claim claim;
 
     /** Whether the memory was needed for others. */
     private volatile boolean lost;
@@ -126,14 +126,15 @@ public final class ClientMetricsReceiver {
 
   /**
    * @param bytesMax the largest push
-   * @param memoryBytes of the metrics of all clients
+   * @param memory of the metrics of all clients
    * @param worker reads one push at a time, because a small one may have a million elements;
    *     rejects pushes if too many wait
    */
-  public ClientMetricsReceiver(Clock clock, int bytesMax, long memoryBytes, Executor worker) {
+  public ClientMetricsReceiver(
+      Clock clock, int bytesMax, SharedBudget<String> memory, Executor worker) {
     this.clock = clock;
     this.bytesMax = bytesMax;
-    this.memory = new SharedBudget<>(memoryBytes);
+    this.memory = memory;
     this.worker = worker;
   }
 

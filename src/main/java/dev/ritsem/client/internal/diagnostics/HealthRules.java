@@ -44,6 +44,7 @@ public final class HealthRules {
           Redundancy.FEW_VOTERS,
           Redundancy.UNREPLICATED,
           RestartProblems.REPEATED,
+          ResourceProblems.MEMORY,
           LateCopies.KIND,
           DamagedRemoteSegments.KIND,
           DamageProblems.UNCOMPARED,
@@ -70,10 +71,10 @@ public final class HealthRules {
         one -> !one.partition().hasLeader());
     problems.addAll(DamageProblems.of(state, directories, suspects));
     disks(problems, directories.known());
-    directories
-        .known()
-        .forEach(
-            one -> problems.addAll(RestartProblems.of(one.broker(), one.details().restarts())));
+    for (LogDirectory one : directories.known()) {
+      problems.addAll(ResourceProblems.of(one.broker(), one.details().resources()));
+      problems.addAll(RestartProblems.of(one.broker(), one.details().restarts()));
+    }
     partitions(
         problems,
         state,

@@ -8,10 +8,13 @@ import com.typesafe.config.Config;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.file.FileFaults;
+import dev.ritsem.base.limit.MemoryArea;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.SystemActors;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
@@ -62,6 +65,8 @@ import dev.ritsem.node.internal.feature.Feature;
 import dev.ritsem.node.internal.feature.NodeContext;
 import dev.ritsem.node.internal.feature.NodeFeatures;
 import dev.ritsem.node.internal.feature.RequestHandlers;
+import dev.ritsem.node.internal.memory.BudgetedController;
+import dev.ritsem.node.internal.memory.MetadataMemory;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.EventLoops;
@@ -112,6 +117,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private final StartObserver observer;
   private final ClockAndRandomness sources;
   private final Disk disk;
+  private final Heap heap;
+  private final MemoryBudget memory;
   private final ImagePublisher images = new ImagePublisher();
   private final EffectiveSettings effective;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -143,6 +150,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     this.akka = akka;
     this.sources = ClockAndRandomness.of(machine.clock(), new SecureRandom());
     this.disk = machine.disk();
+    this.heap = machine.heap();
+    this.memory = new MemoryBudget(MemoryArea.ACCOUNTS.bytes(settings));
     this.ports = Map.copyOf(ports);
     this.metrics = metrics;
     this.restarts = restarts;
@@ -307,6 +316,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 effective,
                 sources.clock(),
                 disk,
+                memory,
                 directories,
                 locked.offline(),
                 images,
@@ -317,7 +327,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control::brokerEpoch,
                 sources.random()::nextLong,
                 control.replicaHost(),
-                List.of(new KeyIndexExtension(Runtime.getRuntime().maxMemory()))),
+                List.of(new KeyIndexExtension(MemoryArea.KEY_INDEXES.bytes(settings)))),
             fileWork);
     shutdown.onEnd(
         () -> {
@@ -327,7 +337,10 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
         });
     shutdown.onServiceStop(
         "replicas", () -> replicas.close().whenComplete((closed, failure) -> control.close()));
-    Controller controller = new ReplicaAwaitingController(control.controller(), images, replicas);
+    MetadataMemory metadataMemory = new MetadataMemory(memory, images, replicas, effective);
+    Controller controller =
+        new BudgetedController(
+            new ReplicaAwaitingController(control.controller(), images, replicas), metadataMemory);
     NodeBrokerClient brokers =
         new NodeBrokerClient(nodeId, control.otherBrokers(), NodeContext.timersOf(system));
     RequestHandlers handlers = new RequestHandlers();
@@ -343,9 +356,10 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control::isSilent,
                 ClusterSettings.voterCount(settings, nodeId),
                 control.lease()),
-            new NodeContext.Machine(loops.executors().size(), disk, sources),
+            new NodeContext.Machine(loops.executors().size(), disk, heap, memory, sources),
             system,
             replicas,
+            metadataMemory,
             server::clients,
             metrics,
             handlers,
@@ -477,7 +491,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   }
 
   private SocketServer bind(SocketServerSettings sockets, EventLoops loops) {
-    SocketServer server = new SocketServer(sockets, loops, sources.clock());
+    SocketServer server = new SocketServer(sockets, loops, memory, sources.clock());
     server.secure(
         settings,
         new StoredScramCredentials(

@@ -65,6 +65,11 @@ public final class NodeLocalBroker implements LocalBroker {
     }
 
     @Override
+    public String account() {
+      return InProcessConnection.ACCOUNT;
+    }
+
+    @Override
     public void sendNothing() {
       reply.accept(new ProduceResponseData());
     }

@@ -32,6 +32,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Administration of brokers, replicas and their disks. */
 public final class ClusterFeature implements Feature {
+  private final ResourceFeature resources;
+
+  /**
+   * @param resources is part of the storage report
+   */
+  public ClusterFeature(ResourceFeature resources) {
+    this.resources = resources;
+  }
+
   @Override
   public void start(NodeContext node) {
     StorageReports storage =
@@ -42,6 +51,7 @@ public final class ClusterFeature implements Feature {
             node.replicas(),
             node.images(),
             SupervisionTree.of(node.system()).restarts(),
+            resources::report,
             TierSettings.isEnabled(node.settings()),
             node.clock());
     node.handlers()

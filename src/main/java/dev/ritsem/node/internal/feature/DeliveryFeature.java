@@ -24,6 +24,7 @@ public final class DeliveryFeature implements Feature {
             node.images(),
             node.cluster().brokers(),
             groups.started().locator(),
+            node.memory(),
             node.clock(),
             (delayMs, task) -> schedule(node, delayMs, task),
             node.blockingIo());

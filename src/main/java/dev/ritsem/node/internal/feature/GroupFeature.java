@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorRuntime;
@@ -103,7 +104,7 @@ public final class GroupFeature implements Feature {
     return CoordinatorRuntime.start(
         node.system(),
         "groups",
-        node.coordinatorParts(topic),
+        node.coordinatorParts(MemoryUse.GROUPS),
         new CoordinatorSettings(
             topic,
             Compression.ofId(node.settings().get(OffsetSettings.COMPRESSION_CODEC))

@@ -170,6 +170,7 @@ public final class HttpFeature implements Feature {
             HttpSites.of(node.settings(), names(node)),
             node.settings().get(SaslSettings.FAILED_AUTHENTICATION_DELAY_MS),
             node.handlers().services().authorizer(),
+            node.memory(),
             node.clock(),
             node.machine().sources().random());
     for (Service service : services) {

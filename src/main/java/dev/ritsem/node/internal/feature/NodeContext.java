@@ -5,10 +5,13 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.Timers;
@@ -24,6 +27,7 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.server.ClientConnection;
 import dev.ritsem.broker.server.plugin.ReconfigurablePlugins;
+import dev.ritsem.node.internal.memory.MetadataMemory;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +53,7 @@ public record NodeContext(
     Machine machine,
     ActorSystem<?> system,
     Replicas replicas,
+    MetadataMemory metadataMemory,
     Supplier<List<ClientConnection>> clients,
     Metrics metrics,
     RequestHandlers handlers,
@@ -88,15 +93,8 @@ public record NodeContext(
    *
    * @param eventLoops the number of event loops
    */
-  public record Machine(int eventLoops, Disk disk, ClockAndRandomness sources) {}
-
-  /**
-   * The size of a group or transactional id; the entities of one kind can take half of the heap.
-   */
-  private static final int ENTITY_BYTES = 5 * 1024;
-
-  /** The usual number of partitions in a coordinator's topic. */
-  private static final int USUAL_PARTITIONS = 50;
+  public record Machine(
+      int eventLoops, Disk disk, Heap heap, MemoryBudget memory, ClockAndRandomness sources) {}
 
   private static final Logger log = LoggerFactory.getLogger(NodeContext.class);
 
@@ -109,6 +107,10 @@ public record NodeContext(
 
   public Clock clock() {
     return machine.sources().clock();
+  }
+
+  public MemoryBudget memory() {
+    return machine.memory();
   }
 
   public ImagePublisher images() {
@@ -166,15 +168,8 @@ public record NodeContext(
     };
   }
 
-  /**
-   * What the coordinators of any kind need; they are spread over the event loops.
-   *
-   * @param topic that has their state
-   */
-  public CoordinatorRuntime.Parts coordinatorParts(CoordinatorTopic topic) {
-    // Entities are not spread evenly over very many partitions.
-    int partitions = Math.min(topic.partitions(), USUAL_PARTITIONS);
-    long entitiesMax = Runtime.getRuntime().maxMemory() / 2 / ENTITY_BYTES / partitions;
+  /** What the coordinators of any kind need; they are spread over the event loops. */
+  public CoordinatorRuntime.Parts coordinatorParts(MemoryUse use) {
     return new CoordinatorRuntime.Parts(
         nodeId,
         images(),
@@ -183,7 +178,8 @@ public record NodeContext(
         clock(),
         blockingIo(),
         partition -> ActorDispatchers.eventLoopOf(partition, machine.eventLoops()),
-        (int) Math.min(Integer.MAX_VALUE, entitiesMax));
+        memory(),
+        use);
   }
 
   /**

@@ -43,6 +43,7 @@ public final class NodeFeatures {
     HttpFeature http = new HttpFeature(observer);
 
     HealthFeature health = new HealthFeature();
+    ResourceFeature resources = new ResourceFeature();
     TierFeature tier = new TierFeature();
     RegistryFeature registry = new RegistryFeature(http);
     GroupFeature groups = new GroupFeature();
@@ -53,6 +54,7 @@ public final class NodeFeatures {
         new HistoryFeature(),
         new MetricsFeature(http, transactions),
         health,
+        resources,
         new TelemetryFeature(http),
         registry,
         new ServicesFeature(http, health, services()),
@@ -64,7 +66,7 @@ public final class NodeFeatures {
         new RecordFeature(transactions, registry, RecordFeature::dedicatedKeyReaders),
         new TopicFeature(),
         tier,
-        new ClusterFeature(),
+        new ClusterFeature(resources),
         new InternalTopicsFeature(groups, transactions, shares, tier, registry),
         new BalanceFeature(),
         new SecurityFeature(),

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.forwarding.UserBrokers;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
@@ -23,14 +24,16 @@ final class NodeSchemas {
    * which checks the reader's permissions.
    */
   static Function<RequestAccess, SchemaDecoder> decoders(NodeContext node) {
+    long cacheBytes = MemoryArea.SCHEMA_CACHE.bytes(node.settings());
     Optional<SchemaDecoder> other =
-        SchemaDecoder.of(SchemaSettings.given(node.settings()), node.clock());
+        SchemaDecoder.of(SchemaSettings.given(node.settings()), cacheBytes, node.clock());
     if (other.isPresent()) {
       return user -> other.get();
     }
     BrokerClient brokers = node.cluster().brokers();
     BrokerId self = node.nodeId();
-    SchemaDecoder all = SchemaDecoder.of(new RemoteRegistry(brokers, self), WAIT, node.clock());
+    SchemaDecoder all =
+        SchemaDecoder.of(new RemoteRegistry(brokers, self), WAIT, cacheBytes, node.clock());
     return user ->
         user.isControlled()
             ? all.forReader(

@@ -6,6 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpRoute;
@@ -113,6 +114,11 @@ final class NodeServiceContext implements ServiceContext {
   @Override
   public Clock clock() {
     return node.clock();
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return node.memory();
   }
 
   @Override

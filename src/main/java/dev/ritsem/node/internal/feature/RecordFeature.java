@@ -81,6 +81,7 @@ public final class RecordFeature implements Feature {
             partitions,
             FetchSettings.of(node.settings()),
             node.blockingIo(),
+            node.memory(),
             node.clock(),
             node.machine().sources().random());
     node.metrics().add(fetch.metrics());

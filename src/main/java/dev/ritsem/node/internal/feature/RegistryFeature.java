@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.CoordinatorRuntime;
 import dev.ritsem.broker.coordinator.CoordinatorSettings;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
@@ -31,7 +32,7 @@ public final class RegistryFeature implements Feature {
   private static final int REPLICAS = 3;
 
   /** What all schemas may take. */
-  private static final int PART_OF_HEAP = 16;
+  private static final int PART_OF_BUDGET = 8;
 
   /** A topic that was copied from another registry may have so many times as much. */
   private static final int COPIED_PART = 4;
@@ -70,12 +71,12 @@ public final class RegistryFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     CoordinatorTopic topic = topic(node.cluster().voters());
-    long bytesMax = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+    long bytesMax = node.memory().limit() / PART_OF_BUDGET;
     CoordinatorRuntime<RegistryEvent, RegistryRequest<?>, RegistryStateMachine> states =
         CoordinatorRuntime.start(
             node.system(),
             "schema registries",
-            node.coordinatorParts(topic),
+            node.coordinatorParts(MemoryUse.SCHEMAS),
             new CoordinatorSettings(topic, Compression.NONE, LOAD_BUFFER_BYTES, APPEND_TIMEOUT_MS),
             new RegistryRecordFormat(node.clock()),
             StateMachineFactories.always(

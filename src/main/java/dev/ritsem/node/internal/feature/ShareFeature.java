@@ -4,6 +4,7 @@ import akka.actor.Cancellable;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorRuntime;
 import dev.ritsem.broker.coordinator.CoordinatorSettings;
@@ -127,7 +128,8 @@ public final class ShareFeature implements Feature {
     addStateHandlers(node, states, stateMetrics);
     addMemberHandlers(node, persister);
     ShareSessions sessions =
-        new ShareSessions(shares, node.settings().get(ShareGroupSettings.MAX_SESSIONS));
+        new ShareSessions(
+            shares, node.settings().get(ShareGroupSettings.MAX_SESSIONS), node.memory());
     node.metrics().add(metrics.of(shares, sessions));
     addRecordHandlers(node, shares, sessions, values);
   }
@@ -139,7 +141,7 @@ public final class ShareFeature implements Feature {
     return CoordinatorRuntime.start(
         node.system(),
         "share partitions",
-        node.coordinatorParts(topic),
+        node.coordinatorParts(MemoryUse.SHARE_STATE),
         new CoordinatorSettings(
             topic,
             Compression.NONE,

@@ -21,9 +21,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The metrics of clients, which they push to the brokers (KIP-714). */
 public final class TelemetryFeature implements Feature {
-  /** The metrics of all clients may take this part of the heap. */
-  private static final int HEAP_PART = 32;
-
   /** Pushes that wait to be read; further ones are rejected. */
   private static final int WAITING_MAX = 1_000;
 
@@ -51,7 +48,7 @@ public final class TelemetryFeature implements Feature {
         new ClientMetricsReceiver(
             node.clock(),
             bytesMax,
-            Runtime.getRuntime().maxMemory() / HEAP_PART,
+            node.memory().transients(),
             IdleThreads.of("ritsem-client-metrics", 1, WAITING_MAX, 0));
     ImagePublisher.Subscription subscription =
         node.images().subscribe(image -> manager.update(ClientMetricsImage.of(image)));

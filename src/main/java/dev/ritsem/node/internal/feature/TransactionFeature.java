@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorRuntime;
 import dev.ritsem.broker.coordinator.CoordinatorSettings;
@@ -132,7 +133,7 @@ public final class TransactionFeature implements Feature {
     return CoordinatorRuntime.start(
         node.system(),
         "transactional ids",
-        node.coordinatorParts(topic),
+        node.coordinatorParts(MemoryUse.TRANSACTIONS),
         new CoordinatorSettings(
             topic,
             Compression.NONE,

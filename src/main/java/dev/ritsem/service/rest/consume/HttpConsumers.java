@@ -3,13 +3,16 @@ package dev.ritsem.service.rest.consume;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PreRestart;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PatternThread;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
@@ -44,6 +47,12 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
   /** The length limit for the names of a consumer and its group, which this node keeps. */
   private static final int NAME_CHARACTERS_MAX = 1_000;
 
+  /** A consumer with its group member, and without topics. */
+  private static final long CONSUMER_BYTES = 32_768;
+
+  /** What each character of a subscription or assignment grows to in the consumer. */
+  private static final long BYTES_PER_CHARACTER = 12;
+
   sealed interface Command {}
 
   /** A request of a user who may read the group. */
@@ -60,9 +69,15 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private record Unused(Key key) implements Command {}
 
+  private record MemoryLost(Key key) implements Command {}
+
   /** What consumers use. */
   public record Parts(
-      HttpConsumer.Parts consumers, Clock clock, PatternThread patterns, Executor threads) {}
+      HttpConsumer.Parts consumers,
+      MemoryBudget memory,
+      Clock clock,
+      PatternThread patterns,
+      Executor threads) {}
 
   private record Key(String group, String name) {
     static Key of(ConsumerCall call) {
@@ -70,7 +85,10 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     }
   }
 
-  private record Entry(KafkaPrincipal owner, ActorRef<HttpConsumerActor.Command> actor) {}
+  private record Entry(
+      KafkaPrincipal owner,
+      ActorRef<HttpConsumerActor.Command> actor,
+      SharedBudget<String>.Claim memory) {}
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
@@ -100,8 +118,10 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
         .onMessage(Create.class, this::onCreate)
         .onMessage(Request.class, this::onRequest)
         .onMessage(Unused.class, this::onUnused)
+        .onMessage(MemoryLost.class, this::onMemoryLost)
         .onMessage(Stop.class, this::onStop)
         .onSignal(Terminated.class, this::onTerminated)
+        .onSignal(PreRestart.class, signal -> releaseAll())
         .build();
   }
 
@@ -121,7 +141,13 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
             .spawnAnonymous(
                 HttpConsumerActor.create(new ConsumerRequests(consumer, parts), parts.threads()));
     getContext().watch(actor);
-    consumers.put(key, new Entry(owner, actor));
+    ActorRef<Command> self = getContext().getSelf();
+    SharedBudget<String>.Claim memory =
+        parts
+            .memory()
+            .transients()
+            .claim(owner.toString(), CONSUMER_BYTES, () -> self.tell(new MemoryLost(key)));
+    consumers.put(key, new Entry(owner, actor, memory));
     limit.add(owner.toString());
     timers.startSingleTimer(new Unused(key), IDLE);
     create.replyTo().tell(Reply.of(HttpReply.json(Map.of())));
@@ -158,11 +184,36 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     } else if (request.call().operation() == ConsumerOperation.DELETE) {
       close(key, request.replyTo());
     } else {
+      charge(entry, request.call());
       timers.startSingleTimer(new Unused(key), IDLE);
       entry
           .actor()
           .tell(new HttpConsumerActor.Request(request.call(), request.user(), request.replyTo()));
     }
+    return this;
+  }
+
+  private static void charge(Entry entry, ConsumerCall call) {
+    boolean subscribes =
+        call.operation() == ConsumerOperation.SUBSCRIBE
+            || call.operation() == ConsumerOperation.ASSIGN;
+    if (subscribes && !entry.memory().isLost()) {
+      // A refused request leaves the earlier subscription in place.
+      long bytes = CONSUMER_BYTES + BYTES_PER_CHARACTER * call.body().length();
+      entry.memory().add(Math.max(0, bytes - entry.memory().amount()));
+    }
+  }
+
+  private Behavior<Command> onMemoryLost(MemoryLost lost) {
+    Entry entry = consumers.get(lost.key());
+    if (entry != null && entry.memory().isLost()) {
+      close(lost.key(), getContext().getSystem().ignoreRef());
+    }
+    return this;
+  }
+
+  private Behavior<Command> releaseAll() {
+    consumers.values().forEach(entry -> entry.memory().release());
     return this;
   }
 
@@ -200,6 +251,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     Entry entry = Objects.requireNonNull(consumers.remove(key));
     timers.cancel(new Unused(key));
     limit.remove(entry.owner().toString());
+    entry.memory().release();
     entry.actor().tell(new HttpConsumerActor.Close(replyTo));
   }
 }

@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 
 /** The schema registry of a command that prints records. */
 public final class SchemaOption {
+  private static final long CACHE_BYTES = 32L << 20;
+
   private static final String VARIABLE = "RITSEM_SCHEMA_REGISTRY";
 
   @Option(
@@ -47,8 +49,11 @@ public final class SchemaOption {
       properties.put(SchemaSettings.URL_NAME, url);
     }
     try {
-      return SchemaDecoder.of(properties, connection.timeout(), SystemClock.INSTANCE)
-          .orElseGet(() -> SchemaDecoder.of(cluster, connection.timeout(), SystemClock.INSTANCE));
+      return SchemaDecoder.of(properties, connection.timeout(), CACHE_BYTES, SystemClock.INSTANCE)
+          .orElseGet(
+              () ->
+                  SchemaDecoder.of(
+                      cluster, connection.timeout(), CACHE_BYTES, SystemClock.INSTANCE));
     } catch (SettingsException e) {
       throw new ToolException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }

@@ -163,4 +163,9 @@ final class FakeMembership implements GroupProtocol {
       throw refusal;
     }
   }
+
+  @Override
+  public long heapBytes() {
+    return 0;
+  }
 }

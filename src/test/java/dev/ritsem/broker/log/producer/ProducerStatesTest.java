@@ -91,7 +91,7 @@ class ProducerStatesTest {
     ByteBuffer another = TestBatches.idempotent(PRODUCER - 1, 0, 0, NOW_MS, 1).buffer();
     assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, () -> append(another));
 
-    assertThat(producers.expire(NOW_MS + 3_000_000, 86_400_000))
+    assertThat(producers.expire(NOW_MS + 3_000_000, 86_400_000, /* isCrowded= */ false))
         .isEqualTo(ProducerStates.PRODUCERS_MAX - 1);
     append(another);
   }
@@ -161,7 +161,7 @@ class ProducerStatesTest {
   void aRefusalIsForgottenWhenAnotherLeaderHasAcceptedTheProducer() {
     assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(0, 10, 1)));
     producers.update(RecordBatch.at(batch(0, 10, 1), 0), null);
-    producers.expire(NOW_MS + 1, 1);
+    producers.expire(NOW_MS + 1, 1, /* isCrowded= */ false);
 
     appendAtSecondTry(batch(0, 500, 1));
   }
@@ -317,8 +317,8 @@ class ProducerStatesTest {
     append(batch(0, 0, 1));
     append(TestBatches.transactional(8, 0, 0, NOW_MS, 1).buffer());
 
-    assertThat(producers.expire(NOW_MS + 999, 1000)).isZero();
-    assertThat(producers.expire(NOW_MS + 1000, 1000)).isOne();
+    assertThat(producers.expire(NOW_MS + 999, 1000, /* isCrowded= */ false)).isZero();
+    assertThat(producers.expire(NOW_MS + 1000, 1000, /* isCrowded= */ false)).isOne();
     assertThat(producers.find(PRODUCER)).isNull();
     assertThat(producers.find(8)).isNotNull();
   }

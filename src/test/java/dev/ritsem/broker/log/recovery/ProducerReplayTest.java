@@ -292,7 +292,7 @@ class ProducerReplayTest extends LogFixture {
     // One compaction each removes the batch, sets the marker's delete horizon, and removes it.
     for (int i = 0; i < 3; i++) {
       clock.advanceMs(Duration.ofDays(2).toMillis());
-      log.expireProducers();
+      log.expireProducers(/* isCrowded= */ false);
       compact();
     }
   }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.fetch;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestServices;
@@ -52,6 +53,7 @@ public final class PeerFixture implements AutoCloseable {
                     SocketServerSettings.section().settings(),
                     Map.of("listeners", new Settings.Given("PLAINTEXT://127.0.0.1:0", "test")))),
             leaderLoops,
+            MemoryBudget.unlimited(),
             clock);
     server.offer(
         "PLAINTEXT", new PeerUpgrade(CLUSTER, LEADER, source, ReplicationThrottle.NONE, clock));

@@ -14,6 +14,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.TestLogDirectories;
@@ -155,6 +156,7 @@ final class ReplicationTestNode implements AutoCloseable {
                 member::settings,
                 clock,
                 disk,
+                MemoryBudget.unlimited(),
                 directories,
                 List.of(),
                 images,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.liveness.BrokerLivenessListener;
 import dev.ritsem.broker.liveness.HeartbeatFrame;
@@ -81,6 +82,7 @@ class HeartbeatClientsTest {
                     SocketServerSettings.section().settings(),
                     Map.of("listeners", new Settings.Given("PLAINTEXT://127.0.0.1:0", "test")))),
             voterLoops,
+            MemoryBudget.unlimited(),
             SystemClock.INSTANCE);
     server.offer(
         "PLAINTEXT",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
@@ -80,6 +81,7 @@ class InterBrokerClientTest {
                     SocketServerSettings.section().settings(),
                     Map.of("listeners", new Settings.Given("PLAINTEXT://127.0.0.1:0", "test")))),
             loops,
+            MemoryBudget.unlimited(),
             SystemClock.INSTANCE);
     server.bind();
     server.serve(

@@ -1,11 +1,9 @@
 package dev.ritsem.broker.server.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
-import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.handler.ClosableConnection;
 import java.util.List;
@@ -18,26 +16,25 @@ class ShareSessionsTest {
           .mapToObj(partition -> new SharePartitionKey("g", new TopicId(1, 1), partition))
           .toList();
 
+  private final MemoryBudget memory = new MemoryBudget(10_000_000);
+
   @SuppressWarnings("NullAway") // no partition is loaded
-  private final ShareSessions sessions = new ShareSessions(new SharePartitions(null), 2_000);
+  private final ShareSessions sessions =
+      new ShareSessions(new SharePartitions(null), 2_000, memory);
 
   private final ClosableConnection connection = new ClosableConnection();
 
   @Test
-  void allSessionsTogetherHaveAtMostAMillionPartitions() {
-    ShareSession first = openWithMany("first");
-    IntStream.range(1, 100).forEach(i -> openWithMany("member-" + i));
+  void theOldestSessionsGiveWayWithoutMemory() {
+    List<ShareSession> all =
+        IntStream.range(0, 100).mapToObj(i -> openWithMany("member-" + i)).toList();
 
-    assertThatThrownBy(() -> openWithMany("late"))
-        .isInstanceOfSatisfying(
-            WireException.class,
-            refusal ->
-                assertThat(refusal.error()).isEqualTo(ErrorCode.SHARE_SESSION_LIMIT_REACHED));
-    sessions.add(first, MANY);
-    assertThat(first.hasEnded()).as("it names no new partition").isFalse();
+    assertThat(all.get(0).hasEnded()).isTrue();
+    assertThat(all.get(99).partitions()).hasSameSizeAs(MANY);
+    assertThat(memory.used()).isBetween(memory.limit() / 2, memory.limit());
 
-    sessions.end(first);
-    assertThat(openWithMany("late").partitions()).hasSameSizeAs(MANY);
+    all.forEach(sessions::end);
+    assertThat(memory.used()).isZero();
   }
 
   private ShareSession openWithMany(String memberId) {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
@@ -28,7 +29,8 @@ class ClientMetricsReceiverTest {
   private final ClientMetricsReceiver receiver = receiver(1_000, 1_000_000);
 
   private static ClientMetricsReceiver receiver(int bytesMax, long memoryBytes) {
-    return new ClientMetricsReceiver(new ManualClock(0), bytesMax, memoryBytes, Runnable::run);
+    return new ClientMetricsReceiver(
+        new ManualClock(0), bytesMax, new SharedBudget<>(memoryBytes), Runnable::run);
   }
 
   private static ErrorCode push(

@@ -20,6 +20,7 @@ import dev.ritsem.wire.calls.IntegrityReport.ReplicaLog;
 import dev.ritsem.wire.calls.IntegrityReport.SuspectPartition;
 import dev.ritsem.wire.calls.LogDirectoryDetails;
 import dev.ritsem.wire.calls.LogDirectoryDetails.OpenFiles;
+import dev.ritsem.wire.calls.ResourceReport;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -266,6 +267,7 @@ class SuspectLogsTest {
         false,
         100_000_000_000L,
         Map.of(ORDERS, 1L),
-        new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(), integrity, List.of()));
+        new LogDirectoryDetails(
+            List.of(), OpenFiles.UNKNOWN, Map.of(), integrity, List.of(), ResourceReport.NONE));
   }
 }

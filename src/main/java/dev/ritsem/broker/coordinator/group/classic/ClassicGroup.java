@@ -85,6 +85,11 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
   }
 
   @Override
+  public long heapBytes() {
+    return group.heapBytes();
+  }
+
+  @Override
   public int memberCount() {
     return group.groupMembers().size();
   }

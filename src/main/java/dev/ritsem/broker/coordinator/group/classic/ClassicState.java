@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
@@ -40,6 +41,11 @@ final class ClassicState {
   private @Nullable Set<String> subscribedTopics;
 
   private @Nullable Assignments logged;
+
+  /** About what {@link #logged} and {@link #subscribedTopics} take in the heap. */
+  private long loggedBytes;
+
+  private long topicBytes;
 
   ClassicState(String groupId) {
     this.groupId = groupId;
@@ -118,7 +124,7 @@ final class ClassicState {
   void beginGeneration() {
     generation = Math.addExact(generation, 1);
     protocolName = groupMembers.isEmpty() ? null : groupMembers.electProtocol();
-    subscribedTopics = isOfConsumers() ? readTopics() : null;
+    subscribeTo(isOfConsumers() ? readTopics() : null);
   }
 
   private @Nullable Set<String> readTopics() {
@@ -172,6 +178,25 @@ final class ClassicState {
   /** Sets the logged state; null if there is none. */
   void log(@Nullable Assignments newest) {
     logged = newest;
+    loggedBytes = HeapSize.of(newest);
+  }
+
+  long heapBytes() {
+    return groupMembers.heapBytes() + loggedBytes + topicBytes;
+  }
+
+  /** About how much more new assignments take than the logged ones. */
+  long growthBy(Map<String, Bytes> assignments) {
+    long bytes = 0;
+    for (ClassicMember member : groupMembers.members()) {
+      bytes += assignments.getOrDefault(member.memberId(), Bytes.EMPTY).length();
+    }
+    return bytes - loggedBytes;
+  }
+
+  private void subscribeTo(@Nullable Set<String> topics) {
+    subscribedTopics = topics;
+    topicBytes = HeapSize.of(topics);
   }
 
   /** Restores the group from the logged state. Does not start sessions. */
@@ -217,7 +242,7 @@ final class ClassicState {
     if (protocolName == null && groupMembers.sharesProtocol()) {
       protocolName = groupMembers.electProtocol();
     }
-    subscribedTopics = isOfConsumers() ? readTopics() : null;
+    subscribeTo(isOfConsumers() ? readTopics() : null);
   }
 
   /** Removes all members. None may have a pending request. */
@@ -225,7 +250,7 @@ final class ClassicState {
     groupMembers.clear();
     state = ClassicGroupState.EMPTY;
     protocolName = null;
-    subscribedTopics = null;
+    subscribeTo(null);
   }
 
   /** Restarts the member's session after a request. */

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import java.util.Collection;
@@ -31,6 +32,14 @@ final class GroupMembers {
    */
   static final int METADATA_BYTES_MAX = 16 << 20;
 
+  /** A member with its timers, without its texts and metadata. */
+  private static final int MEMBER_BYTES = 600;
+
+  /** A client that has yet to join with its id, which has up to 300 characters. */
+  private static final int PENDING_BYTES = 800;
+
+  private static final int PROTOCOL_BYTES = 150;
+
   private final Map<String, ClassicMember> members = new LinkedHashMap<>();
   private final Map<String, String> memberIdsByInstance = new HashMap<>();
   private final Set<String> pending = new LinkedHashSet<>();
@@ -40,6 +49,9 @@ final class GroupMembers {
 
   /** Total metadata of the members for all their protocols. */
   private long metadataBytes;
+
+  /** About what the members take in the heap. */
+  private long memberBytes;
 
   /** Number of members with a pending JoinGroup. */
   private int awaitingJoin;
@@ -128,7 +140,7 @@ final class GroupMembers {
       throw new IllegalStateException("duplicate member for instance " + member.instanceId());
     }
     pending.remove(member.memberId());
-    count(member.protocols(), 1);
+    count(member, 1);
     if (member.isAwaitingJoin()) {
       awaitingJoin++;
     }
@@ -146,7 +158,7 @@ final class GroupMembers {
       throw new IllegalStateException(member + " has a pending request");
     }
     members.remove(member.memberId());
-    count(member.protocols(), -1);
+    count(member, -1);
     if (member.instanceId() != null) {
       memberIdsByInstance.remove(member.instanceId(), member.memberId());
     }
@@ -172,6 +184,7 @@ final class GroupMembers {
     pending.clear();
     supportedProtocols.clear();
     metadataBytes = 0;
+    memberBytes = 0;
     awaitingJoin = 0;
     leader = null;
   }
@@ -204,9 +217,9 @@ final class GroupMembers {
   /** Updates the protocols and timeouts of a member. */
   void update(
       ClassicMember member, List<ClassicProtocol> protocols, int rebalanceMs, int sessionMs) {
-    count(member.protocols(), -1);
+    count(member, -1);
     member.update(protocols, rebalanceMs, sessionMs);
-    count(member.protocols(), 1);
+    count(member, 1);
   }
 
   /**
@@ -302,7 +315,32 @@ final class GroupMembers {
     return supportedProtocols.getOrDefault(protocol, 0) == members.size();
   }
 
-  private void count(List<ClassicProtocol> protocols, int change) {
+  /** About what the members and the expected clients take in the heap. */
+  long heapBytes() {
+    return memberBytes + (long) pending.size() * PENDING_BYTES;
+  }
+
+  /**
+   * About how much a joining client adds to {@link #heapBytes}.
+   *
+   * @param present the member that joins again, or null
+   */
+  static long growthBy(JoinGroup request, @Nullable ClassicMember present) {
+    long after = heapBytes(request.protocols());
+    return present == null ? MEMBER_BYTES + after : after - heapBytes(present.protocols());
+  }
+
+  private static long heapBytes(List<ClassicProtocol> protocols) {
+    return bytes(protocols) + (long) protocols.size() * PROTOCOL_BYTES;
+  }
+
+  private void count(ClassicMember member, int change) {
+    List<ClassicProtocol> protocols = member.protocols();
+    long texts =
+        HeapSize.of(member.memberId())
+            + HeapSize.of(member.instanceId())
+            + HeapSize.of(member.clientId());
+    memberBytes += change * (MEMBER_BYTES + texts + heapBytes(protocols));
     metadataBytes += change * bytes(protocols);
     protocols.stream()
         .map(ClassicProtocol::name)

@@ -44,6 +44,7 @@ final class JoinGroupLogic {
       refuse(request, error, output);
       return;
     }
+    output.requireMemory(GroupMembers.growthBy(request, present(request)));
     if (!hasRoomFor(request)) {
       refuseForSize(request, nowMs, output);
     } else if (isNew(request)) {
@@ -60,11 +61,15 @@ final class JoinGroupLogic {
     if (!isNew(request) && !group.isPresent()) {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
-    ClassicMember member = groupMembers.find(request.memberId());
-    ClassicMember present = member == null ? groupMembers.findStatic(request.instanceId()) : member;
-    return groupMembers.hasRoomFor(request.protocols(), present)
+    return groupMembers.hasRoomFor(request.protocols(), present(request))
         ? ErrorCode.NONE
         : ErrorCode.GROUP_MAX_SIZE_REACHED;
+  }
+
+  /** The member that joins again; null for a new one. */
+  private @Nullable ClassicMember present(JoinGroup request) {
+    ClassicMember member = groupMembers.find(request.memberId());
+    return member == null ? groupMembers.findStatic(request.instanceId()) : member;
   }
 
   private static boolean isNew(JoinGroup request) {

@@ -41,6 +41,9 @@ final class SyncGroupLogic {
       case EMPTY -> refuse(request, ErrorCode.UNKNOWN_MEMBER_ID, output);
       case PREPARING_REBALANCE -> refuse(request, ErrorCode.REBALANCE_IN_PROGRESS, output);
       case COMPLETING_REBALANCE -> {
+        if (groupMembers.isLeader(member.memberId())) {
+          output.requireMemory(group.growthBy(request.assignments()));
+        }
         pendingSyncs.remove(member.memberId(), output);
         await(member, request, output);
         if (groupMembers.isLeader(member.memberId())) {

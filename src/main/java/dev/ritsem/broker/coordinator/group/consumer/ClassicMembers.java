@@ -82,7 +82,7 @@ final class ClassicMembers {
           ErrorCode.UNKNOWN_MEMBER_ID,
           "Member %s was removed and no longer owns its partitions.".formatted(memberId));
     }
-    core.checkRoom(mergedMetadata(join, memberId, subscription));
+    core.requireMemory(mergedMetadata(join, memberId, subscription), output);
     if (!isNew && join.instanceId() != null) {
       core.require(memberId, join.instanceId());
     } else if (holder != null) {

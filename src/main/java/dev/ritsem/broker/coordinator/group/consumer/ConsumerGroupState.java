@@ -36,6 +36,11 @@ public record ConsumerGroupState(
       new ConsumerGroupState(0, 0L, 0, Members.none(), PersistentMap.empty());
 
   @Override
+  public Object common() {
+    return patterns;
+  }
+
+  @Override
   public boolean isPresent() {
     return epoch > 0 || size() > 0;
   }

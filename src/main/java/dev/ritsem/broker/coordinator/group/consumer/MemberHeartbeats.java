@@ -58,8 +58,9 @@ final class MemberHeartbeats {
     } else {
       checkMember(heartbeat);
     }
-    core.checkRoom(
-        mergedMetadata(heartbeat, memberId, core.predecessor(memberId, heartbeat.instanceId())));
+    core.requireMemory(
+        mergedMetadata(heartbeat, memberId, core.predecessor(memberId, heartbeat.instanceId())),
+        output);
     PatternMatch match = heartbeat.match();
     WireException invalid = match == null ? null : match.refusal();
     if (invalid != null) {

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.coordinator.group.modern;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +20,9 @@ public record Members<M extends ModernMember>(
     int size,
     long heapBytes,
     PersistentMap<String, String> instances) {
+  /** The timers of a member, and its entries in the group's indexes. */
+  static final int MEMBER_BYTES = 600;
+
   public static <M extends ModernMember> Members<M> none() {
     return new Members<>(PersistentMap.empty(), 0, 0, PersistentMap.empty());
   }
@@ -59,12 +62,15 @@ public record Members<M extends ModernMember>(
     if (came != null) {
       named = named.put(came, memberId);
     }
+    boolean isGone = now.equals(unknown.apply(memberId));
     return new Members<>(
-        now.equals(unknown.apply(memberId)) ? byId.remove(memberId) : byId.put(memberId, now),
+        isGone ? byId.remove(memberId) : byId.put(memberId, now),
         size + (now.isPresent() ? 1 : 0) - (before.isPresent() ? 1 : 0),
-        Objects.equals(now.metadata(), before.metadata())
-            ? heapBytes
-            : heapBytes + now.heapBytes() - before.heapBytes(),
+        heapBytes + bytesOf(isGone ? null : now) - bytesOf(known),
         named);
+  }
+
+  private static long bytesOf(@Nullable ModernMember member) {
+    return member == null ? 0 : MEMBER_BYTES + HeapSize.of(member);
   }
 }

@@ -50,6 +50,11 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
   }
 
   @Override
+  public long heapBytes() {
+    return core().heapBytes();
+  }
+
+  @Override
   public int memberCount() {
     return core().state().size();
   }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.modern;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
@@ -18,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param <S> its logged state
  */
 public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGroupState<M, S>> {
-  /** The heap that all members may use together, so that a client with one group cannot fill it. */
-  public static final long HEAP_BYTES_MAX = 64L << 20;
+  /** The indexes that a group derives from its logged state take about as much again. */
+  private static final int WITH_INDEXES = 2;
 
   private final String groupId;
   private final MemberTimers timers;
   private final HeartbeatIntervals intervals = new HeartbeatIntervals();
   private S state;
+
+  /** The size of {@link ModernGroupState#common}. */
+  private long commonBytes;
 
   /**
    * @param none the state of a group without records
@@ -65,7 +69,11 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   }
 
   /** Replaces the state. */
+  @SuppressWarnings("ReferenceEquality") // an equal value would only be measured again
   protected void become(S newState) {
+    if (newState.common() != state.common()) {
+      commonBytes = HeapSize.of(newState.common());
+    }
     state = newState;
   }
 
@@ -134,19 +142,19 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     return holder != null ? holder : state.find(memberId);
   }
 
-  /** Checks whether the group has room for the data of a member, in place of what it had before. */
-  public void checkRoom(MemberMetadata next) {
+  /** Checks that there is memory for the data of a member, in place of what it had before. */
+  public void requireMemory(MemberMetadata next, StateMachineOutput<GroupEvent> output) {
     M before = predecessor(next.memberId(), next.instanceId());
-    if (before != null && next.equals(before.metadata())) {
-      return;
+    if (before == null) {
+      output.requireMemory(WITH_INDEXES * (Members.MEMBER_BYTES + HeapSize.of(next)));
+    } else if (!next.equals(before.metadata())) {
+      output.requireMemory(WITH_INDEXES * (HeapSize.of(next) - HeapSize.of(before.metadata())));
     }
-    long growth = next.heapBytes() - (before == null ? 0 : before.heapBytes());
-    if (growth > 0 && state.all().heapBytes() + growth > HEAP_BYTES_MAX) {
-      throw new WireException(
-          ErrorCode.GROUP_MAX_SIZE_REACHED,
-          "The members of the %s group would need more than %d MB for their subscriptions and other metadata."
-              .formatted(type().text(), HEAP_BYTES_MAX >> 20));
-    }
+  }
+
+  /** About what the group takes in the heap. */
+  public long heapBytes() {
+    return WITH_INDEXES * (state.all().heapBytes() + commonBytes);
   }
 
   /**

@@ -18,6 +18,9 @@ public interface ModernGroupState<M extends ModernMember, S extends ModernGroupS
   /** All members, with the remaining records of removed ones. */
   Members<M> all();
 
+  /** The large records that belong to no member; the same object while they do not change. */
+  @Nullable Object common();
+
   /** Whether the group exists: it has or had members. */
   boolean isPresent();
 

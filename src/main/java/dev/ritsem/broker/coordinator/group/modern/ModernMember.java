@@ -17,12 +17,6 @@ public interface ModernMember {
     return metadata() != null;
   }
 
-  /** About what it needs in the heap; 0 without its main record. */
-  default long heapBytes() {
-    MemberMetadata metadata = metadata();
-    return metadata == null ? 0 : metadata.heapBytes();
-  }
-
   /** The id of a static member, which survives a restart; null for others. */
   default @Nullable String instanceId() {
     return null;

@@ -5,6 +5,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
@@ -72,6 +73,7 @@ public final class GroupOffsets {
       CommitValidator validator,
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
+    output.requireMemory(growthBy(request));
     List<ErrorCode> errors = checked(request, validator, nowMs, output);
     long expireTimestampMs =
         request.retentionMs() < 0
@@ -94,6 +96,27 @@ public final class GroupOffsets {
           inDoubt |= takesEffect && rollBacks == rollBacksBefore;
           return Collections.nCopies(request.partitions().size(), failure);
         });
+  }
+
+  /** The commits of a running consumer replace its earlier ones, and add nothing. */
+  private long growthBy(CommitOffsets request) {
+    long producerId =
+        request.producer().isPresent()
+            ? request.producer().producerId()
+            : CoordinatorStateMachine.NO_PRODUCER;
+    long bytes = 0;
+    for (CommitOffsets.Partition one : request.partitions()) {
+      TopicPartition partition = new TopicPartition(one.topic(), one.partition());
+      // The first transaction of a partition only doubles its offset for a while.
+      long replaced = state.isOpen(partition) ? producerId : CoordinatorStateMachine.NO_PRODUCER;
+      bytes += Math.max(0, state.growthBy(partition, one.metadata(), replaced));
+    }
+    return bytes;
+  }
+
+  /** About what the offsets take in the heap. */
+  public long heapBytes() {
+    return state.heapBytes();
   }
 
   /** One error per partition; all are checked before anything is appended. */

@@ -1,11 +1,13 @@
 package dev.ritsem.broker.coordinator.group.offset;
 
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.broker.metadata.image.PersistentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logged state of a group's offsets. Immutable: each event creates a new state that shares most
@@ -15,13 +17,18 @@ import dev.ritsem.broker.metadata.image.PersistentMap;
  * @param open offsets in open transactions, by producer id; without empty entries
  * @param nextOrder the number of the next commit. If a transaction commits after an ordinary
  *     commit, the offset that was written later wins
+ * @param heapBytes about what all offsets take
  */
 record OffsetsState(
     PersistentMap<TopicPartition, Entry> committed,
     PersistentMap<Long, Transaction> open,
-    long nextOrder) {
+    long nextOrder,
+    long heapBytes) {
+  /** The objects of an offset, without its texts. */
+  private static final int ENTRY_BYTES = 220;
+
   static final OffsetsState EMPTY =
-      new OffsetsState(PersistentMap.empty(), PersistentMap.empty(), 0L);
+      new OffsetsState(PersistentMap.empty(), PersistentMap.empty(), 0L, 0L);
 
   /** The offset of one partition and the number of its commit. */
   record Entry(TopicPartition partition, CommittedOffset offset, long order) {}
@@ -47,20 +54,42 @@ record OffsetsState(
         || open.values().stream().anyMatch(it -> entry.equals(it.offsets().get(entry.partition())));
   }
 
+  /** How much a commit adds to {@link #heapBytes}; negative if it replaces a larger one. */
+  long growthBy(TopicPartition partition, String metadata, long producerId) {
+    return bytesOf(partition, metadata) - bytesOf(offsetsOf(producerId).get(partition));
+  }
+
+  private PersistentMap<TopicPartition, Entry> offsetsOf(long producerId) {
+    if (producerId == CoordinatorStateMachine.NO_PRODUCER) {
+      return committed;
+    }
+    Transaction transaction = open.get(producerId);
+    return transaction == null ? PersistentMap.empty() : transaction.offsets();
+  }
+
+  private static long bytesOf(@Nullable Entry entry) {
+    return entry == null ? 0 : bytesOf(entry.partition(), entry.offset().metadata());
+  }
+
+  private static long bytesOf(TopicPartition partition, String metadata) {
+    return ENTRY_BYTES + partition.topic().length() + HeapSize.of(metadata);
+  }
+
   OffsetsState after(OffsetEvent event, long producerId) {
     TopicPartition partition = new TopicPartition(event.topic(), event.partition());
     if (!(event instanceof OffsetCommitted commit)) {
       return without(partition);
     }
-    Entry entry = new Entry(partition, commit.committed(), nextOrder);
-    if (producerId == CoordinatorStateMachine.NO_PRODUCER) {
-      return new OffsetsState(committed.put(partition, entry), open, nextOrder + 1);
-    }
-    Transaction before = open.get(producerId);
+    long bytes = heapBytes + growthBy(partition, commit.committed().metadata(), producerId);
     PersistentMap<TopicPartition, Entry> offsets =
-        before == null ? PersistentMap.empty() : before.offsets();
-    Transaction after = new Transaction(producerId, offsets.put(partition, entry));
-    return new OffsetsState(committed, open.put(producerId, after), nextOrder + 1);
+        offsetsOf(producerId).put(partition, new Entry(partition, commit.committed(), nextOrder));
+    return producerId == CoordinatorStateMachine.NO_PRODUCER
+        ? new OffsetsState(offsets, open, nextOrder + 1, bytes)
+        : new OffsetsState(
+            committed,
+            open.put(producerId, new Transaction(producerId, offsets)),
+            nextOrder + 1,
+            bytes);
   }
 
   /** The state after a transaction committed or aborted. */
@@ -70,21 +99,22 @@ record OffsetsState(
       return this;
     }
     PersistentMap<TopicPartition, Entry> counting = committed;
-    if (itCommitted) {
-      for (Entry entry : ended.offsets().values()) {
-        Entry present = counting.get(entry.partition());
-        if (present == null || present.order() < entry.order()) {
-          counting = counting.put(entry.partition(), entry);
-        }
-      }
+    long bytes = heapBytes;
+    for (Entry entry : ended.offsets().values()) {
+      Entry present = counting.get(entry.partition());
+      boolean wins = itCommitted && (present == null || present.order() < entry.order());
+      counting = wins ? counting.put(entry.partition(), entry) : counting;
+      bytes -= bytesOf(wins ? present : entry);
     }
-    return new OffsetsState(counting, open.remove(producerId), nextOrder);
+    return new OffsetsState(counting, open.remove(producerId), nextOrder, bytes);
   }
 
   /** A tombstone also removes the partition's offsets in open transactions. */
   private OffsetsState without(TopicPartition partition) {
     PersistentMap<Long, Transaction> stillOpen = open;
+    long bytes = heapBytes - bytesOf(committed.get(partition));
     for (Transaction transaction : open.values()) {
+      bytes -= bytesOf(transaction.offsets().get(partition));
       PersistentMap<TopicPartition, Entry> rest = transaction.offsets().remove(partition);
       stillOpen =
           rest.size() == 0
@@ -92,6 +122,6 @@ record OffsetsState(
               : stillOpen.put(
                   transaction.producerId(), new Transaction(transaction.producerId(), rest));
     }
-    return new OffsetsState(committed.remove(partition), stillOpen, nextOrder);
+    return new OffsetsState(committed.remove(partition), stillOpen, nextOrder, bytes);
   }
 }

@@ -44,14 +44,6 @@ public sealed interface ConsumerGroupEvent extends GroupEvent {
     public ConsumerGroupMemberMetadata {
       subscribedTopicNames = List.copyOf(subscribedTopicNames);
     }
-
-    @Override
-    public long heapBytes() {
-      return MEMBER_BYTES
-          + MemberMetadata.bytesOf(memberId, instanceId, rackId, clientId, subscribedTopicRegex)
-          + MemberMetadata.bytesOf(subscribedTopicNames)
-          + (classic == null ? 0 : classic.heapBytes());
-    }
   }
 
   /**
@@ -117,12 +109,6 @@ public sealed interface ConsumerGroupEvent extends GroupEvent {
   record ClassicMemberMetadata(int sessionTimeoutMs, List<ClassicProtocol> supportedProtocols) {
     public ClassicMemberMetadata {
       supportedProtocols = List.copyOf(supportedProtocols);
-    }
-
-    private long heapBytes() {
-      return supportedProtocols.stream()
-          .mapToLong(one -> MemberMetadata.bytesOf(one.name()) + one.metadata().length())
-          .sum();
     }
   }
 

@@ -23,13 +23,6 @@ public sealed interface ShareGroupEvent extends GroupEvent {
     public ShareGroupMemberMetadata {
       subscribedTopicNames = List.copyOf(subscribedTopicNames);
     }
-
-    @Override
-    public long heapBytes() {
-      return MEMBER_BYTES
-          + MemberMetadata.bytesOf(memberId, rackId, clientId)
-          + MemberMetadata.bytesOf(subscribedTopicNames);
-    }
   }
 
   /**

@@ -51,15 +51,6 @@ public sealed interface StreamsGroupEvent extends GroupEvent {
     public StreamsGroupMemberMetadata {
       clientTags = copy(clientTags);
     }
-
-    @Override
-    public long heapBytes() {
-      String host = userEndpoint == null ? null : userEndpoint.host();
-      return MEMBER_BYTES
-          + MemberMetadata.bytesOf(memberId, instanceId, rackId, clientId, processId, host)
-          + MemberMetadata.bytesOf(clientTags.keySet())
-          + MemberMetadata.bytesOf(clientTags.values());
-    }
   }
 
   /** A host and port, chosen by the user. */

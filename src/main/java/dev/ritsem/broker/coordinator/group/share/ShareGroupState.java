@@ -38,6 +38,11 @@ public record ShareGroupState(
   static final ShareGroupState NONE = new ShareGroupState(0, 0, 0, 0, Members.none(), null);
 
   @Override
+  public @Nullable Object common() {
+    return partitions;
+  }
+
+  @Override
   public boolean isPresent() {
     return epoch > 0;
   }

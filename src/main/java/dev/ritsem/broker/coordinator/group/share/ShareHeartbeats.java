@@ -76,7 +76,7 @@ final class ShareHeartbeats {
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
     ShareGroupMemberMetadata metadata = metadata(request, before);
-    core.checkRoom(metadata);
+    core.requireMemory(metadata, output);
     boolean isChanged = before == null || !metadata.equals(before.metadata());
     if (isChanged) {
       output.append(metadata);

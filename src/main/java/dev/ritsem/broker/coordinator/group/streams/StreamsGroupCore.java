@@ -70,6 +70,11 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     return positions;
   }
 
+  @Override
+  public long heapBytes() {
+    return super.heapBytes() + positions.heapBytes();
+  }
+
   void topicsAre(TopicsImage newTopics) {
     topics = newTopics;
     resolved = null;

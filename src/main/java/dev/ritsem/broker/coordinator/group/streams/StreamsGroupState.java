@@ -37,6 +37,11 @@ public record StreamsGroupState(
   private static final int FIRST_EPOCH = 1;
 
   @Override
+  public @Nullable Object common() {
+    return topology;
+  }
+
+  @Override
   public boolean isPresent() {
     return group != null || size() > 0;
   }

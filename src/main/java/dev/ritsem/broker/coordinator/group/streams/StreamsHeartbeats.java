@@ -62,7 +62,9 @@ final class StreamsHeartbeats {
     }
     String memberId = heartbeat.memberId();
     StreamsMember known = core.predecessor(memberId, heartbeat.instanceId());
-    core.checkRoom(metadata(heartbeat, known == null ? null : known.requireMetadata()));
+    core.requireMemory(metadata(heartbeat, known == null ? null : known.requireMetadata()), output);
+    output.requireMemory(
+        core.positions().growthBy(memberId, heartbeat.taskOffsets(), heartbeat.taskEndOffsets()));
     if (heartbeat.joins()) {
       takeOverInstance(heartbeat, output);
     }

@@ -15,8 +15,7 @@ public final class TaskPositions {
   /** What clients report for a changelog of which they do not know the position. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** The positions that all members may report together: some 30 MB. */
-  private static final int POSITIONS_MAX = 400_000;
+  private static final int POSITION_BYTES = 90;
 
   private final Map<String, Positions> byMember = new HashMap<>();
 
@@ -32,26 +31,40 @@ public final class TaskPositions {
     }
   }
 
-  /**
-   * Notes a report; null fields are unchanged. Without room, its member counts as one that reports
-   * nothing.
-   */
+  /** Notes a report; null fields are unchanged. */
   void report(
       String memberId,
       @Nullable Map<TaskId, Long> offsets,
       @Nullable Map<TaskId, Long> endOffsets) {
     if (offsets != null || endOffsets != null) {
-      Positions before = of(memberId);
-      Positions now =
-          new Positions(
-              Objects.requireNonNullElse(offsets, before.offsets()),
-              Objects.requireNonNullElse(endOffsets, before.endOffsets()));
+      Positions now = merged(memberId, offsets, endOffsets);
       forget(memberId);
-      if (size + now.size() <= POSITIONS_MAX) {
-        byMember.put(memberId, now);
-        size += now.size();
-      }
+      byMember.put(memberId, now);
+      size += now.size();
     }
+  }
+
+  private Positions merged(
+      String memberId,
+      @Nullable Map<TaskId, Long> offsets,
+      @Nullable Map<TaskId, Long> endOffsets) {
+    Positions before = of(memberId);
+    return new Positions(
+        Objects.requireNonNullElse(offsets, before.offsets()),
+        Objects.requireNonNullElse(endOffsets, before.endOffsets()));
+  }
+
+  /** How much a report adds to {@link #heapBytes}. */
+  long growthBy(
+      String memberId,
+      @Nullable Map<TaskId, Long> offsets,
+      @Nullable Map<TaskId, Long> endOffsets) {
+    long more = (long) merged(memberId, offsets, endOffsets).size() - of(memberId).size();
+    return more * POSITION_BYTES;
+  }
+
+  long heapBytes() {
+    return (long) size * POSITION_BYTES;
   }
 
   Map<String, Positions> all() {

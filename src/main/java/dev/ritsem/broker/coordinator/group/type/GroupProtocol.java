@@ -23,6 +23,12 @@ public interface GroupProtocol extends CommitValidator {
     return memberCount() > 0;
   }
 
+  /**
+   * About what the group takes in the heap in this protocol; see {@link
+   * dev.ritsem.broker.coordinator.CoordinatorStateMachine#heapBytes}.
+   */
+  long heapBytes();
+
   /** The number of members. */
   int memberCount();
 

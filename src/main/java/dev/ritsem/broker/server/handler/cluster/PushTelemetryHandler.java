@@ -79,7 +79,7 @@ public final class PushTelemetryHandler implements RequestHandler<PushTelemetryR
         receiver.receive(
             new ClientMetricsReceiver.Request(
                 instance,
-                context.connection().owner(),
+                context.connection().account(),
                 client,
                 request.compressionType(),
                 ByteBuffer.wrap(metrics),

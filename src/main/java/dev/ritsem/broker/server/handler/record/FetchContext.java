@@ -42,7 +42,7 @@ record FetchContext(
 
   /** Opens, continues or closes a session, according to the request. */
   static FetchContext of(
-      FetchRequestData request, short version, FetchSessions sessions, long nowMs) {
+      FetchRequestData request, short version, String account, FetchSessions sessions, long nowMs) {
     boolean usesTopicIds = version >= FIRST_VERSION_WITH_TOPIC_IDS;
     int epoch =
         version < FIRST_VERSION_WITH_SESSIONS ? FULL_WITHOUT_SESSION : request.sessionEpoch();
@@ -55,7 +55,7 @@ record FetchContext(
       List<FetchedPartition> order = new ArrayList<>(partitions.values());
       FetchSession session =
           epoch == FULL && hasValidNames(request)
-              ? sessions.create(usesTopicIds, partitions, nowMs)
+              ? sessions.create(account, usesTopicIds, partitions, nowMs)
               : null;
       return new FetchContext(ErrorCode.NONE, sessions, session, false, order);
     }
@@ -68,12 +68,11 @@ record FetchContext(
     if (session == null) {
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessions);
     }
-    int before = session.size();
     ErrorCode refusal = session.advance(request, usesTopicIds, nowMs);
     if (refusal != ErrorCode.NONE) {
       return failed(refusal, sessions);
     }
-    if (!hasValidNames(request) || (session.size() > before && !sessions.hasRoomFor(0, nowMs))) {
+    if (!hasValidNames(request) || !session.charge()) {
       sessions.remove(session.id());
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessions);
     }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.record;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsSource;
 import dev.ritsem.broker.server.Reply;
@@ -20,6 +21,9 @@ import org.apache.kafka.common.message.FetchRequestData;
  * over separate connections.
  */
 public final class FetchHandler implements RequestHandler<FetchRequestData> {
+  /** The part of the response and the waiter of a partition that only the session names. */
+  private static final int WAITING_PARTITION_BYTES = 250;
+
   private final PartitionLookup partitions;
   private final FetchSettings settings;
   private final Clock clock;
@@ -29,12 +33,14 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
 
   /**
    * @param blockingIo where old records are fetched from the disk, before the event loop sends them
+   * @param memory is charged with the sessions
    * @param random where the ids of fetch sessions come from
    */
   public FetchHandler(
       PartitionLookup partitions,
       FetchSettings settings,
       Executor blockingIo,
+      MemoryBudget memory,
       Clock clock,
       RandomGenerator random) {
     this.partitions = partitions;
@@ -42,7 +48,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     this.blockingIo = blockingIo;
     this.clock = clock;
     this.expired = new ExpiredRecords(clock);
-    this.sessions = new FetchSessions(settings.sessionsMax(), random, clock);
+    this.sessions = new FetchSessions(settings.sessionsMax(), memory, random, clock);
   }
 
   /** The metrics of the fetch sessions. */
@@ -52,7 +58,11 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
 
   @Override
   public void handle(FetchRequestData request, RequestContext context, Reply reply) {
-    FetchContext fetch = FetchContext.of(request, context.version(), sessions, clock.nowMs());
+    FetchContext fetch =
+        FetchContext.of(request, context.version(), reply.account(), sessions, clock.nowMs());
+    if (fetch.incremental()) {
+      reply.hold((long) fetch.partitions().size() * WAITING_PARTITION_BYTES);
+    }
     FetchOperation operation =
         new FetchOperation(
             request, context, reply, partitions, expired, fetch, settings, blockingIo);

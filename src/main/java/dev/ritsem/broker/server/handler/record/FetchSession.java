@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.record;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +23,11 @@ final class FetchSession {
   /** Epoch of the request that follows the full one. */
   private static final int FIRST_INCREMENTAL_EPOCH = 1;
 
+  private static final int SESSION_BYTES = 400;
+  private static final int PARTITION_BYTES = 160;
+
   private final int id;
+  private final SharedBudget<String>.Claim memory;
   private final boolean usesTopicIds;
   private final long createdMs;
 
@@ -39,8 +44,10 @@ final class FetchSession {
       int id,
       boolean usesTopicIds,
       Map<FetchedPartition.Key, FetchedPartition> partitions,
+      SharedBudget<String>.Claim memory,
       long nowMs) {
     this.id = id;
+    this.memory = memory;
     this.usesTopicIds = usesTopicIds;
     this.partitions = partitions;
     this.createdMs = nowMs;
@@ -62,6 +69,18 @@ final class FetchSession {
 
   int size() {
     return size;
+  }
+
+  /** Claims the memory of the partitions; false if the session has lost it. */
+  boolean charge() {
+    if (!memory.isLost()) {
+      memory.resize(SESSION_BYTES + (long) size * PARTITION_BYTES);
+    }
+    return !memory.isLost();
+  }
+
+  void release() {
+    memory.release();
   }
 
   /**

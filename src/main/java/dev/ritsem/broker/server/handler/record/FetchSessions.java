@@ -1,13 +1,14 @@
 package dev.ritsem.broker.server.handler.record;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.metrics.MetricTable;
 import dev.ritsem.broker.metrics.MetricsSource;
 import dev.ritsem.broker.metrics.RateMeter;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fetch sessions of this broker, with a maximum number. A new session replaces one that was not
  * used for two minutes, or a smaller one that is older than two minutes. If there is none, the
- * client gets no session and sends all its partitions with each request (KIP-227).
+ * client gets no session and sends all its partitions with each request (KIP-227). The same happens
+ * to a client whose session the memory budget takes back.
  *
  * <p>Thread-safe. Its metrics have the names of Kafka's FetchSessionCache.
  */
@@ -23,15 +25,10 @@ final class FetchSessions implements MetricsSource {
   /** After so long a session may be put out. */
   static final long EVICTION_MS = 120_000;
 
-  /**
-   * Partitions of all sessions together. Clients decide how many they name, so the number of
-   * sessions alone would not bound their memory, some 100 bytes each.
-   */
-  static final int PARTITIONS_MAX = 1_000_000;
-
   static final int NO_SESSION = 0;
 
   private final int sessionsMax;
+  private final MemoryBudget memory;
   private final RandomGenerator random;
   private final Clock clock;
   private final LongAdder evictions = new LongAdder();
@@ -44,12 +41,13 @@ final class FetchSessions implements MetricsSource {
               .meter(bean("IncrementalFetchSessionEvictionsPerSec"), one -> evictionRate));
 
   /** At most {@link #sessionsMax}; keys are from 1. */
-  private final Map<Integer, FetchSession> sessions = new HashMap<>();
+  private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
 
   /**
    * @param random where session ids come from; a client must not be able to guess another's
    */
-  FetchSessions(int sessionsMax, RandomGenerator random, Clock clock) {
+  FetchSessions(int sessionsMax, MemoryBudget memory, RandomGenerator random, Clock clock) {
+    this.memory = memory;
     this.sessionsMax = sessionsMax;
     this.random = random;
     this.clock = clock;
@@ -69,51 +67,49 @@ final class FetchSessions implements MetricsSource {
     evictionRate.sample(clock.nanoTime());
   }
 
-  synchronized @Nullable FetchSession find(int id) {
+  @Nullable FetchSession find(int id) {
     return sessions.get(id);
   }
 
-  synchronized void remove(int id) {
-    sessions.remove(id);
+  void remove(int id) {
+    FetchSession removed = sessions.remove(id);
+    if (removed != null) {
+      removed.release();
+    }
   }
 
-  synchronized int count() {
+  int count() {
     return sessions.size();
   }
 
-  /** A new session, or null if there is no place for it. */
+  /** A new session, or null if there is no place or no memory for it. */
   synchronized @Nullable FetchSession create(
-      boolean usesTopicIds, Map<FetchedPartition.Key, FetchedPartition> partitions, long nowMs) {
-    int size = partitions.size();
-    if (sessionsMax == 0 || !hasRoomFor(size, nowMs)) {
-      return null;
-    }
-    if (sessions.size() >= sessionsMax && !evict(size, nowMs)) {
+      String account,
+      boolean usesTopicIds,
+      Map<FetchedPartition.Key, FetchedPartition> partitions,
+      long nowMs) {
+    if (sessionsMax == 0 || (sessions.size() >= sessionsMax && !evict(partitions.size(), nowMs))) {
       return null;
     }
     int id = newId();
-    FetchSession session = new FetchSession(id, usesTopicIds, partitions, nowMs);
+    FetchSession session =
+        new FetchSession(
+            id,
+            usesTopicIds,
+            partitions,
+            memory.transients().claim(account, 0, () -> evict(id)),
+            nowMs);
     sessions.put(id, session);
-    return session;
+    return session.charge() ? session : null;
   }
 
-  /** Whether the partitions of all sessions, and more, are within the limit without unused ones. */
-  synchronized boolean hasRoomFor(int partitions, long nowMs) {
-    if (totalPartitions() + partitions <= PARTITIONS_MAX) {
-      return true;
-    }
-    int before = sessions.size();
-    sessions.values().removeIf(session -> nowMs - session.lastUsedMs() > EVICTION_MS);
-    evictions.add(before - sessions.size());
-    return totalPartitions() + partitions <= PARTITIONS_MAX;
+  private long totalPartitions() {
+    return sessions.values().stream().mapToLong(FetchSession::size).sum();
   }
 
-  private synchronized long totalPartitions() {
-    long total = 0;
-    for (FetchSession session : sessions.values()) {
-      total += session.size();
-    }
-    return total;
+  private void evict(int id) {
+    remove(id);
+    evictions.increment();
   }
 
   private boolean evict(int newSize, long nowMs) {
@@ -129,13 +125,11 @@ final class FetchSessions implements MetricsSource {
       }
     }
     if (stalest != null && nowMs - stalest.lastUsedMs() > EVICTION_MS) {
-      sessions.remove(stalest.id());
-      evictions.increment();
+      evict(stalest.id());
       return true;
     }
     if (smallest != null && smallest.size() < newSize) {
-      sessions.remove(smallest.id());
-      evictions.increment();
+      evict(smallest.id());
       return true;
     }
     return false;

@@ -289,13 +289,8 @@ final class ProduceOperation {
   private void append(
       Partition partition, ValidatedBatches batches, @Nullable VerificationGuard guard, Part part) {
     partition.append(
-        new AppendRequest(
-            batches,
-            request.acks(),
-            Math.max(0, request.timeoutMs()),
-            AppendRequest.ANY_EPOCH,
-            guard,
-            /* markerVersion= */ (short) 0),
+        AppendRequest.ofClient(
+            batches, request.acks(), Math.max(0, request.timeoutMs()), guard, reply.account()),
         part);
   }
 
@@ -511,6 +506,9 @@ final class ProduceOperation {
       countFailure(result.error());
       response
           .setErrorCode(result.error().code())
+          // This code also stands for a lack of memory or disk space, so it needs its reason.
+          .setErrorMessage(
+              result.error() == ErrorCode.NOT_ENOUGH_REPLICAS ? result.message() : null)
           .setBaseOffset(result.baseOffset())
           .setLogAppendTimeMs(result.logAppendTimeMs())
           .setLogStartOffset(result.logStartOffset());

@@ -63,6 +63,7 @@ public final class NodeProcess {
     loaded.notes().forEach(logger::info);
     loaded.warnings().forEach(logger::warn);
     Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
+    HeapWatchdog.start(NodeProcess::exitOutOfMemory);
     NodeRecord record = new NodeRecord(request.clientSettings());
     CompletableFuture<RitsemNode> starting =
         RunningNode.start(loaded.settings(), loaded.akka(), SystemResources.REAL, record)
@@ -108,19 +109,20 @@ public final class NodeProcess {
 
   /** A thread has ended, or a task has found the heap full, which concerns all others too. */
   private static void onUncaught(Thread thread, Throwable error) {
-    boolean full = HeapExhaustion.isCauseOf(error);
+    if (HeapExhaustion.isCauseOf(error)) {
+      exitOutOfMemory();
+    }
+    LoggerFactory.getLogger("Node").error("Thread {} has ended", thread.getName(), error);
+  }
+
+  private static void exitOutOfMemory() {
     try {
       LoggerFactory.getLogger("Node")
           .error(
-              full
-                  ? "Out of heap memory; terminating the node. Increase the heap, for example with "
-                      + "RITSEM_HEAP_OPTS=-Xmx2g"
-                  : "Thread " + thread.getName() + " has ended",
-              error);
+              "Out of heap memory; terminating the node. Increase the heap, for example with "
+                  + "RITSEM_HEAP_OPTS=-Xmx2g");
     } finally {
-      if (full) {
-        Runtime.getRuntime().halt(ExitCode.NODE);
-      }
+      Runtime.getRuntime().halt(ExitCode.NODE);
     }
   }
 

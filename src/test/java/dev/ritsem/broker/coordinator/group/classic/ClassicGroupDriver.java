@@ -94,4 +94,9 @@ final class ClassicGroupDriver implements CoordinatorStateMachine<GroupEvent, Gr
   public boolean isEmpty() {
     return !group.isPresent();
   }
+
+  @Override
+  public long heapBytes() {
+    return 0;
+  }
 }

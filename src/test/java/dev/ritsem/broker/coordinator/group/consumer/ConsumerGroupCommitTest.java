@@ -28,6 +28,11 @@ class ConsumerGroupCommitTest {
   private static final StateMachineOutput<GroupEvent> NO_OUTCOME =
       new StateMachineOutput<>() {
         @Override
+        public void requireMemory(long bytes) {
+          throw new AssertionError();
+        }
+
+        @Override
         public void append(GroupEvent event) {
           throw new AssertionError();
         }

@@ -10,9 +10,7 @@ import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.classic.ReleaseHeartbeat;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.broker.coordinator.group.modern.HeartbeatIntervals;
-import dev.ritsem.broker.coordinator.group.modern.ModernGroupCore;
 import dev.ritsem.broker.coordinator.group.modern.ModernGroupDescription;
-import dev.ritsem.broker.coordinator.group.record.MemberMetadata;
 import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import java.util.List;
 import java.util.Map;
@@ -314,42 +312,28 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void theSubscriptionsOfAGroupHaveALimitTogether() {
+  void subscriptionsTakeFromTheMemoryBudget() {
     String[] topics =
         IntStream.range(0, 350).mapToObj(i -> i + "t".repeat(30_000)).toArray(String[]::new);
     for (int i = 0; i < 6; i++) {
       group.join("member-" + i, topics);
     }
-    refused(Heartbeat.join("late", topics), ErrorCode.GROUP_MAX_SIZE_REACHED);
+    refused(Heartbeat.join("late", topics), ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
     group.join("member-3", "one");
     group.join("late", topics);
   }
 
   @Test
-  void whatARestartedStaticMemberInheritsCountsForTheLimit() {
+  void withoutMemoryMembersStayButDoNotGrow() {
     group.tell(Heartbeat.join("a", "t".repeat(1_000)).as("instance")).response();
-    for (int i = 0; room() > 2_000; i++) {
-      group.join("member-" + i, namesOf(Math.min(10_000_000, room() - 1_500)));
-    }
     group.tell(Heartbeat.of("a", -2).as("instance")).response();
+    group.log.memory().heapIsNearlyFull(true);
 
     // Without names, it has those of its predecessor.
-    Heartbeat again = Heartbeat.join("a2").as("instance");
-    refused(again.subscribing(null, "p".repeat(900)), ErrorCode.GROUP_MAX_SIZE_REACHED);
-    group.tell(again.subscribing(null, "p")).response();
-  }
-
-  private int room() {
-    return Math.toIntExact(
-        ModernGroupCore.HEAP_BYTES_MAX - group.describe().group().all().heapBytes());
-  }
-
-  /** Topic names that need about so many bytes, and no more. */
-  private static String[] namesOf(int bytes) {
-    int count = bytes / 30_000 + 1;
-    String rest = "t".repeat(bytes / count - MemberMetadata.TEXT_BYTES - 3);
-    return IntStream.range(100, 100 + count).mapToObj(i -> i + rest).toArray(String[]::new);
+    Heartbeat again = Heartbeat.join("b").as("instance");
+    refused(again.subscribing(null, "p".repeat(900)), ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    group.tell(Heartbeat.join("b", "t".repeat(1_000)).as("instance")).response();
   }
 
   @Test

@@ -117,4 +117,9 @@ record OneGroup(ConsumerGroup group) implements CoordinatorStateMachine<GroupEve
       rebalanced = rebalance;
     }
   }
+
+  @Override
+  public long heapBytes() {
+    return group.heapBytes();
+  }
 }

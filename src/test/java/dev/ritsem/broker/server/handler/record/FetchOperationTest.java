@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -73,6 +74,7 @@ class FetchOperationTest {
                 new PartitionLookup(replicas, new ImagePublisher()),
                 new FetchSettings(1_000, 0, false),
                 Runnable::run,
+                MemoryBudget.unlimited(),
                 new ManualClock(0),
                 new Random(1)),
             12,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.testing.ManualClock;
@@ -24,21 +25,25 @@ import org.junit.jupiter.api.Test;
 class FetchSessionsTest {
   private static final long LONG_MS = FetchSessions.EVICTION_MS + 1;
 
-  private final FetchSessions sessions = new FetchSessions(2, Seeds.random(1), new ManualClock(0));
+  private static final String USER = "alice";
+
+  private final MemoryBudget memory = new MemoryBudget(1_000_000);
+  private final FetchSessions sessions =
+      new FetchSessions(2, memory, Seeds.random(1), new ManualClock(0));
 
   @Test
   void aNewSessionDoesNotPutOutOnesThatAreUsed() {
-    assertThat(sessions.create(false, partitions(1), 0)).isNotNull();
-    assertThat(sessions.create(false, partitions(1), 0)).isNotNull();
-    assertThat(sessions.create(false, partitions(5), 1_000)).isNull();
+    assertThat(sessions.create(USER, false, partitions(1), 0)).isNotNull();
+    assertThat(sessions.create(USER, false, partitions(1), 0)).isNotNull();
+    assertThat(sessions.create(USER, false, partitions(5), 1_000)).isNull();
     assertThat(sessions.count()).isEqualTo(2);
   }
 
   @Test
-  void allSessionsTogetherHaveLimitedPartitions() {
+  void allSessionsTogetherHaveLimitedMemory() {
     create(1, 0);
-    assertThat(sessions.create(false, new Sized(FetchSessions.PARTITIONS_MAX), 0)).isNull();
-    assertThat(sessions.create(false, partitions(1), 0)).isNotNull();
+    assertThat(sessions.create(USER, false, new Sized(10_000), 0)).isNull();
+    assertThat(sessions.create(USER, false, partitions(1), 0)).isNotNull();
   }
 
   /** Too large to be made. */
@@ -66,7 +71,7 @@ class FetchSessionsTest {
     FetchSession used = create(1, 0);
     assertThat(used.advance(new FetchRequestData().setSessionEpoch(1), false, LONG_MS))
         .isEqualTo(ErrorCode.NONE);
-    assertThat(sessions.create(false, partitions(1), LONG_MS)).isNotNull();
+    assertThat(sessions.create(USER, false, partitions(1), LONG_MS)).isNotNull();
     assertThat(sessions.find(unused.id())).isNull();
     assertThat(sessions.find(used.id())).isSameAs(used);
   }
@@ -78,8 +83,8 @@ class FetchSessionsTest {
     for (FetchSession session : List.of(small, large)) {
       session.advance(new FetchRequestData().setSessionEpoch(1), false, LONG_MS);
     }
-    assertThat(sessions.create(false, partitions(1), LONG_MS)).isNull();
-    assertThat(sessions.create(false, partitions(5), LONG_MS)).isNotNull();
+    assertThat(sessions.create(USER, false, partitions(1), LONG_MS)).isNull();
+    assertThat(sessions.create(USER, false, partitions(5), LONG_MS)).isNotNull();
     assertThat(sessions.find(small.id())).isNull();
     assertThat(sessions.find(large.id())).isNotNull();
   }
@@ -123,22 +128,28 @@ class FetchSessionsTest {
   }
 
   @Test
-  void unusedSessionsMakeRoomForPartitions() {
-    assertThat(sessions.create(false, new Sized(FetchSessions.PARTITIONS_MAX), 0)).isNotNull();
+  void theHeaviestUserLosesItsSession() {
+    FetchSession large =
+        Objects.requireNonNull(sessions.create("mallory", false, new Sized(6_000), 0));
 
-    assertThat(sessions.create(false, partitions(1), 0)).isNull();
-    assertThat(sessions.create(false, partitions(1), LONG_MS)).isNotNull();
+    assertThat(sessions.create(USER, false, new Sized(1_000), 0)).isNotNull();
+
+    assertThat(sessions.find(large.id())).isNull();
   }
 
   @Test
   void aSessionThatGrowsBeyondTheLimitEnds() {
-    assertThat(sessions.create(false, new Sized(FetchSessions.PARTITIONS_MAX - 1), 0)).isNotNull();
     FetchSession growing = create(1, 0);
 
     FetchContext.of(
-        request(2).setSessionId(growing.id()).setSessionEpoch(1), (short) 12, sessions, 0);
+        request(10_000).setSessionId(growing.id()).setSessionEpoch(1),
+        (short) 12,
+        USER,
+        sessions,
+        0);
 
     assertThat(sessions.find(growing.id())).isNull();
+    assertThat(memory.used()).isZero();
   }
 
   @Test
@@ -147,7 +158,7 @@ class FetchSessionsTest {
         new PartitionData().setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
     for (int partitions : List.of(100, 101)) {
       FetchContext fetch =
-          FetchContext.of(request(partitions).setSessionEpoch(0), (short) 12, sessions, 0);
+          FetchContext.of(request(partitions).setSessionEpoch(0), (short) 12, USER, sessions, 0);
 
       int id = fetch.respond(Collections.nCopies(partitions, unknown)).sessionId();
 
@@ -161,13 +172,13 @@ class FetchSessionsTest {
     FetchRequestData request = request(1).setSessionEpoch(0);
     request.topics().get(0).setTopic("x".repeat(250));
 
-    FetchContext.of(request, (short) 12, sessions, 0);
+    FetchContext.of(request, (short) 12, USER, sessions, 0);
 
     assertThat(sessions.count()).isZero();
   }
 
   private FetchSession create(int size, long nowMs) {
-    return Objects.requireNonNull(sessions.create(false, partitions(size), nowMs));
+    return Objects.requireNonNull(sessions.create(USER, false, partitions(size), nowMs));
   }
 
   private static Map<FetchedPartition.Key, FetchedPartition> partitions(int count) {

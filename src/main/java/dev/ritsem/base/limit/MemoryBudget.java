@@ -1,0 +1,291 @@
+package dev.ritsem.base.limit;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The heap that clients make a node hold, with an account for each principal, or for each address
+ * without a login. Sizes are estimates, in bytes.
+ *
+ * <p><b>Transient holdings</b>, such as waiting requests and sessions, are {@linkplain #transients
+ * claims}. They share what durable state leaves, and the heaviest account loses them first.
+ *
+ * <p><b>Durable state</b>, such as offsets and producer IDs, is {@linkplain #charge charged}, which
+ * always succeeds: a replay must not fail. Whoever is about to append more of it {@linkplain #admit
+ * asks} first. An account may grow to four times the room that remains, so one alone gets four
+ * fifths. Logs do not say who wrote a record, so replayed state belongs to {@link #NODE} and counts
+ * against every account; a small account may grow all the same.
+ *
+ * <p>Thread-safe.
+ */
+public final class MemoryBudget {
+  /** The account of state whose author is not known. */
+  public static final String NODE = "(replayed or replicated)";
+
+  /** Transient holdings always have this part of the budget. */
+  private static final int TRANSIENT_PART = 5;
+
+  private static final int TIMES_THE_REST = 4;
+
+  /** An account below this part of the durable limit is small. */
+  private static final int SMALL_PART = 50;
+
+  /** The transient limit follows durable state in this many steps, which spares its lock. */
+  private static final int STEPS = 256;
+
+  private final long limit;
+  private final long durableLimit;
+  private final SharedBudget<String> transients;
+
+  /** Guarded by this, like all below. Without empty accounts. */
+  private final Map<String, Account> accounts = new HashMap<>();
+
+  private final Account total = new Account();
+  private int replicationFactor = 1;
+  private boolean heapIsNearlyFull;
+  private long transientLimit;
+  private long refusals;
+  private @Nullable Refusal lastRefusal;
+
+  /** Durable state that was not admitted. */
+  public record Refusal(String owner, MemoryUse use) {
+    /** Whose state it is, in words. */
+    public String subject() {
+      return owner.equals(NODE) ? "any user" : owner;
+    }
+
+    /** For the client. */
+    public String message() {
+      return "The node has no memory for more %s of %s: delete unused ones, or increase its heap"
+          .formatted(use.text(), subject());
+    }
+  }
+
+  /**
+   * What one account holds.
+   *
+   * @param mostly the largest part of it, in words
+   */
+  public record Holder(String owner, long bytes, String mostly) {}
+
+  private final class Account {
+    private final long[] bytes = new long[MemoryUse.values().length];
+
+    long held() {
+      return Arrays.stream(bytes).sum();
+    }
+
+    /** With what the node would get from failed leaders, if theirs are as full. */
+    long afterFailover() {
+      long sum = 0;
+      for (MemoryUse use : MemoryUse.values()) {
+        sum += bytes[use.ordinal()] * copiesOf(use);
+      }
+      return sum;
+    }
+  }
+
+  /** The durable state of one thing, such as a group. Used by one thread at a time. */
+  public final class Charge {
+    private final MemoryUse use;
+    private String owner;
+    private long bytes;
+
+    private Charge(String owner, MemoryUse use) {
+      this.owner = owner;
+      this.use = use;
+    }
+
+    public long bytes() {
+      return bytes;
+    }
+
+    /** Sets the size; 0 releases it. Takes no lock if nothing changes. */
+    public void resize(long size) {
+      if (size != bytes) {
+        book(owner, use, size - bytes);
+        bytes = size;
+      }
+    }
+
+    /** Belongs to another account from now on. */
+    public void moveTo(String another) {
+      if (!another.equals(owner)) {
+        book(another, use, bytes);
+        book(owner, use, -bytes);
+        owner = another;
+      }
+    }
+  }
+
+  public MemoryBudget(long limit) {
+    this.limit = limit;
+    this.durableLimit = limit - limit / TRANSIENT_PART;
+    this.transientLimit = limit;
+    this.transients = new SharedBudget<>(limit);
+  }
+
+  /** A budget that refuses nothing. */
+  public static MemoryBudget unlimited() {
+    return new MemoryBudget(Long.MAX_VALUE / STEPS);
+  }
+
+  /** Where transient holdings are claimed, by account. */
+  public SharedBudget<String> transients() {
+    return transients;
+  }
+
+  /** An empty charge. */
+  public Charge charge(String owner, MemoryUse use) {
+    return new Charge(owner, use);
+  }
+
+  /** Decides whether an account may add durable state; charges nothing. Empty if it may. */
+  public synchronized Optional<Refusal> admit(String owner, MemoryUse use, long bytes) {
+    if (hasRoom(owner, bytes * copiesOf(use))) {
+      return Optional.empty();
+    }
+    refusals++;
+    lastRefusal = new Refusal(owner, use);
+    return Optional.of(lastRefusal);
+  }
+
+  private boolean hasRoom(String owner, long bytes) {
+    long rest = durableLimit - total.afterFailover() - bytes;
+    if (heapIsNearlyFull || rest < 0) {
+      return false;
+    }
+    long unowned = afterFailover(NODE);
+    if (owner.equals(NODE)) {
+      return (unowned + bytes) / TIMES_THE_REST <= rest;
+    }
+    long own = afterFailover(owner) + bytes;
+    return own <= durableLimit / SMALL_PART || (own + unowned) / TIMES_THE_REST <= rest;
+  }
+
+  private long afterFailover(String owner) {
+    Account account = accounts.get(owner);
+    return account == null ? 0 : account.afterFailover();
+  }
+
+  private int copiesOf(MemoryUse use) {
+    return use.movesWithLeader() ? replicationFactor : 1;
+  }
+
+  /**
+   * Keeps room for a failover.
+   *
+   * @param replicas how many running nodes have a replica of a coordinator's partition
+   */
+  public synchronized void coordinatorsHave(int replicas) {
+    replicationFactor = Math.max(1, replicas);
+  }
+
+  /**
+   * The backstop for wrong estimates. While the heap is nearly full, no durable state is admitted,
+   * and transient holdings have only their minimum.
+   */
+  public void heapIsNearlyFull(boolean isNearlyFull) {
+    synchronized (this) {
+      heapIsNearlyFull = isNearlyFull;
+    }
+    adjustTransients();
+  }
+
+  private void book(String owner, MemoryUse use, long more) {
+    synchronized (this) {
+      Account account = accounts.computeIfAbsent(owner, first -> new Account());
+      account.bytes[use.ordinal()] += more;
+      total.bytes[use.ordinal()] += more;
+      if (account.held() == 0) {
+        accounts.remove(owner);
+      }
+    }
+    adjustTransients();
+  }
+
+  /** Not under this lock: losers of claims may release charges. */
+  private void adjustTransients() {
+    long wanted;
+    synchronized (this) {
+      long step = Math.max(1, limit / STEPS);
+      long durable = heapIsNearlyFull ? durableLimit : total.held() / step * step;
+      wanted = limit - Math.min(durableLimit, durable);
+      if (wanted == transientLimit) {
+        return;
+      }
+      transientLimit = wanted;
+    }
+    transients.limitTo(wanted);
+    if (wanted != transientLimit()) {
+      // Another thread's newer limit may have been overwritten.
+      transients.limitTo(transientLimit());
+    }
+  }
+
+  private synchronized long transientLimit() {
+    return transientLimit;
+  }
+
+  /** The size of the budget. */
+  public long limit() {
+    return limit;
+  }
+
+  /** The durable state of one kind. */
+  public synchronized long used(MemoryUse use) {
+    return total.bytes[use.ordinal()];
+  }
+
+  /** All durable state and transient holdings. */
+  public long used() {
+    long claimed = transients.used();
+    synchronized (this) {
+      return claimed + total.held();
+    }
+  }
+
+  /** Whether durable state has half of its room, so that unused state should expire early. */
+  public synchronized boolean isCrowded() {
+    return heapIsNearlyFull || total.afterFailover() > durableLimit / 2;
+  }
+
+  /** How often durable state was refused so far. */
+  public synchronized long refusals() {
+    return refusals;
+  }
+
+  public synchronized Optional<Refusal> lastRefusal() {
+    return Optional.ofNullable(lastRefusal);
+  }
+
+  /** The accounts that hold the most, the heaviest first. */
+  public List<Holder> heaviest(int count) {
+    Map<String, Long> claimed = transients.byOwner();
+    synchronized (this) {
+      accounts.keySet().forEach(owner -> claimed.putIfAbsent(owner, 0L));
+      return claimed.entrySet().stream()
+          .map(one -> holder(one.getKey(), one.getValue()))
+          .sorted(Comparator.comparingLong(Holder::bytes).reversed().thenComparing(Holder::owner))
+          .limit(count)
+          .toList();
+    }
+  }
+
+  private Holder holder(String owner, long claimed) {
+    Account account = accounts.getOrDefault(owner, new Account());
+    MemoryUse largest =
+        Arrays.stream(MemoryUse.values())
+            .max(Comparator.comparingLong(use -> account.bytes[use.ordinal()]))
+            .orElseThrow();
+    return new Holder(
+        owner,
+        claimed + account.held(),
+        account.bytes[largest.ordinal()] > claimed ? largest.text() : "requests and sessions");
+  }
+}

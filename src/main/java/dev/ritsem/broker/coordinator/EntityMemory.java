@@ -1,0 +1,50 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
+import java.util.Optional;
+
+/** The memory of one entity. It belongs to the last client that made the entity grow. */
+final class EntityMemory {
+  /** What the runtime holds for an entity, with its timers. */
+  private static final int RUNTIME_BYTES = 600;
+
+  private final MemoryBudget budget;
+  private final MemoryUse use;
+  private final long fixedBytes;
+  private final MemoryBudget.Charge charge;
+
+  EntityMemory(MemoryBudget budget, MemoryUse use, String entityId) {
+    this.budget = budget;
+    this.use = use;
+    this.fixedBytes = RUNTIME_BYTES + HeapSize.of(entityId);
+    this.charge = budget.charge(MemoryBudget.NODE, use);
+  }
+
+  /**
+   * Checks that a client may add to the entity.
+   *
+   * @throws WireException COORDINATOR_NOT_AVAILABLE
+   */
+  void require(String account, long bytes) {
+    Optional<MemoryBudget.Refusal> refusal = budget.admit(account, use, bytes);
+    if (refusal.isPresent()) {
+      throw new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE, refusal.get().message());
+    }
+    if (!account.equals(MemoryBudget.NODE)) {
+      charge.moveTo(account);
+    }
+  }
+
+  /** The state machine takes so much now. */
+  void resize(long machineBytes) {
+    charge.resize(fixedBytes + machineBytes);
+  }
+
+  void release() {
+    charge.resize(0);
+  }
+}

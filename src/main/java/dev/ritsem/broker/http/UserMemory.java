@@ -1,0 +1,28 @@
+package dev.ritsem.broker.http;
+
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The part of the node's memory budget that the work of HTTP users takes. Thread-safe. */
+public record UserMemory(MemoryBudget budget) {
+  private static final int RETRY_S = 10;
+
+  /**
+   * Does some work that holds memory until it ends, even if the client has left before.
+   *
+   * @throws HttpException with status 429, without the work, if the user or all users hold too much
+   */
+  public <T> CompletionStage<T> during(String user, long bytes, Supplier<CompletionStage<T>> work) {
+    SharedBudget<String>.Claim claim = budget.transients().tryPin(user, bytes);
+    if (claim == null) {
+      throw HttpException.tooManyRequests(
+          "this node has no memory for more pending requests; let some finish", RETRY_S);
+    }
+    return CompletableFuture.completedFuture(user)
+        .thenCompose(begun -> work.get())
+        .whenComplete((done, failure) -> claim.release());
+  }
+}

@@ -1,0 +1,31 @@
+package dev.ritsem.node.internal.memory;
+
+import dev.ritsem.base.WireException;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A controller that refuses metadata for which this node has no memory. Every node holds all
+ * metadata, so the one that receives a request stands for the others.
+ */
+public record BudgetedController(Controller controller, MetadataMemory memory)
+    implements Controller {
+  @Override
+  public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+    Runnable ended;
+    try {
+      ended = memory.reserve(request);
+    } catch (WireException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    return controller.ask(request, timeout).whenComplete((response, failure) -> ended.run());
+  }
+
+  @Override
+  public Controller onBehalfOf(String client) {
+    return new BudgetedController(controller.onBehalfOf(client), memory);
+  }
+}

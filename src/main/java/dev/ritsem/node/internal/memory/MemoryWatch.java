@@ -1,0 +1,137 @@
+package dev.ritsem.node.internal.memory;
+
+import dev.ritsem.base.concurrent.Heap;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.calls.ResourceReport.MemoryShortage;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the memory budget informed of the heap and the metadata, and tells operators when it
+ * refuses or sheds something. Thread-safe.
+ */
+public final class MemoryWatch {
+  /** How often {@link #check} is to be called. */
+  public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private static final Logger logger = LoggerFactory.getLogger("Memory");
+
+  /** Above this share of the heap after a collection, the budget's estimates cannot be trusted. */
+  private static final double NEARLY_FULL = 0.85;
+
+  private static final Duration MEASUREMENT_INTERVAL = Duration.ofSeconds(5);
+
+  /** How long a shortage stays in the health report, and how often it is logged. */
+  private static final Duration REMEMBERED = Duration.ofMinutes(1);
+
+  /** A heap that was freed shows it only after a collection, which may be long in coming. */
+  private static final Duration COLLECTION_INTERVAL = Duration.ofSeconds(30);
+
+  private static final int HOLDERS_NAMED = 3;
+
+  private final MemoryBudget budget;
+  private final MetadataMemory metadata;
+  private final Heap heap;
+  private final Clock clock;
+
+  /** Guarded by this, like all below. */
+  private boolean isNearlyFull;
+
+  private long refusals;
+  private long lostClaims;
+  private @Nullable Long measuredAt;
+  private @Nullable Long collectedAt;
+  private @Nullable Long loggedAt;
+  private @Nullable Long shortAt;
+
+  /** Null without a recent shortage. */
+  private volatile @Nullable MemoryShortage shortage;
+
+  public MemoryWatch(MemoryBudget budget, MetadataMemory metadata, Heap heap, Clock clock) {
+    this.budget = budget;
+    this.metadata = metadata;
+    this.heap = heap;
+    this.clock = clock;
+  }
+
+  /** May block for a garbage collection. */
+  public synchronized void check() {
+    long now = clock.nanoTime();
+    if (isDue(measuredAt, MEASUREMENT_INTERVAL, now)) {
+      measuredAt = now;
+      metadata.measure();
+    }
+    checkHeap(now);
+    Optional<String> reason = reason();
+    if (reason.isPresent()) {
+      shortAt = now;
+      report(reason.get(), now);
+    } else if (isDue(shortAt, REMEMBERED, now)) {
+      shortage = null;
+    }
+  }
+
+  private void checkHeap(long now) {
+    if (heap.isFullerThan(NEARLY_FULL) && isDue(collectedAt, COLLECTION_INTERVAL, now)) {
+      collectedAt = now;
+      heap.collect();
+    }
+    boolean was = isNearlyFull;
+    isNearlyFull = heap.isFullerThan(NEARLY_FULL);
+    budget.heapIsNearlyFull(isNearlyFull);
+    if (was && !isNearlyFull) {
+      logger.info("The heap has room again: accepting new state");
+    }
+  }
+
+  /** What has happened since the last call. */
+  private Optional<String> reason() {
+    boolean hasRefused = budget.refusals() > refusals;
+    boolean hasShed = budget.transients().lostClaims() > lostClaims;
+    refusals = budget.refusals();
+    lostClaims = budget.transients().lostClaims();
+    if (isNearlyFull) {
+      return Optional.of("its heap is nearly full, so it refuses all new state");
+    } else if (hasRefused) {
+      return budget
+          .lastRefusal()
+          .map(last -> "it refuses more %s of %s".formatted(last.use().text(), last.subject()));
+    }
+    return hasShed
+        ? Optional.of("it closes connections and sessions of its heaviest user")
+        : Optional.empty();
+  }
+
+  private void report(String reason, long now) {
+    MemoryShortage found =
+        new MemoryShortage(
+            reason,
+            budget.heaviest(HOLDERS_NAMED).stream()
+                .map(
+                    one ->
+                        "%s: %s MB, mostly %s"
+                            .formatted(one.owner(), one.bytes() >> 20, one.mostly()))
+                .toList());
+    shortage = found;
+    if (isDue(loggedAt, REMEMBERED, now)) {
+      loggedAt = now;
+      logger.warn(
+          "The node is short of memory: {}. The heaviest users are {}",
+          reason,
+          String.join("; ", found.heaviest()));
+    }
+  }
+
+  private static boolean isDue(@Nullable Long last, Duration interval, long now) {
+    return last == null || now - last >= interval.toNanos();
+  }
+
+  /** What memory was lacking for in the last minute; null if for nothing. */
+  public @Nullable MemoryShortage shortage() {
+    return shortage;
+  }
+}

@@ -1,0 +1,154 @@
+package dev.ritsem.node.internal.memory;
+
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.broker.metadata.access.AclRequest.CreateAclRecords;
+import dev.ritsem.broker.metadata.access.ScramRequest.AlterScramCredentials;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
+import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.controller.ControllerSettings;
+import dev.ritsem.broker.metadata.controller.RequestLimits;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
+import dev.ritsem.broker.metadata.telemetry.ClientMetricsRequest.AlterClientMetrics;
+import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
+import dev.ritsem.broker.metadata.topic.NewPartitions;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.ReplicaAssignment;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a request to the controller would add to a node's memory.
+ *
+ * @param bytes of metadata
+ * @param replicas on the broker that gets the most
+ * @param isAdministration whether it needs rights on the cluster, and must work after users have
+ *     filled their part of the budget
+ */
+record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
+  static final MetadataGrowth NONE = new MetadataGrowth(0, 0, false);
+
+  private static final long PARTITION_BYTES = 400;
+
+  /** Changes of configs up to this size always pass: they are the way to lower a retention. */
+  private static final long SMALL_CONFIG_BYTES = 1_000;
+
+  static MetadataGrowth of(ControllerRequest<?> request, ClusterImage image, Settings settings) {
+    if (request instanceof CreateTopics create) {
+      return sum(create.topics().stream().map(topic -> of(topic, image, settings)));
+    } else if (request instanceof CreatePartitions create) {
+      return sum(create.topics().stream().map(more -> of(more, image)));
+    } else if (request instanceof AlterTopicConfigs alter) {
+      return sum(
+          alter.alterations().stream()
+              .map(one -> HeapSize.of(one.operations()))
+              .filter(bytes -> bytes > SMALL_CONFIG_BYTES)
+              .map(bytes -> new MetadataGrowth(bytes, 0, false)));
+    } else if (request instanceof AlterGroupConfigs alter) {
+      return of(
+          alter.alterations().stream().filter(one -> setsAny(one.operations())).toList(), false);
+    } else if (request instanceof CreateDelegationToken create) {
+      return of(List.of(create.token()), false);
+    } else if (request instanceof CreateAclRecords create) {
+      return of(create.acls(), true);
+    } else if (request instanceof AlterClientQuotas alter) {
+      return of(alter.changes().stream().filter(one -> !one.set().isEmpty()).toList(), true);
+    } else if (request instanceof AlterScramCredentials alter) {
+      return of(
+          alter.alterations().stream().filter(one -> one.credential() != null).toList(), true);
+    } else if (request instanceof AlterClientMetrics alter && setsAny(alter.operations())) {
+      return of(List.of(alter), true);
+    }
+    return NONE;
+  }
+
+  private static boolean setsAny(List<ConfigOperation> operations) {
+    return operations.stream().anyMatch(one -> one.type() != OperationType.DELETE);
+  }
+
+  private static MetadataGrowth of(List<?> added, boolean isAdministration) {
+    return added.isEmpty() ? NONE : new MetadataGrowth(HeapSize.of(added), 0, isAdministration);
+  }
+
+  private static MetadataGrowth of(NewTopic topic, ClusterImage image, Settings settings) {
+    if (TopicsImage.of(image).find(topic.name()) != null) {
+      return NONE;
+    }
+    MetadataGrowth partitions =
+        topic.assignments().isEmpty()
+            ? spread(
+                orDefault(topic.partitions(), settings.get(ControllerSettings.NUM_PARTITIONS)),
+                orDefault(
+                    topic.replicationFactor(),
+                    settings.get(ControllerSettings.DEFAULT_REPLICATION_FACTOR)),
+                image)
+            : assigned(topic.assignments().stream().map(ReplicaAssignment::brokerIds).toList());
+    return new MetadataGrowth(
+        partitions.bytes + HeapSize.of(topic),
+        partitions.replicas,
+        SystemTopics.isManagedByBrokers(topic.name()));
+  }
+
+  private static int orDefault(int given, int fallback) {
+    return given == NewTopic.USE_DEFAULT ? fallback : given;
+  }
+
+  private static MetadataGrowth of(NewPartitions more, ClusterImage image) {
+    TopicImage topic = TopicsImage.of(image).find(more.topic());
+    List<List<Integer>> assignments = more.assignments();
+    if (topic == null) {
+      return NONE;
+    }
+    return assignments == null
+        ? spread(
+            more.totalCount() - topic.partitions().size(),
+            topic.partitions().get(0).replicas().size(),
+            image)
+        : assigned(assignments);
+  }
+
+  /** The controller has errors of its own for numbers that are invalid. */
+  private static MetadataGrowth spread(long partitions, int factor, ClusterImage image) {
+    int brokers = Math.max(1, BrokersImage.of(image).active().size());
+    return partitions < 1 || partitions > RequestLimits.PARTITIONS_MAX || factor < 1
+        ? NONE
+        : new MetadataGrowth(
+            partitions * PARTITION_BYTES,
+            (partitions * Math.min(factor, brokers) + brokers - 1) / brokers,
+            false);
+  }
+
+  private static MetadataGrowth assigned(List<List<Integer>> partitions) {
+    long most =
+        partitions.stream()
+            .flatMap(List::stream)
+            .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()))
+            .values()
+            .stream()
+            .reduce(0L, Math::max);
+    return new MetadataGrowth(partitions.size() * PARTITION_BYTES, most, false);
+  }
+
+  private static MetadataGrowth sum(Stream<MetadataGrowth> parts) {
+    return parts
+        .reduce(
+            (one, other) ->
+                new MetadataGrowth(
+                    one.bytes + other.bytes,
+                    one.replicas + other.replicas,
+                    one.isAdministration && other.isAdministration))
+        .orElse(NONE);
+  }
+}

@@ -1,0 +1,135 @@
+package dev.ritsem.node.internal.memory;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.Replicas;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Charges the cluster's metadata and this node's replicas to the memory budget. They are measured
+ * now and then; what was admitted since counts in advance.
+ *
+ * <p>An idle replica takes little, but any consumer can wake it. So new partitions are admitted
+ * only if the fullest broker could hold all of its replicas active. Thread-safe.
+ */
+public final class MetadataMemory {
+  private static final String ADMINISTRATION = "(administration)";
+  private static final long ACTIVE_REPLICA_BYTES = 20_000;
+  private static final long IDLE_REPLICA_BYTES = 3_000;
+
+  private final MemoryBudget budget;
+  private final ImagePublisher images;
+  private final Replicas replicas;
+  private final Supplier<Settings> settings;
+
+  /** Guarded by this, like all below. */
+  private final MemoryBudget.Charge charge;
+
+  private Measured measured = new Measured(-1, 0, 0);
+  private long replicaBytes;
+
+  /** Of admitted requests without a response. */
+  private long pendingBytes;
+
+  /** Of requests that have ended since the last measurement began. */
+  private long unmeasuredBytes;
+
+  /**
+   * An image in numbers.
+   *
+   * @param mostReplicas of one broker
+   */
+  private record Measured(long version, long bytes, long mostReplicas) {
+    static Measured of(ClusterImage image) {
+      Map<BrokerId, Long> counts = new HashMap<>();
+      for (TopicImage topic : TopicsImage.of(image).all()) {
+        topic
+            .partitions()
+            .forEach(one -> one.replicas().forEach(id -> counts.merge(id, 1L, Long::sum)));
+      }
+      return new Measured(
+          image.version(), HeapSize.of(image), counts.values().stream().reduce(0L, Math::max));
+    }
+  }
+
+  public MetadataMemory(
+      MemoryBudget budget, ImagePublisher images, Replicas replicas, Supplier<Settings> settings) {
+    this.budget = budget;
+    this.images = images;
+    this.replicas = replicas;
+    this.settings = settings;
+    this.charge = budget.charge(MemoryBudget.NODE, MemoryUse.METADATA);
+  }
+
+  /**
+   * Admits what a request would add.
+   *
+   * @return must run when the request has ended
+   * @throws WireException POLICY_VIOLATION, as for Kafka's own limits on metadata
+   */
+  Runnable reserve(ControllerRequest<?> request) {
+    ClusterImage before = images.current();
+    MetadataGrowth growth = MetadataGrowth.of(request, before, settings.get());
+    if (growth.equals(MetadataGrowth.NONE)) {
+      return () -> {};
+    }
+    long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
+    synchronized (this) {
+      long ifAllWake =
+          growth.replicas() == 0 || growth.isAdministration()
+              ? 0
+              : Math.max(0, measured.mostReplicas() * ACTIVE_REPLICA_BYTES - replicaBytes);
+      budget
+          .admit(
+              growth.isAdministration() ? ADMINISTRATION : MemoryBudget.NODE,
+              MemoryUse.METADATA,
+              bytes + pendingBytes + unmeasuredBytes + ifAllWake)
+          .ifPresent(
+              refusal -> {
+                throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
+              });
+      pendingBytes += bytes;
+    }
+    return () -> ended(bytes, images.current().version() != before.version());
+  }
+
+  private synchronized void ended(long bytes, boolean mayHaveAdded) {
+    pendingBytes -= bytes;
+    unmeasuredBytes += mayHaveAdded ? bytes : 0;
+  }
+
+  /** Updates the charge. Takes some 20 ms for 10,000 topics. One call at a time. */
+  void measure() {
+    long covered;
+    Measured last;
+    synchronized (this) {
+      covered = unmeasuredBytes;
+      last = measured;
+    }
+    ClusterImage image = images.current();
+    Measured now = image.version() == last.version() ? last : Measured.of(image);
+    long ofReplicas = 0;
+    for (Partition replica : replicas.all()) {
+      ofReplicas += replica.isIdle() ? IDLE_REPLICA_BYTES : ACTIVE_REPLICA_BYTES;
+    }
+    synchronized (this) {
+      measured = now;
+      replicaBytes = ofReplicas;
+      unmeasuredBytes -= covered;
+      charge.resize(now.bytes() + ofReplicas);
+    }
+  }
+}

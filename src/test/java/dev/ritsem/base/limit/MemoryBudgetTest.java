@@ -1,0 +1,88 @@
+package dev.ritsem.base.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+  private static final long LIMIT = 1_000_000;
+  private static final long STEP = 1_000;
+
+  private final MemoryBudget budget = new MemoryBudget(LIMIT);
+
+  /** Adds durable state until it is refused. */
+  private MemoryBudget.Charge fill(String owner) {
+    MemoryBudget.Charge charge = budget.charge(owner, MemoryUse.GROUPS);
+    while (admits(owner)) {
+      charge.resize(charge.bytes() + STEP);
+    }
+    return charge;
+  }
+
+  private boolean admits(String owner) {
+    return budget.admit(owner, MemoryUse.GROUPS, STEP).isEmpty();
+  }
+
+  @Test
+  void oneUserLeavesRoomForOthers() {
+    MemoryBudget.Charge mallory = fill("mallory");
+
+    assertThat(mallory.bytes()).isEqualTo(640_000);
+    assertThat(admits("alice")).isTrue();
+    assertThat(budget.lastRefusal().orElseThrow().message())
+        .contains("groups and offsets of mallory");
+    assertThat(budget.heaviest(1))
+        .containsExactly(new MemoryBudget.Holder("mallory", 640_000, "groups and offsets"));
+
+    mallory.resize(0);
+    assertThat(admits("mallory")).isTrue();
+  }
+
+  @Test
+  void manyUsersStayWithinTheDurablePart() {
+    for (int user = 0; user < 100; user++) {
+      fill("user-" + user);
+    }
+
+    assertThat(budget.used()).isEqualTo(800_000);
+  }
+
+  @Test
+  void aRestartGivesNoUserANewAllowance() {
+    fill("mallory").moveTo(MemoryBudget.NODE);
+
+    assertThat(fill("mallory").bytes()).isLessThan(LIMIT / 50);
+    assertThat(admits("alice")).isTrue();
+  }
+
+  @Test
+  void aReplayIsChargedBeyondTheLimit() {
+    budget.charge(MemoryBudget.NODE, MemoryUse.PRODUCERS).resize(2 * LIMIT);
+
+    assertThat(admits("alice")).isFalse();
+    assertThat(budget.transients().claim("alice", LIMIT / 10, () -> {}).isLost()).isFalse();
+  }
+
+  @Test
+  void roomIsKeptForTheGroupsOfFailedNodes() {
+    budget.coordinatorsHave(3);
+
+    assertThat(3 * fill("mallory").bytes()).isLessThanOrEqualTo(640_000);
+  }
+
+  @Test
+  void aNearlyFullHeapRefusesStateAndShedsTheHeaviest() {
+    List<String> lost = new ArrayList<>();
+    budget.transients().claim("mallory", LIMIT / 2, () -> lost.add("mallory"));
+    budget.transients().claim("alice", STEP, () -> lost.add("alice"));
+
+    budget.heapIsNearlyFull(true);
+    assertThat(admits("alice")).isFalse();
+    assertThat(lost).containsExactly("mallory");
+
+    budget.heapIsNearlyFull(false);
+    assertThat(admits("alice")).isTrue();
+  }
+}

@@ -4,10 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.broker.registry.RegistryCall;
 import dev.ritsem.broker.registry.RegistryEnvelope;
 import dev.ritsem.multijvm.HostileBatches;
+import dev.ritsem.multijvm.HostileMetrics;
 import dev.ritsem.multijvm.WireConnection;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -16,7 +15,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
@@ -35,14 +33,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Gauge;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 
 /**
  * What unauthenticated clients, and a user without permissions, do to a node. One step is one
@@ -233,7 +223,7 @@ enum Attack {
   private static final int LIMIT_MS = 5_000;
 
   private static final byte[] BOMB_BYTES = HostileBatches.bomb(200_000_000);
-  private static final byte[] SERIES = series();
+  private static final byte[] SERIES = HostileMetrics.manySeries();
 
   /** Makes one connection to the node, which stays open. An error of the network is no matter. */
   abstract void step(Victim victim, Random random) throws IOException;
@@ -289,34 +279,5 @@ enum Attack {
   private static SaslAuthenticateRequestData password() {
     return new SaslAuthenticateRequestData()
         .setAuthBytes(("\0" + USER + "\0" + PASSWORD).getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static byte[] series() {
-    Gauge.Builder gauge = Gauge.newBuilder();
-    for (int i = 0; i < 2_000; i++) {
-      NumberDataPoint.Builder point = NumberDataPoint.newBuilder().setAsInt(i);
-      for (int label = 0; label < 26; label++) {
-        point.addAttributes(
-            KeyValue.newBuilder()
-                .setKey("l" + label)
-                .setValue(AnyValue.newBuilder().setStringValue(String.valueOf(i))));
-      }
-      gauge.addDataPoints(point);
-    }
-    MetricsData metrics =
-        MetricsData.newBuilder()
-            .addResourceMetrics(
-                ResourceMetrics.newBuilder()
-                    .addScopeMetrics(
-                        ScopeMetrics.newBuilder()
-                            .addMetrics(Metric.newBuilder().setName("m").setGauge(gauge))))
-            .build();
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
-      metrics.writeTo(gzip);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
   }
 }

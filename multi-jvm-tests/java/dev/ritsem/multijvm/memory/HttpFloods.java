@@ -1,0 +1,93 @@
+package dev.ritsem.multijvm.memory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** For each HTTP endpoint that takes a body or stays open, what it can make a node hold. */
+final class HttpFloods {
+  static final String JSON = "application/json";
+
+  private static final String RECORDS = "application/vnd.kafka.json.v2+json";
+  private static final String CONSUMER = "/kafka/consumers/{group}/instances/{instance}";
+  private static final String TOPIC = "/kafka/topics/" + Attacker.TOPIC;
+  private static final String V3_TOPICS = "/kafka/v3/clusters/{cluster}/topics";
+  private static final String MANY_RECORDS =
+      "{'records':[" + "{'value':0},".repeat(60_000) + "{'value':0}]}";
+
+  /** Endpoints that add state, with the cheapest way to add much. */
+  static final Map<String, Flood> ADDING =
+      Map.of(
+          "POST " + CONSUMER + "/subscription",
+          Flood.of("HTTP consumers", HttpFloods::subscribe),
+          "GET /kafka/topics/{topic}/records",
+          Flood.of(
+              "event streams",
+              attacker -> attacker.http("GET " + TOPIC + "/records?from=start", JSON, "")),
+          "POST /kafka/topics/{topic}",
+          Flood.of(
+              "records over HTTP",
+              attacker -> attacker.http("POST " + TOPIC, RECORDS, MANY_RECORDS)),
+          "POST /registry/subjects/{subject}/versions",
+          Flood.of("schemas", HttpFloods::register),
+          "POST /login",
+          Flood.of("HTTP sessions", attacker -> attacker.http("POST /login", JSON, "")));
+
+  /**
+   * Endpoints with a body that an ordinary user may call, and that add nothing, or only what one of
+   * the above or a Kafka API does.
+   */
+  static final Set<String> OTHERS =
+      Set.of(
+          "POST /kafka/consumers/{group}",
+          "POST " + CONSUMER + "/assignments",
+          "POST " + CONSUMER + "/offsets",
+          "POST " + CONSUMER + "/positions",
+          "POST " + CONSUMER + "/positions/beginning",
+          "POST " + CONSUMER + "/positions/end",
+          "POST /kafka/topics/{topic}/keys/{key}",
+          "POST /kafka/topics/{topic}/partitions/{partition}",
+          "POST /kafka/topics/{topic}/records",
+          "POST " + V3_TOPICS,
+          "PUT " + V3_TOPICS + "/{topic}/configs/{name}",
+          "POST " + V3_TOPICS + "/{topic}/configs:alter",
+          "POST " + V3_TOPICS + "/{topic}/records",
+          "POST /registry/compatibility/subjects/{subject}/versions",
+          "POST /registry/compatibility/subjects/{subject}/versions/{version}",
+          "PUT /registry/config/{subject}",
+          "PUT /registry/mode/{subject}",
+          "POST /registry/subjects/{subject}",
+          "POST /logout");
+
+  /** Bodies whose parsed form is many times their size. */
+  static final List<String> LARGE_BODIES =
+      List.of(
+          "{}", "{'a':[" + "{},".repeat(300_000) + "{}]}", "[" + "[],".repeat(2_000_000) + "[]]");
+
+  private HttpFloods() {}
+
+  private static void subscribe(Attacker attacker) throws IOException {
+    String group = "/kafka/consumers/" + attacker.name(0);
+    attacker.http("POST " + group, JSON, "{'name':'one'}");
+    String topics =
+        Stream.generate(() -> "'" + attacker.name(240) + "'")
+            .limit(990)
+            .collect(Collectors.joining(","));
+    attacker.http(
+        "POST " + group + "/instances/one/subscription", JSON, "{'topics':[" + topics + "]}");
+  }
+
+  private static void register(Attacker attacker) throws IOException {
+    String fields =
+        Stream.generate(() -> "{\\'name\\':\\'f" + attacker.number() + "\\',\\'type\\':\\'int\\'}")
+            .limit(20_000)
+            .collect(Collectors.joining(","));
+    attacker.http(
+        "POST /registry/subjects/" + attacker.name(0) + "-value/versions",
+        JSON,
+        "{'schema':'{\\'type\\':\\'record\\',\\'name\\':\\'R\\',\\'fields\\':[" + fields + "]}'}");
+  }
+}

@@ -1,0 +1,523 @@
+package dev.ritsem.multijvm.memory;
+
+import static java.util.Map.entry;
+
+import dev.ritsem.multijvm.HostileMetrics;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/** For each of Kafka's APIs, what it can make a node hold after the response. */
+final class KafkaFloods {
+  static final String DELAY_TARGET = Attacker.PREFIX + "later";
+  static final String DELAY_TOPIC = DELAY_TARGET + ".delayed";
+
+  private static final int LONG_MS = 600_000;
+  private static final int LONG_NAME = 30_000;
+  private static final int LARGE = 900_000;
+  private static final String METADATA = "m".repeat(4_096);
+  private static final byte[] SERIES = HostileMetrics.manySeries();
+
+  /** APIs that add state, with the cheapest ways to add much. */
+  static final Map<ApiKeys, List<Flood>> ADDING =
+      Map.ofEntries(
+          entry(
+              ApiKeys.PRODUCE,
+              List.of(
+                  Flood.filling("producer IDs", KafkaFloods::produceAsNewProducer),
+                  Flood.of("delayed records", KafkaFloods::produceDelayed))),
+          entry(
+              ApiKeys.FETCH,
+              List.of(
+                  Flood.filling(
+                      "waiting fetches",
+                      attacker ->
+                          attacker.pipeline(
+                              100,
+                              11,
+                              fetch(Attacker.PARTITIONS)
+                                  .setMaxWaitMs(LONG_MS)
+                                  .setSessionEpoch(-1))),
+                  Flood.of("fetch sessions", attacker -> attacker.call(11, fetch(10_000))))),
+          entry(
+              ApiKeys.METADATA,
+              List.of(Flood.of("topics that create themselves", KafkaFloods::autoCreate))),
+          entry(
+              ApiKeys.OFFSET_COMMIT,
+              List.of(
+                  Flood.filling("offsets with metadata", attacker -> commit(attacker, METADATA)),
+                  Flood.of("small offsets", attacker -> commit(attacker, "")))),
+          entry(
+              ApiKeys.JOIN_GROUP,
+              List.of(
+                  Flood.filling(
+                      "classic members",
+                      attacker -> attacker.call(3, join(attacker.name(0), LARGE))),
+                  Flood.of(
+                      "members that never finish joining",
+                      attacker -> attacker.call(5, join(attacker.name(LONG_NAME), 1))))),
+          entry(
+              ApiKeys.SYNC_GROUP,
+              List.of(Flood.filling("classic assignments", KafkaFloods::assign))),
+          entry(
+              ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+              List.of(Flood.filling("consumer members", KafkaFloods::joinConsumers))),
+          entry(
+              ApiKeys.SHARE_GROUP_HEARTBEAT,
+              List.of(
+                  Flood.filling(
+                      "share members",
+                      attacker -> joinShare(attacker, attacker.name(0), names(attacker))))),
+          entry(
+              ApiKeys.STREAMS_GROUP_HEARTBEAT,
+              List.of(Flood.filling("streams topologies", KafkaFloods::joinStreams))),
+          entry(
+              ApiKeys.SHARE_FETCH,
+              List.of(Flood.of("share sessions and partitions", KafkaFloods::fetchShared))),
+          entry(
+              ApiKeys.INIT_PRODUCER_ID,
+              List.of(
+                  Flood.filling(
+                      "transactional IDs", attacker -> init(attacker, attacker.name(LONG_NAME))))),
+          entry(
+              ApiKeys.TXN_OFFSET_COMMIT,
+              List.of(
+                  Flood.filling("offsets of open transactions", KafkaFloods::commitInTransaction))),
+          entry(
+              ApiKeys.ADD_PARTITIONS_TO_TXN,
+              List.of(Flood.of("partitions of open transactions", KafkaFloods::addPartitions))),
+          entry(
+              ApiKeys.CREATE_TOPICS,
+              List.of(
+                  Flood.filling("topics", attacker -> create(attacker, attacker.name(0), 500)))),
+          entry(ApiKeys.CREATE_PARTITIONS, List.of(Flood.filling("partitions", KafkaFloods::grow))),
+          entry(
+              ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+              List.of(Flood.of("group configs", KafkaFloods::configureGroups))),
+          entry(
+              ApiKeys.CREATE_DELEGATION_TOKEN,
+              List.of(Flood.of("delegation tokens", KafkaFloods::createToken))),
+          entry(
+              ApiKeys.PUSH_TELEMETRY,
+              List.of(Flood.of("client metrics", KafkaFloods::pushMetrics))));
+
+  /** APIs that need rights on the cluster, add nothing, or add only what one of the above does. */
+  static final Set<ApiKeys> OTHERS =
+      EnumSet.of(
+          ApiKeys.LIST_OFFSETS,
+          ApiKeys.OFFSET_FETCH,
+          ApiKeys.FIND_COORDINATOR,
+          ApiKeys.HEARTBEAT,
+          ApiKeys.LEAVE_GROUP,
+          ApiKeys.DESCRIBE_GROUPS,
+          ApiKeys.LIST_GROUPS,
+          ApiKeys.SASL_HANDSHAKE,
+          ApiKeys.API_VERSIONS,
+          ApiKeys.DELETE_TOPICS,
+          ApiKeys.DELETE_RECORDS,
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+          ApiKeys.ADD_OFFSETS_TO_TXN,
+          ApiKeys.END_TXN,
+          ApiKeys.WRITE_TXN_MARKERS,
+          ApiKeys.DESCRIBE_ACLS,
+          ApiKeys.CREATE_ACLS,
+          ApiKeys.DELETE_ACLS,
+          ApiKeys.DESCRIBE_CONFIGS,
+          ApiKeys.ALTER_CONFIGS,
+          ApiKeys.ALTER_REPLICA_LOG_DIRS,
+          ApiKeys.DESCRIBE_LOG_DIRS,
+          ApiKeys.SASL_AUTHENTICATE,
+          ApiKeys.RENEW_DELEGATION_TOKEN,
+          ApiKeys.EXPIRE_DELEGATION_TOKEN,
+          ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+          ApiKeys.DELETE_GROUPS,
+          ApiKeys.ELECT_LEADERS,
+          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+          ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+          ApiKeys.OFFSET_DELETE,
+          ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+          ApiKeys.ALTER_CLIENT_QUOTAS,
+          ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+          ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+          ApiKeys.DESCRIBE_QUORUM,
+          ApiKeys.UPDATE_FEATURES,
+          ApiKeys.ENVELOPE,
+          ApiKeys.DESCRIBE_CLUSTER,
+          ApiKeys.DESCRIBE_PRODUCERS,
+          ApiKeys.UNREGISTER_BROKER,
+          ApiKeys.DESCRIBE_TRANSACTIONS,
+          ApiKeys.LIST_TRANSACTIONS,
+          ApiKeys.CONSUMER_GROUP_DESCRIBE,
+          ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
+          ApiKeys.LIST_CONFIG_RESOURCES,
+          ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+          ApiKeys.SHARE_GROUP_DESCRIBE,
+          ApiKeys.SHARE_ACKNOWLEDGE,
+          ApiKeys.ADD_RAFT_VOTER,
+          ApiKeys.REMOVE_RAFT_VOTER,
+          ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+          ApiKeys.READ_SHARE_GROUP_STATE,
+          ApiKeys.WRITE_SHARE_GROUP_STATE,
+          ApiKeys.DELETE_SHARE_GROUP_STATE,
+          ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
+          ApiKeys.STREAMS_GROUP_DESCRIBE,
+          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+          ApiKeys.UNREGISTER_CONTROLLER,
+          ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
+
+  private KafkaFloods() {}
+
+  private static <T> List<T> each(int count, IntFunction<T> element) {
+    return IntStream.range(0, count).mapToObj(element).toList();
+  }
+
+  private static List<String> names(Attacker attacker) {
+    return each(3_000, i -> attacker.name(200));
+  }
+
+  private static void produceAsNewProducer(Attacker attacker) throws IOException {
+    produce(
+        attacker,
+        Attacker.TOPIC,
+        MemoryRecords.withIdempotentRecords(
+            Compression.NONE,
+            attacker.number(),
+            (short) 0,
+            0,
+            new SimpleRecord(System.currentTimeMillis(), new byte[0])));
+  }
+
+  private static void produceDelayed(Attacker attacker) throws IOException {
+    Header[] delay = {
+      new RecordHeader("ritsem.deliver.after", new byte[] {'9', '9', '9', '9', '9', '9'})
+    };
+    SimpleRecord record =
+        new SimpleRecord(System.currentTimeMillis(), new byte[0], new byte[0], delay);
+    produce(
+        attacker,
+        DELAY_TOPIC,
+        MemoryRecords.withRecords(
+            Compression.gzip().build(),
+            Stream.generate(() -> record).limit(2_000).toArray(SimpleRecord[]::new)));
+  }
+
+  private static void produce(Attacker attacker, String topic, MemoryRecords records)
+      throws IOException {
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(LONG_MS);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName(topic)
+                .setPartitionData(
+                    each(
+                        Attacker.PARTITIONS,
+                        i -> new PartitionProduceData().setIndex(i).setRecords(records))));
+    attacker.call(9, request);
+  }
+
+  private static FetchRequestData fetch(int partitions) {
+    return new FetchRequestData()
+        .setMinBytes(1)
+        .setSessionEpoch(0)
+        .setTopics(
+            List.of(
+                new FetchTopic()
+                    .setTopic(Attacker.TOPIC)
+                    .setPartitions(
+                        each(
+                            partitions,
+                            i ->
+                                new FetchPartition()
+                                    .setPartition(i)
+                                    .setPartitionMaxBytes(LARGE)))));
+  }
+
+  private static void autoCreate(Attacker attacker) throws IOException {
+    attacker.call(
+        9,
+        new MetadataRequestData()
+            .setTopics(each(200, i -> new MetadataRequestTopic().setName(attacker.name(200)))));
+  }
+
+  private static void commit(Attacker attacker, String metadata) throws IOException {
+    attacker.call(
+        7,
+        new OffsetCommitRequestData()
+            .setGroupId(attacker.name(0))
+            .setTopics(
+                List.of(
+                    new OffsetCommitRequestTopic()
+                        .setName(Attacker.TOPIC)
+                        .setPartitions(
+                            each(
+                                Attacker.PARTITIONS,
+                                i ->
+                                    new OffsetCommitRequestPartition()
+                                        .setPartitionIndex(i)
+                                        .setCommittedMetadata(metadata))))));
+  }
+
+  private static JoinGroupRequestData join(String group, int metadataBytes) {
+    JoinGroupRequestData request =
+        new JoinGroupRequestData()
+            .setGroupId(group)
+            .setSessionTimeoutMs(LONG_MS)
+            .setRebalanceTimeoutMs(LONG_MS)
+            .setProtocolType("any");
+    request
+        .protocols()
+        .add(new JoinGroupRequestProtocol().setName("any").setMetadata(new byte[metadataBytes]));
+    return request;
+  }
+
+  private static void assign(Attacker attacker) throws IOException {
+    String group = attacker.name(0);
+    JoinGroupResponseData joined = attacker.call(3, join(group, 1), JoinGroupResponseData.class);
+    attacker.call(
+        3,
+        new SyncGroupRequestData()
+            .setGroupId(group)
+            .setMemberId(joined.memberId())
+            .setGenerationId(joined.generationId())
+            .setAssignments(
+                List.of(
+                    new SyncGroupRequestAssignment()
+                        .setMemberId(joined.memberId())
+                        .setAssignment(new byte[LARGE]))));
+  }
+
+  private static void joinConsumers(Attacker attacker) throws IOException {
+    attacker.call(
+        1,
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(attacker.name(0))
+            .setMemberId(attacker.name(0))
+            .setRebalanceTimeoutMs(LONG_MS)
+            .setSubscribedTopicNames(names(attacker))
+            .setTopicPartitions(List.of()));
+  }
+
+  private static void joinShare(Attacker attacker, String group, List<String> topics)
+      throws IOException {
+    attacker.call(
+        1,
+        new ShareGroupHeartbeatRequestData()
+            .setGroupId(group)
+            .setMemberId(Attacker.USER)
+            .setSubscribedTopicNames(topics));
+  }
+
+  private static void joinStreams(Attacker attacker) throws IOException {
+    attacker.call(
+        0,
+        new StreamsGroupHeartbeatRequestData()
+            .setGroupId(attacker.name(0))
+            .setMemberId(attacker.name(0))
+            .setProcessId(attacker.name(0))
+            .setRebalanceTimeoutMs(LONG_MS)
+            .setActiveTasks(List.of())
+            .setStandbyTasks(List.of())
+            .setWarmupTasks(List.of())
+            .setTopology(
+                new Topology()
+                    .setSubtopologies(
+                        each(
+                            900,
+                            i ->
+                                new Subtopology()
+                                    .setSubtopologyId(attacker.name(200))
+                                    .setSourceTopics(List.of(Attacker.TOPIC))))));
+  }
+
+  private static void fetchShared(Attacker attacker) throws IOException {
+    String group = attacker.name(0);
+    joinShare(attacker, group, List.of(Attacker.TOPIC));
+    ShareFetchRequestData.FetchTopic topic =
+        new ShareFetchRequestData.FetchTopic().setTopicId(attacker.topicId());
+    topic
+        .partitions()
+        .addAll(each(2_000, i -> new ShareFetchRequestData.FetchPartition().setPartitionIndex(i)));
+    ShareFetchRequestData request =
+        new ShareFetchRequestData()
+            .setGroupId(group)
+            .setMemberId(Uuid.randomUuid().toString())
+            .setMaxRecords(1)
+            .setBatchSize(1);
+    request.topics().add(topic);
+    attacker.call(1, request);
+  }
+
+  private static InitProducerIdResponseData init(Attacker attacker, String id) throws IOException {
+    attacker.call(3, new FindCoordinatorRequestData().setKey(Attacker.PREFIX).setKeyType((byte) 1));
+    return attacker.call(
+        4,
+        new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(LONG_MS),
+        InitProducerIdResponseData.class);
+  }
+
+  private static void commitInTransaction(Attacker attacker) throws IOException {
+    String id = attacker.name(0);
+    InitProducerIdResponseData producer = init(attacker, id);
+    attacker.call(
+        5,
+        new TxnOffsetCommitRequestData()
+            .setTransactionalId(id)
+            .setGroupId(id)
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setTopics(
+                List.of(
+                    new TxnOffsetCommitRequestTopic()
+                        .setName(Attacker.TOPIC)
+                        .setPartitions(
+                            each(
+                                Attacker.PARTITIONS,
+                                i ->
+                                    new TxnOffsetCommitRequestPartition()
+                                        .setPartitionIndex(i)
+                                        .setCommittedMetadata(METADATA))))));
+  }
+
+  private static void addPartitions(Attacker attacker) throws IOException {
+    String id = attacker.name(0);
+    InitProducerIdResponseData producer = init(attacker, id);
+    AddPartitionsToTxnRequestData request =
+        new AddPartitionsToTxnRequestData()
+            .setV3AndBelowTransactionalId(id)
+            .setV3AndBelowProducerId(producer.producerId())
+            .setV3AndBelowProducerEpoch(producer.producerEpoch());
+    request
+        .v3AndBelowTopics()
+        .add(
+            new AddPartitionsToTxnTopic()
+                .setName(Attacker.TOPIC)
+                .setPartitions(each(Attacker.PARTITIONS, i -> i)));
+    attacker.call(3, request);
+  }
+
+  private static void create(Attacker attacker, String topic, int partitions) throws IOException {
+    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(LONG_MS);
+    request
+        .topics()
+        .add(
+            new CreatableTopic()
+                .setName(topic)
+                .setNumPartitions(partitions)
+                .setReplicationFactor((short) 1));
+    attacker.call(7, request);
+  }
+
+  private static void grow(Attacker attacker) throws IOException {
+    String topic = attacker.name(0);
+    create(attacker, topic, 1);
+    CreatePartitionsRequestData request = new CreatePartitionsRequestData().setTimeoutMs(LONG_MS);
+    request
+        .topics()
+        .add(new CreatePartitionsTopic().setName(topic).setCount(500).setAssignments(null));
+    attacker.call(3, request);
+  }
+
+  private static void configureGroups(Attacker attacker) throws IOException {
+    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+    for (int i = 0; i < 1_000; i++) {
+      AlterConfigsResource group =
+          new AlterConfigsResource()
+              .setResourceType(ConfigResource.Type.GROUP.id())
+              .setResourceName(attacker.name(0));
+      group
+          .configs()
+          .add(new AlterableConfig().setName("share.auto.offset.reset").setValue("earliest"));
+      request.resources().add(group);
+    }
+    attacker.call(1, request);
+  }
+
+  private static void createToken(Attacker attacker) throws IOException {
+    attacker.call(
+        2,
+        new CreateDelegationTokenRequestData()
+            .setMaxLifetimeMs(-1)
+            .setRenewers(
+                each(
+                    100,
+                    i ->
+                        new CreatableRenewers()
+                            .setPrincipalType("User")
+                            .setPrincipalName(attacker.name(60)))));
+  }
+
+  private static void pushMetrics(Attacker attacker) throws IOException {
+    GetTelemetrySubscriptionsResponseData subscription =
+        attacker.call(
+            0,
+            new GetTelemetrySubscriptionsRequestData(),
+            GetTelemetrySubscriptionsResponseData.class);
+    attacker.call(
+        0,
+        new PushTelemetryRequestData()
+            .setClientInstanceId(subscription.clientInstanceId())
+            .setSubscriptionId(subscription.subscriptionId())
+            .setCompressionType(CompressionType.GZIP.id)
+            .setMetrics(ByteBuffer.wrap(SERIES)));
+  }
+}

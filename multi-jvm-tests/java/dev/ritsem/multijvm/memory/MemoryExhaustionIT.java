@@ -1,0 +1,214 @@
+package dev.ritsem.multijvm.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.multijvm.Deadline;
+import dev.ritsem.multijvm.RealNodes;
+import dev.ritsem.multijvm.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * An ordinary user repeats the most expensive requests of every API against a heap of 256 MB. The
+ * node survives, an honest user is served, and the heap holds at most twice what the budget says.
+ *
+ * <p>{@code -Dritsem.floods=REGEX} selects floods by name.
+ */
+@Timeout(600)
+class MemoryExhaustionIT {
+  /** Classes, buffers and caches that a node gets with its first requests of a kind. */
+  private static final long WARM_UP_BYTES = 16 << 20;
+
+  private static final Duration UNTIL_FULL = Duration.ofSeconds(90);
+  private static final Duration AT_THE_LIMIT = Duration.ofSeconds(2);
+  private static final Duration WITHOUT_A_LIMIT = Duration.ofSeconds(8);
+  private static final int FORBIDDEN = 403;
+
+  @RegisterExtension final RealNodes nodes = new RealNodes();
+
+  private Victim victim;
+  private long idleBytes;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    victim = new Victim(nodes, directory);
+    idleBytes = victim.retainedBytes();
+  }
+
+  static Stream<Flood> floods() {
+    return Stream.concat(
+            KafkaFloods.ADDING.values().stream().flatMap(List::stream),
+            HttpFloods.ADDING.values().stream())
+        .filter(flood -> flood.name().matches(System.getProperty("ritsem.floods", ".*")));
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @MethodSource("floods")
+  void stateStaysWithinTheBudget(Flood flood) throws IOException {
+    try (Siege siege = new Siege(victim, flood)) {
+      if (flood.fills()) {
+        Deadline.in(UNTIL_FULL).await("the budget is used up", victim::hasReachedALimit);
+      }
+      Stopwatch.start().holdUntil(flood.fills() ? AT_THE_LIMIT : WITHOUT_A_LIMIT);
+      check(siege, flood);
+    }
+  }
+
+  /** If this fails, think about what the new API can make a node hold, and add it to a list. */
+  @Tag("pre-merge")
+  @Test
+  void knowsEveryApi() throws IOException {
+    assertThat(kafkaApis().stream().map(api -> ApiKeys.forId(api.apiKey())))
+        .filteredOn(api -> !KafkaFloods.ADDING.containsKey(api))
+        .isSubsetOf(KafkaFloods.OTHERS);
+    Attacker attacker = new Attacker(victim);
+    List<String> open = new ArrayList<>();
+    for (String route : httpRoutes()) {
+      if (route.startsWith("P")
+          && attacker.http(filledIn(route), HttpFloods.JSON, "{}") != FORBIDDEN) {
+        open.add(route);
+      }
+      attacker.disconnect();
+    }
+    assertThat(open)
+        .filteredOn(route -> !HttpFloods.ADDING.containsKey(route))
+        .isSubsetOf(HttpFloods.OTHERS);
+  }
+
+  @Tag("pre-merge")
+  @Test
+  void aFullNodeRestarts() throws IOException {
+    Flood offsets = KafkaFloods.ADDING.get(ApiKeys.OFFSET_COMMIT).get(0);
+    stateStaysWithinTheBudget(offsets);
+    assertThat(victim.node().log()).contains("The node is short of memory", Attacker.USER);
+
+    victim.node().kill();
+    victim.node().start();
+
+    victim.serveHonestUser();
+    assertThat(victim.node().log()).doesNotContain("OutOfMemoryError");
+  }
+
+  @Tag("nightly")
+  @Test
+  void largeRequestsOfEveryApiAreHarmless() throws IOException {
+    List<Flood.Step> steps = new ArrayList<>();
+    // Deletions last: the other requests need the topic.
+    for (ApiVersion served :
+        kafkaApis().stream().filter(api -> api.apiKey() != ApiKeys.DELETE_TOPICS.id).toList()) {
+      steps.addAll(largeRequests(served));
+    }
+    for (String route :
+        httpRoutes().stream().filter(route -> !route.startsWith("DELETE")).toList()) {
+      steps.addAll(largeBodies(route));
+    }
+    httpRoutes().stream()
+        .filter(route -> route.startsWith("DELETE"))
+        .forEach(route -> steps.addAll(largeBodies(route)));
+    kafkaApis().stream()
+        .filter(api -> api.apiKey() == ApiKeys.DELETE_TOPICS.id)
+        .forEach(api -> steps.addAll(largeRequests(api)));
+    AtomicInteger next = new AtomicInteger();
+    Flood all =
+        Flood.of(
+            "large requests",
+            attacker -> steps.get(next.getAndIncrement() % steps.size()).run(attacker));
+
+    try (Siege siege = new Siege(victim, all)) {
+      Deadline.in(Duration.ofMinutes(8))
+          .await("each was sent", () -> next.get() >= steps.size() || !victim.node().isRunning());
+      check(siege, all);
+    }
+  }
+
+  private static List<Flood.Step> largeRequests(ApiVersion served) {
+    List<Flood.Step> steps = new ArrayList<>();
+    for (int i = 0; i < LargeRequest.variants(); i++) {
+      int variant = i;
+      steps.add(
+          attacker -> {
+            ApiMessage request =
+                LargeRequest.of(
+                    ApiKeys.forId(served.apiKey()), served.maxVersion(), attacker, variant);
+            attacker.pipeline(3, served.maxVersion(), request);
+          });
+    }
+    return steps;
+  }
+
+  private static List<Flood.Step> largeBodies(String route) {
+    return HttpFloods.LARGE_BODIES.stream()
+        .limit(route.startsWith("P") ? Long.MAX_VALUE : 1)
+        .<Flood.Step>map(body -> attacker -> attacker.http(filledIn(route), HttpFloods.JSON, body))
+        .toList();
+  }
+
+  private void check(Siege siege, Flood flood) throws IOException {
+    assertThat(victim.node().isRunning()).as("the node runs").isTrue();
+    victim.serveHonestUser();
+    siege.pause();
+    long charged = victim.chargedBytes();
+    long retained = victim.retainedBytes() - idleBytes;
+    charged = Math.max(charged, victim.chargedBytes());
+    System.out.println(
+        "MEMORY %s: %s steps, %s MB retained, %s MB charged"
+            .formatted(flood, siege.steps(), retained >> 20, charged >> 20));
+    assertThat(victim.node().log())
+        .doesNotContain("OutOfMemoryError")
+        .doesNotContain("heap is nearly full");
+    assertThat(siege.steps()).as("steps").isPositive();
+    assertThat(retained).as("retained bytes").isLessThan(2 * charged + WARM_UP_BYTES);
+  }
+
+  private List<ApiVersion> kafkaApis() throws IOException {
+    Attacker attacker = new Attacker(victim);
+    ApiVersionsResponseData served =
+        attacker.call(0, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
+    attacker.disconnect();
+    return List.copyOf(served.apiKeys());
+  }
+
+  /** Like {@code GET /api/topics/{topic}}. */
+  private List<String> httpRoutes() throws IOException {
+    List<String> routes = new ArrayList<>();
+    new ObjectMapper()
+        .readTree(victim.get("/openapi"))
+        .get("paths")
+        .properties()
+        .forEach(
+            path ->
+                path.getValue()
+                    .fieldNames()
+                    .forEachRemaining(
+                        method ->
+                            routes.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+    return routes;
+  }
+
+  private static String filledIn(String route) {
+    return route
+        .replaceAll("\\{(partition|version|id|node|task)}", "1")
+        .replaceAll("\\{\\w+}", Attacker.TOPIC);
+  }
+}

@@ -266,6 +266,10 @@ ritsem.server:type=MemoryBudget:
   RefusalsPerSec: Requests for new durable state that were refused.
   UsedBytes: Estimated heap that clients make the node hold.
 
+ritsem.server:type=Node:
+  Demoted: 1 while the node has lost its leaderships because it is slow, unreachable or full.
+  FullLogDirectoryCount: Log directories that refuse records because only their reserve is free.
+
 ritsem.server:type=ShareGroupDeadLetters:
   LostPerSec: Records that should have been written to a dead-letter topic but were not.
   WrittenPerSec: Records written to a dead-letter topic.

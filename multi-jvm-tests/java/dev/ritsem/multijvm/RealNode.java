@@ -33,7 +33,7 @@ public final class RealNode implements Reachable {
   private static final String BALLAST = "ballast-of-the-test";
 
   private NodeLauncher launcher;
-  private final NodePlan plan;
+  private NodePlan plan;
   private final Path logFile;
   // Written by the test's thread; the proxies' threads ask whose connections they carry.
   private volatile @Nullable Process process;
@@ -56,6 +56,16 @@ public final class RealNode implements Reachable {
   /** From its next start on, the node runs the program of this checkout. */
   public void install(Path home) {
     launcher = new ScriptLauncher(home);
+  }
+
+  /**
+   * From its next start on, the node's disk hangs on demand.
+   *
+   * @return a file that does not exist; writes block while it does
+   */
+  public Path installStallingDisk() {
+    launcher = new StallingDiskLauncher();
+    return StallingDiskLauncher.flagOf(plan.dataDirectory());
   }
 
   /** From its next start on, the node is one of Apache Kafka. */
@@ -233,6 +243,29 @@ public final class RealNode implements Reachable {
     } catch (IOException full) {
       // As full as it gets.
     }
+  }
+
+  /** Runs a command of {@code scripts/ritsem} with the settings of this node. */
+  public Verdict runOffline(String... arguments) {
+    List<String> start = new ScriptLauncher(Checkout.root()).command(plan).command();
+    return ExternalProgram.command(
+        "",
+        Stream.of(start.subList(0, 1), List.of(arguments), start.subList(2, start.size()))
+            .flatMap(List::stream)
+            .toArray(String[]::new));
+  }
+
+  /** From its next start on, the node's settings name it as the only voter. */
+  public void configureAsOnlyVoter() {
+    plan =
+        new NodePlan(
+            plan.nodeId(),
+            plan.clients(),
+            plan.brokers(),
+            plan.peers(),
+            plan.voters().stream().filter(voter -> voter.nodeId() == plan.nodeId()).toList(),
+            plan.dataDirectory(),
+            plan.options());
   }
 
   /** Gives back what {@link #fillDisk} took. */

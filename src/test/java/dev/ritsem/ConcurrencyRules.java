@@ -47,6 +47,9 @@ class ConcurrencyRules {
           "base/limit/MemoryBudget",
           "base/limit/SharedBudget",
           "node/internal/memory/",
+          // Probes of progress, which must not wait for a thread that may hang.
+          "broker/liveness/ProgressProbe",
+          "node/internal/cluster/ConditionWatch",
           "base/concurrent/SingleFlight",
           "base/limit/TokenBucket",
           // Caches with their own rules for loading or expiry.
@@ -92,6 +95,7 @@ class ConcurrencyRules {
           "broker/coordinator/group/GroupMetrics",
           "broker/coordinator/share/ShareCoordinatorMetrics",
           "broker/liveness/BrokerSession",
+          "node/internal/cluster/EmptyVoters",
           "broker/metadata/image/ImageArrivals",
           "broker/metadata/image/ImagePublisher",
           "node/internal/cluster/NamedVoters");

@@ -2,6 +2,8 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage;
@@ -20,6 +22,14 @@ class ClusterMutation {
   /** The seed has chosen this scenario. */
   ClusterScenario scenario(ClusterScenario drawn) {
     return drawn;
+  }
+
+  /** A broker has started in a process. */
+  void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {}
+
+  /** What a broker says about itself in a heartbeat. */
+  BrokerCondition condition(Machine machine) {
+    return BrokerCondition.WELL;
   }
 
   /** The operator is about to create this topic. */

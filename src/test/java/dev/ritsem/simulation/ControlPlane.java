@@ -68,6 +68,7 @@ final class ControlPlane {
                 cluster.brokers(),
                 SimulatedMembership.uid(machine),
                 this::sendHeartbeat,
+                () -> cluster.mutation().condition(machine),
                 ClusterScenario.TIMINGS,
                 images,
                 follower,

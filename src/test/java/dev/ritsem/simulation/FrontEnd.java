@@ -115,6 +115,7 @@ final class FrontEnd {
             this::sendToBroker,
             broker -> false,
             cluster.brokers().size(),
+            List::of,
             cluster.mutation().lease(process.control().session())),
         new NodeContext.Machine(
             SimulatedThreads.EVENT_LOOPS,

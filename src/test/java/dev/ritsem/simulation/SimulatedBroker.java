@@ -84,6 +84,7 @@ final class SimulatedBroker {
     FrontEnd.Parts parts =
         new FrontEnd.Parts(threads, system, images, controller, replicas, memory);
     this.frontEnd = new FrontEnd(process, parts);
+    cluster.mutation().started(process, replicas, memory);
     this.registration =
         new RegisterBroker(
             machine.id(),

@@ -57,6 +57,11 @@ final class SimulatedMembership {
       }
 
       @Override
+      public void downSelf() {
+        throw new AssertionError("no member is a voter here, so none is replaceable");
+      }
+
+      @Override
       public List<Node> all() {
         return cluster.brokers().stream()
             .map(cluster::machine)

@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Simulation {
   private static final long FORMED_MS = 10_000;
-  private static final long FAULTS_MS = 12_000;
+  static final long FAULTS_MS = 12_000;
   private static final long FINISHED_MS = 40_000;
 
   /** A running voter verifies its files once a minute. */

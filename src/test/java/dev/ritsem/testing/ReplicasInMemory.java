@@ -101,4 +101,12 @@ public class ReplicasInMemory implements Replicas {
 
   @Override
   public void abandon() {}
+
+  @Override
+  public void measureFreeSpace() {}
+
+  @Override
+  public List<Path> fullDirectories() {
+    return List.of();
+  }
 }

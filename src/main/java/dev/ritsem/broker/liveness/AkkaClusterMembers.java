@@ -13,6 +13,7 @@ import akka.cluster.ClusterEvent.ReachabilityEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
 import akka.cluster.typed.Subscribe;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.metadata.quorum.Voter;
@@ -32,6 +33,11 @@ public final class AkkaClusterMembers implements ClusterMembers {
   @Override
   public long selfUid() {
     return cluster.selfMember().uniqueAddress().longUid();
+  }
+
+  @Override
+  public void downSelf() {
+    cluster.manager().tell(new Down(cluster.selfMember().address()));
   }
 
   @Override

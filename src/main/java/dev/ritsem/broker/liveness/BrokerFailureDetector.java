@@ -14,6 +14,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Fence;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.BrokerHeartbeat;
+import dev.ritsem.broker.metadata.broker.BrokerRequest.DemoteBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBrokers;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
@@ -60,6 +61,8 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   private record Check() implements Command {}
 
   private final BrokerFailureDetectorCore core;
+  private final DemotionCore demotions;
+  private final ClusterMembers members;
   private final HeartbeatReceiver heartbeats;
   private final ActorRef<ControllerActor.Command> controller;
   private final Consumer<BrokerFailureDetectorCore.Brokers> brokers;
@@ -104,6 +107,8 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
     super(context);
     context.setLoggerName(BrokerFailureDetector.class);
     this.core = new BrokerFailureDetectorCore(timings, number, clock.nanoTime());
+    this.demotions = new DemotionCore(timings);
+    this.members = members;
     this.heartbeats = heartbeats;
     this.controller = controller;
     this.brokers = brokers;
@@ -141,6 +146,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   private Behavior<Command> onHeartbeatReceived(HeartbeatReceived command) {
     SessionHeartbeat heartbeat = command.heartbeat();
     BrokerFailureDetectorCore.Verdict verdict = core.received(heartbeat, clock.nanoTime());
+    demotions.received(heartbeat, clock.nanoTime());
     if (verdict != BrokerFailureDetectorCore.Verdict.RESPOND) {
       // The state of the voter, which renews the lease, does not wait for the controller.
       command.responses().accept(heartbeats.response(heartbeat, null));
@@ -180,6 +186,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   private Behavior<Command> onImageChanged(ImageChanged command) {
     image = command.image();
     core.imageChanged(image, clock.nanoTime());
+    demotions.imageChanged(image);
     return this;
   }
 
@@ -227,8 +234,28 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
       controller.tell(
           new ControllerActor.Ask<>(new FenceBrokers(due), getContext().getSystem().ignoreRef()));
     }
+    demotions.due(now).forEach(this::request);
     brokers.accept(core.brokers(now));
+    if (core.isDeaf(now)) {
+      getContext()
+          .getLog()
+          .error(
+              "No heartbeats arrive, although the other nodes are running: check that they can"
+                  + " connect to this node's inter-broker listener. Restarting, so that the"
+                  + " controller moves");
+      members.downSelf();
+      return Behaviors.ignore();
+    }
     return this;
+  }
+
+  private void request(DemoteBroker change) {
+    if (change.reason().isEmpty()) {
+      getContext().getLog().info("Broker {} is well again, and may lead", change.broker());
+    } else {
+      getContext().getLog().warn("Broker {} is demoted: {}", change.broker(), change.reason());
+    }
+    controller.tell(new ControllerActor.Ask<>(change, getContext().getSystem().ignoreRef()));
   }
 
   private void respond(
@@ -245,6 +272,9 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
 
   private void seen(ClusterMembers.Node node) {
     core.member(node.uid(), node.id(), node.reachable());
+    if (node.voter() != null && node.uid() != members.selfUid()) {
+      core.replaceableOn(members.selfUid());
+    }
   }
 
   private static BrokerHeartbeat forController(SessionHeartbeat heartbeat) {

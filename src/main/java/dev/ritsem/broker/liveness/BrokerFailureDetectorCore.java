@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A new controller gives each broker a full session, except those without a reachable member.
  * Time in which this process was paused does not count.
+ *
+ * <p>If the heartbeats of all other nodes stop while their members stay reachable, it is this
+ * node's port that is cut off. Then no broker is fenced for its silence: see {@link #isDeaf}.
  */
 final class BrokerFailureDetectorCore {
   /** The number of removed members whose late heartbeats are ignored. */
@@ -43,6 +46,9 @@ final class BrokerFailureDetectorCore {
    * takes two heartbeats, so a broker that receives responses before its lease expires is in time.
    */
   private static final int UNCONFIRMED_HEARTBEATS = 2;
+
+  /** The time beyond a session after which a controller without any heartbeat moves. */
+  private static final int DEAF_HEARTBEATS = 3;
 
   /** After this number of missed checks this process was paused. */
   private static final int MISSED_CHECKS = 3;
@@ -64,6 +70,7 @@ final class BrokerFailureDetectorCore {
 
   private ClusterImage image = ClusterImage.EMPTY;
   private long lastCheckAt;
+  private @Nullable Long replaceableMember;
 
   /** What follows from a heartbeat. */
   enum Verdict {
@@ -304,10 +311,13 @@ final class BrokerFailureDetectorCore {
     if (late > checkNanos * MISSED_CHECKS) {
       sessions.replaceAll((id, session) -> session.delayed(late));
     }
+    boolean isSpared = hearsNoOtherNode(now, sessionNanos - heartbeatNanos * SILENT_HEARTBEATS);
     List<Fence> due = new ArrayList<>();
     for (Map.Entry<BrokerId, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
-      if (!BrokersImage.of(image).isActive(entry.getKey()) || isBeingFenced(session, now)) {
+      if (!BrokersImage.of(image).isActive(entry.getKey())
+          || isBeingFenced(session, now)
+          || isSpared) {
         continue;
       }
       String reason = reason(entry.getKey(), session, now);
@@ -317,6 +327,41 @@ final class BrokerFailureDetectorCore {
       }
     }
     return due;
+  }
+
+  /**
+   * The node of this controller, if another voter could take over. Without it, no silence is blamed
+   * on this node.
+   */
+  void replaceableOn(long memberUid) {
+    replaceableMember = memberUid;
+  }
+
+  /** Whether the controller should move, because by now silent members would be unreachable. */
+  boolean isDeaf(long now) {
+    return hearsNoOtherNode(now, sessionNanos + DEAF_HEARTBEATS * heartbeatNanos);
+  }
+
+  private boolean hearsNoOtherNode(long now, long nanos) {
+    Long own = replaceableMember;
+    if (own == null) {
+      return false;
+    }
+    int silent = 0;
+    for (Map.Entry<BrokerId, Session> entry : sessions.entrySet()) {
+      Session session = entry.getValue();
+      if (BrokersImage.of(image).isActive(entry.getKey()) && !own.equals(session.member())) {
+        Member member = members.get(session.member());
+        if (member == null
+            || !member.reachable()
+            || now - session.heartbeatAt() <= nanos
+            || hasCrashed(entry.getKey(), session.brokerEpoch(), now)) {
+          return false;
+        }
+        silent++;
+      }
+    }
+    return silent > 1;
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * The session of this broker with the controller, from its start to its stop: it registers, sends
@@ -60,6 +61,7 @@ public final class BrokerSession implements LeadershipLease {
    * @param controller from {@link ControllerSingleton#start}
    * @param voters those in this node's settings, which decide until others are named
    * @param memberUid of this node in the Akka cluster
+   * @param condition asked for each heartbeat; must not block
    * @param follower of this node; fetches the images that voters name
    */
   public record Parts(
@@ -68,6 +70,7 @@ public final class BrokerSession implements LeadershipLease {
       List<BrokerId> voters,
       long memberUid,
       HeartbeatClients heartbeats,
+      Supplier<BrokerCondition> condition,
       ClusterTimings timings,
       ImagePublisher images,
       ImageFollower follower,

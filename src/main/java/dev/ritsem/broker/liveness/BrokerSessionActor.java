@@ -397,6 +397,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
                 parts.images().current().version(),
                 core.isReady(),
                 core.isLeaving(),
+                parts.condition().get(),
                 core.confirmed()),
             response -> self.tell(new Responded(response)));
   }

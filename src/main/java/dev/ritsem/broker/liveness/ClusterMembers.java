@@ -30,6 +30,9 @@ public interface ClusterMembers {
   /** The uid of this node. */
   long selfUid();
 
+  /** Ends the membership of this node, which then restarts. A controller on it moves. */
+  void downSelf();
+
   /** All members that are neither down nor removed. */
   List<Node> all();
 

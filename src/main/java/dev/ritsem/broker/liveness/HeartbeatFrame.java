@@ -5,6 +5,8 @@ import dev.ritsem.base.ErrorCode;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *             | voter id i32 | cluster id (i16 length, UTF-8)
  *  welcome    type i8 = 18
  *  heartbeat  type i8 = 1 | broker id i32 | broker epoch i64 | member uid i64 | number i64 | image version i64
- *             | flags i8 (1 ready, 2 wants shutdown, 4 confirms) | token
+ *             | flags i8 (1 ready, 2 wants shutdown, 4 confirms, 8 full) | token
+ *             | loop delay i32 | disk delay i32 | count i8 | unreachable broker ids i32
  *  response   type i8 = 16 | number i64 | voter id i32 | controller epoch i32 | image version i64 | fenced i8
  *             and, with type 17, the controller's part: error i16 | flags i8 (1 fenced, 2 should shut down)
  *             | image version i64 | token | message (i16 length, UTF-8)
@@ -42,6 +45,7 @@ public final class HeartbeatFrame {
   private static final int READY = 1;
   private static final int WANTS_SHUTDOWN = 2;
   private static final int CONFIRMS = 4;
+  private static final int FULL = 8;
   private static final int FENCED = 1;
   private static final int SHOULD_SHUT_DOWN = 2;
 
@@ -110,10 +114,12 @@ public final class HeartbeatFrame {
   public static void writeHeartbeat(ByteBuffer to, SessionHeartbeat heartbeat) {
     int start = begin(to);
     HeartbeatReplyToken token = heartbeat.confirmed();
+    BrokerCondition condition = heartbeat.condition();
     int flags =
         (heartbeat.ready() ? READY : 0)
             | (heartbeat.wantsShutdown() ? WANTS_SHUTDOWN : 0)
-            | (token == null ? 0 : CONFIRMS);
+            | (token == null ? 0 : CONFIRMS)
+            | (condition.isFull() ? FULL : 0);
     to.put(HEARTBEAT)
         .putInt(heartbeat.broker().value())
         .putLong(heartbeat.brokerEpoch())
@@ -122,6 +128,9 @@ public final class HeartbeatFrame {
         .putLong(heartbeat.imageVersion())
         .put((byte) flags);
     putToken(to, token == null ? new HeartbeatReplyToken(0, 0) : token);
+    to.putInt(condition.loopDelayMs()).putInt(condition.diskDelayMs());
+    to.put((byte) condition.unreachable().size());
+    condition.unreachable().stream().sorted().forEach(broker -> to.putInt(broker.value()));
     end(to, start);
   }
 
@@ -154,8 +163,19 @@ public final class HeartbeatFrame {
               imageVersion,
               (flags & READY) != 0,
               (flags & WANTS_SHUTDOWN) != 0,
+              condition(frame, (flags & FULL) != 0),
               (flags & CONFIRMS) != 0 ? token : null);
         });
+  }
+
+  private static BrokerCondition condition(ByteBuffer frame, boolean isFull) {
+    int loopDelayMs = frame.getInt();
+    int diskDelayMs = frame.getInt();
+    Set<BrokerId> unreachable = new HashSet<>();
+    for (int left = frame.get(); left > 0; left--) {
+      unreachable.add(new BrokerId(frame.getInt()));
+    }
+    return new BrokerCondition(loopDelayMs, diskDelayMs, isFull, unreachable);
   }
 
   /** Writes a voter's response with its length. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param imageVersion the version of the broker's metadata
  * @param ready whether its logs are open, so that it may lead
  * @param wantsShutdown whether it is in controlled shutdown
+ * @param condition its progress, and whom it cannot reach
  * @param confirmed the token of the controller's newest response; null before the first
  */
 public record SessionHeartbeat(
@@ -21,4 +22,5 @@ public record SessionHeartbeat(
     long imageVersion,
     boolean ready,
     boolean wantsShutdown,
+    BrokerCondition condition,
     @Nullable HeartbeatReplyToken confirmed) {}

@@ -15,7 +15,8 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 public record VoterStatus(BrokerId voter, int controllerEpoch, long imageVersion, boolean fenced) {
   static VoterStatus of(BrokerId voter, ClusterImage image, BrokerId broker, long brokerEpoch) {
     BrokerRegistration known = BrokersImage.of(image).find(broker);
-    boolean active = known != null && known.epoch() == brokerEpoch && !known.fenced();
+    boolean active =
+        known != null && known.epoch() == brokerEpoch && !known.fenced() && !known.isDemoted();
     return new VoterStatus(voter, image.controllerEpoch(), image.version(), !active);
   }
 }

@@ -4,10 +4,12 @@ import akka.Done;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.wire.calls.VerificationStatus;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -84,4 +86,10 @@ public interface Replicas {
 
   /** Closes the files of the logs that are still open, as a crash would. After the last actor. */
   void abandon();
+
+  /** Starts to measure the free space of the log directories; see {@link DiskReserve}. */
+  void measureFreeSpace();
+
+  /** The log directories that refuse the records of producers. */
+  List<Path> fullDirectories();
 }

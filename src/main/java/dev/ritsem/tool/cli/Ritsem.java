@@ -29,6 +29,7 @@ import dev.ritsem.tool.cli.node.process.JoinCommand;
 import dev.ritsem.tool.cli.node.process.LeaveCommand;
 import dev.ritsem.tool.cli.node.process.LeavingNodes;
 import dev.ritsem.tool.cli.node.process.NodeProcess;
+import dev.ritsem.tool.cli.node.process.RebuildQuorumCommand;
 import dev.ritsem.tool.cli.node.process.ReleaseCommand;
 import dev.ritsem.tool.cli.node.process.StartCommand;
 import dev.ritsem.tool.cli.node.process.StopCommand;
@@ -136,7 +137,11 @@ final class Ritsem extends RitsemCommand {
                   new Member("elect", "Elect partition leaders.", console -> new ElectCommand()),
                   new Member("disks", "Manage log directories.", console -> new DisksCommand()),
                   new Member(
-                      "voters", "Manage the controller quorum.", console -> new VotersCommand()))),
+                      "voters", "Manage the controller quorum.", console -> new VotersCommand()),
+                  new Member(
+                      "rebuild-quorum",
+                      "Recover from a lost quorum.",
+                      console -> new RebuildQuorumCommand()))),
           new CommandGroup(
               "Security",
               List.of(

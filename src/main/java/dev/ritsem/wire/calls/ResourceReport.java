@@ -4,12 +4,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is short of.
+ * What a node, or the cluster that it sees, is short of.
  *
  * @param memory null if nothing was refused for lack of it in the last minute
+ * @param fullDirectories log directories that refuse records
+ * @param demoted the brokers that are demoted, as far as this node knows, with the reason
+ * @param emptyVoters voters that have returned without their data since the last change of the
+ *     metadata, if they are too many for a quorum
  */
-public record ResourceReport(@Nullable MemoryShortage memory) {
-  public static final ResourceReport NONE = new ResourceReport(null);
+public record ResourceReport(
+    @Nullable MemoryShortage memory,
+    List<String> fullDirectories,
+    List<Demotion> demoted,
+    List<Integer> emptyVoters) {
+  public static final ResourceReport NONE =
+      new ResourceReport(null, List.of(), List.of(), List.of());
+
+  /** A broker that is sick. */
+  public record Demotion(int broker, String reason) {}
 
   /**
    * A lack of memory.

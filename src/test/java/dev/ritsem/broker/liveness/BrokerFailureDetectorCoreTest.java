@@ -330,7 +330,8 @@ class BrokerFailureDetectorCoreTest {
       boolean leaves,
       @Nullable HeartbeatReplyToken confirmed,
       long imageVersion) {
-    return new SessionHeartbeat(broker(id), epoch, uid, 1, imageVersion, ready, leaves, confirmed);
+    return new SessionHeartbeat(
+        broker(id), epoch, uid, 1, imageVersion, ready, leaves, BrokerCondition.WELL, confirmed);
   }
 
   private void change(ClusterImage next) {

@@ -11,6 +11,7 @@ import dev.ritsem.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -91,7 +92,16 @@ class HeartbeatFrameTest {
   }
 
   private static SessionHeartbeat heartbeat(boolean flag, @Nullable HeartbeatReplyToken token) {
-    return new SessionHeartbeat(broker(2), 11, -12, 13, 14, flag, !flag, token);
+    return new SessionHeartbeat(
+        broker(2),
+        11,
+        -12,
+        13,
+        14,
+        flag,
+        !flag,
+        new BrokerCondition(15, 16, flag, Set.of(broker(1), broker(7))),
+        token);
   }
 
   private static HeartbeatResponse response(

@@ -234,7 +234,8 @@ class LeaseAndWatchTest {
     }
 
     private SessionHeartbeat heartbeat(int id, long number, @Nullable HeartbeatReplyToken token) {
-      return new SessionHeartbeat(broker(id), epoch(image, id), id, number, 0, true, false, token);
+      return new SessionHeartbeat(
+          broker(id), epoch(image, id), id, number, 0, true, false, BrokerCondition.WELL, token);
     }
   }
 }

@@ -216,6 +216,7 @@ final class SessionNode {
                 List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3)),
                 members.selfUid(),
                 this::send,
+                () -> BrokerCondition.WELL,
                 sessionTimings,
                 images,
                 follower,

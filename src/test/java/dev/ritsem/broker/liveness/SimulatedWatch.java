@@ -55,7 +55,15 @@ public final class SimulatedWatch {
       @Nullable HeartbeatReplyToken confirmed) {
     SessionHeartbeat message() {
       return new SessionHeartbeat(
-          broker, brokerEpoch, memberUid, number, imageVersion, ready, false, confirmed);
+          broker,
+          brokerEpoch,
+          memberUid,
+          number,
+          imageVersion,
+          ready,
+          false,
+          BrokerCondition.WELL,
+          confirmed);
     }
   }
 }

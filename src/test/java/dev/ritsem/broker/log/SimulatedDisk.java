@@ -55,6 +55,7 @@ public final class SimulatedDisk implements Disk {
   private LongSupplier nowMs = () -> 0;
   private int generation;
   private long bytesUntilFull = Long.MAX_VALUE;
+  private @Nullable Space reportedSpace;
 
   private volatile Runnable beforeForce = () -> {};
   private Predicate<Path> failsNextFlush = file -> false;
@@ -197,6 +198,11 @@ public final class SimulatedDisk implements Disk {
   /** Limits the bytes that can still be written; the write that exceeds the limit is incomplete. */
   public synchronized void fullAfter(long bytes) {
     bytesUntilFull = bytes;
+  }
+
+  /** What {@link #space} says, whatever is written; null for the truth. */
+  public synchronized void reportSpace(@Nullable Space space) {
+    reportedSpace = space;
   }
 
   /** There is room again. */
@@ -555,7 +561,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized Space space(Path path) {
-    return new Space(bytesUntilFull, bytesUntilFull);
+    return reportedSpace == null ? new Space(bytesUntilFull, bytesUntilFull) : reportedSpace;
   }
 
   private Inode inode(Path file) throws IOException {

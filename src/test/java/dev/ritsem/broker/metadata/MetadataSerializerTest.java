@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.access.ScramEvent.ScramCredentialSet;
 import dev.ritsem.broker.metadata.access.ScramRecord;
 import dev.ritsem.broker.metadata.balance.BalanceChanged;
 import dev.ritsem.broker.metadata.balance.BalanceImage;
+import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerDemoted;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerFenced;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerRegistered;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerShutdownBegun;
@@ -145,6 +146,10 @@ class MetadataSerializerTest {
             new BrokerShutdownBegun(B1, 5),
             "broker-shutdown-begun-1",
             "bf6662726f6b6572016565706f636805ff"),
+        Arguments.of(
+            new BrokerDemoted(B1, 5, "a"),
+            "broker-demoted-1",
+            "bf6662726f6b6572016565706f63680566726561736f6e6161ff"),
         Arguments.of(
             new BrokerUnregistered(B1, 5),
             "broker-unregistered-1",

@@ -3,12 +3,14 @@ package dev.ritsem.broker.metadata.broker;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerDemoted;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerFenced;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerRegistered;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerShutdownBegun;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerUnfenced;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerUnregistered;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.BrokerHeartbeat;
+import dev.ritsem.broker.metadata.broker.BrokerRequest.DemoteBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBrokers;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
@@ -76,6 +78,7 @@ public final class BrokerControl implements SubjectControl {
         FenceBroker.class,
         (image, request) -> fence(image, request.broker(), request.brokerEpoch()));
     decisions.on(FenceBrokers.class, this::fenceAll);
+    decisions.on(DemoteBroker.class, this::demote);
     decisions.on(UnregisterBroker.class, (image, request) -> unregister(image, request.broker()));
   }
 
@@ -163,7 +166,7 @@ public final class BrokerControl implements SubjectControl {
       ClusterImage image, BrokerHeartbeat heartbeat) {
     BrokerRegistration broker = checkEpoch(image, heartbeat.id(), heartbeat.brokerEpoch());
     List<MetadataEvent> events = List.of();
-    if (heartbeat.wantsShutdown() && broker.mayLead()) {
+    if (heartbeat.wantsShutdown() && !broker.fenced() && !broker.inControlledShutdown()) {
       MetadataEvent begun = new BrokerShutdownBegun(broker.id(), broker.epoch());
       events = withPartitionChanges(image, begun, broker.id());
     } else if (broker.fenced() && isReady(image, broker, heartbeat)) {
@@ -202,6 +205,15 @@ public final class BrokerControl implements SubjectControl {
       return ControllerResult.unchanged(broker);
     }
     return decided(image, new BrokerFenced(id, epoch), id);
+  }
+
+  private ControllerResult<BrokerRegistration> demote(ClusterImage image, DemoteBroker request) {
+    BrokerRegistration broker = checkEpoch(image, request.broker(), request.brokerEpoch());
+    if (broker.equals(broker.withDemotion(request.reason()))) {
+      return ControllerResult.unchanged(broker);
+    }
+    return decided(
+        image, new BrokerDemoted(broker.id(), broker.epoch(), request.reason()), broker.id());
   }
 
   private ControllerResult<Integer> fenceAll(ClusterImage image, FenceBrokers request) {

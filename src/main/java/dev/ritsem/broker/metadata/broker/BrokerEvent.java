@@ -16,6 +16,7 @@ public interface BrokerEvent extends MetadataEvent {
           new EventFormat<>("broker-fenced-1", BrokerFenced.class),
           new EventFormat<>("broker-unfenced-1", BrokerUnfenced.class),
           new EventFormat<>("broker-shutdown-begun-1", BrokerShutdownBegun.class),
+          new EventFormat<>("broker-demoted-1", BrokerDemoted.class),
           new EventFormat<>("broker-unregistered-1", BrokerUnregistered.class));
 
   BrokersImage applyTo(BrokersImage brokers);
@@ -73,6 +74,15 @@ public interface BrokerEvent extends MetadataEvent {
     @Override
     public BrokersImage applyTo(BrokersImage brokers) {
       return brokers.without(brokers.require(broker, brokerEpoch).id());
+    }
+  }
+
+  /** A broker is sick, or, with an empty reason, well again. */
+  record BrokerDemoted(BrokerId broker, @Stored("epoch") long brokerEpoch, String reason)
+      implements BrokerEvent {
+    @Override
+    public BrokersImage applyTo(BrokersImage brokers) {
+      return brokers.with(brokers.require(broker, brokerEpoch).withDemotion(reason));
     }
   }
 }

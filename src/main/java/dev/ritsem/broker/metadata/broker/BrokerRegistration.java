@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     cannot be elected and joins no ISR, until it restarts
  * @param endpoints in the order of the broker's listeners
  * @param logDirs the broker's log directories; empty for a broker of an earlier version
+ * @param demotion why the broker is sick, as a clause; null if it is not. Until it is well again or
+ *     restarts, it is treated like one in controlled shutdown
  */
 public record BrokerRegistration(
     BrokerId id,
@@ -29,13 +31,27 @@ public record BrokerRegistration(
     boolean fenced,
     @Stored(value = "inControlledShutdown", omittedIfEmpty = true) boolean inControlledShutdown,
     List<Endpoint> endpoints,
-    @Stored(value = "logDirs", omittedIfEmpty = true) List<RegisteredLogDir> logDirs) {
+    @Stored(value = "logDirs", omittedIfEmpty = true) List<RegisteredLogDir> logDirs,
+    @Nullable String demotion) {
   public BrokerRegistration {
     endpoints = List.copyOf(endpoints);
     logDirs = List.copyOf(logDirs);
     if (epoch < 0) {
       throw new IllegalArgumentException("broker epoch " + epoch + " is negative");
     }
+  }
+
+  /** Creates the registration of a broker that is not demoted. */
+  public BrokerRegistration(
+      BrokerId id,
+      UUID incarnation,
+      long epoch,
+      @Nullable String rack,
+      boolean fenced,
+      boolean inControlledShutdown,
+      List<Endpoint> endpoints,
+      List<RegisteredLogDir> logDirs) {
+    this(id, incarnation, epoch, rack, fenced, inControlledShutdown, endpoints, logDirs, null);
   }
 
   /** Creates the registration of a broker that is not in controlled shutdown. */
@@ -51,7 +67,24 @@ public record BrokerRegistration(
 
   /** Whether the broker can be elected as a leader and can join an ISR. */
   public boolean mayLead() {
-    return !fenced && !inControlledShutdown;
+    return !fenced && !inControlledShutdown && !isDemoted();
+  }
+
+  public boolean isDemoted() {
+    return demotion != null;
+  }
+
+  BrokerRegistration withDemotion(String reason) {
+    return new BrokerRegistration(
+        id,
+        incarnation,
+        epoch,
+        rack,
+        fenced,
+        inControlledShutdown,
+        endpoints,
+        logDirs,
+        reason.isEmpty() ? null : reason);
   }
 
   /** The endpoint that clients of a listener use. */
@@ -61,10 +94,19 @@ public record BrokerRegistration(
 
   BrokerRegistration withFenced(boolean nowFenced) {
     return new BrokerRegistration(
-        id, incarnation, epoch, rack, nowFenced, inControlledShutdown, endpoints, logDirs);
+        id,
+        incarnation,
+        epoch,
+        rack,
+        nowFenced,
+        inControlledShutdown,
+        endpoints,
+        logDirs,
+        demotion);
   }
 
   BrokerRegistration inControlledShutdownNow() {
-    return new BrokerRegistration(id, incarnation, epoch, rack, fenced, true, endpoints, logDirs);
+    return new BrokerRegistration(
+        id, incarnation, epoch, rack, fenced, true, endpoints, logDirs, demotion);
   }
 }

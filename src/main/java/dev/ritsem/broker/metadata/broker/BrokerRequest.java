@@ -105,6 +105,15 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
   record UnregisterBroker(BrokerId broker) implements BrokerRequest<BrokerRegistration> {}
 
   /**
+   * Demotes a broker that is sick, or restores it. Rejected with STALE_BROKER_EPOCH or
+   * BROKER_ID_NOT_REGISTERED.
+   *
+   * @param reason see {@link BrokerRegistration#demotion}
+   */
+  record DemoteBroker(BrokerId broker, long brokerEpoch, String reason)
+      implements BrokerRequest<BrokerRegistration> {}
+
+  /**
    * Reports a broker's state (KIP-631). A fenced broker that is ready and has caught up with the
    * image is unfenced. A broker that wants to stop hands over its leaderships to other in-sync
    * replicas. After the response allows the shutdown, it fences itself and stops.

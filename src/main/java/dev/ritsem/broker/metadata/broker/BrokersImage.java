@@ -102,4 +102,10 @@ public record BrokersImage(SortedMap<BrokerId, BrokerRegistration> byId) {
     }
     return broker;
   }
+
+  /** See {@link BrokerRegistration#demotion}. */
+  public boolean isDemoted(BrokerId id) {
+    BrokerRegistration broker = find(id);
+    return broker != null && broker.isDemoted();
+  }
 }

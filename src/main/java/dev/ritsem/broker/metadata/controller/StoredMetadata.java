@@ -20,6 +20,11 @@ import java.nio.file.Path;
  * @param isCatchingUp whether the voter may lack entries that it had confirmed
  */
 public record StoredMetadata(ClusterImage image, int epoch, long endIndex, boolean isCatchingUp) {
+  /** The version of the newest image in a voter's log, without reading the events. */
+  public static long versionIn(StoppedVoter log) {
+    return log.highestSequenceNr(ControllerActor.PERSISTENCE_ID.id());
+  }
+
   /**
    * Reads them.
    *

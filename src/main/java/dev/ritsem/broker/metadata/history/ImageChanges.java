@@ -188,6 +188,11 @@ public final class ImageChanges {
         add("node", subject, "is down");
       } else if (!old.inControlledShutdown() && broker.inControlledShutdown()) {
         add("node", subject, "is stopping");
+      } else if (old.isDemoted() != broker.isDemoted()) {
+        add(
+            "node",
+            subject,
+            broker.isDemoted() ? "is demoted: " + broker.demotion() : "is well again");
       }
     }
     before.byId().keySet().stream()

@@ -111,4 +111,12 @@ public final class ImageFile {
     crc.update(content);
     return (int) crc.getValue();
   }
+
+  /** Renames the file, so that the node starts without an image. */
+  public Path setAside() throws IOException {
+    Path aside = file.resolveSibling("image-before-rebuild");
+    disk.rename(file, aside);
+    disk.forceDirectory(file.getParent());
+    return aside;
+  }
 }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Once a majority of the voter set has voted, the newest log among them (by epoch, then index of
  * the last entry) contains every committed entry. That log defines the voter set. If it is empty,
  * all voters must vote before the first voter set is created: a voter that lost its disk also
- * reports an empty log.
+ * reports an empty log. The same holds after an operator has {@linkplain
+ * StoppedVoter#dissolveVoterSet dissolved} the voter set.
  *
  * <p>That argument needs voters that remember what they have confirmed. So the vote of a damaged
  * voter counts only if the newest log is at least as new as the one it had. The vote of a voter on
@@ -90,7 +91,7 @@ final class ElectionRound {
     VoterSet voterSet = newest.voterSet();
     boolean allKnown =
         haveAllVoted() && flushed.values().stream().noneMatch(newest.end()::isBefore);
-    if (newest.lastIndex() == 0) {
+    if (newest.lastIndex() == 0 || voterSet.members().isEmpty()) {
       if (!allKnown) {
         return null;
       }

@@ -7,6 +7,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.broker.metadata.quorum.JournalCommand.SaveSnapshot;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.WriterId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * committed entries: that with the highest epoch, then the highest end.
  */
 public final class StoppedVoter implements AutoCloseable {
+  /** More than the elections that a voter can have missed. */
+  private static final int EPOCHS_SKIPPED = 1_000;
+
   private final VoterLog log;
   private final JournalContents contents;
 
@@ -113,6 +117,32 @@ public final class StoppedVoter implements AutoCloseable {
         events.stream()
             .map(event -> serialization.deserialize(event.sequenceNr(), event.bytes()).payload())
             .toList());
+  }
+
+  /** The sequence number of the last event in the log, whether it is committed or not. */
+  public long highestSequenceNr(String persistenceId) {
+    return contents.highestSequenceNr(persistenceId);
+  }
+
+  /** The members of the newest voter set; none if it is dissolved. */
+  public List<BrokerId> voters() {
+    return log.voterSet().ids();
+  }
+
+  /**
+   * Ends the voter set, because too many of its members have lost their disks. As at the first
+   * start of a cluster, the next election needs all named voters, and makes a new set of the disks
+   * that they have then. This log wins it. Entries that only the lost disks had are gone.
+   */
+  public void dissolveVoterSet(BrokerId self, IdSource ids) throws IOException {
+    int epoch = Math.addExact(Math.max(log.currentEpoch(), log.lastEpoch()), EPOCHS_SKIPPED);
+    log.vote(epoch, new WriterId(self, ids.nextUuid()));
+    log.append(
+        List.of(
+            new QuorumEntry(
+                log.lastIndex() + 1, epoch, QuorumEntry.Kind.VOTER_SET, VoterSet.NONE.encode())),
+        log.committedOnDisk());
+    log.force();
   }
 
   @Override

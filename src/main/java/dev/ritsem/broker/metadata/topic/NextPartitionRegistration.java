@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>If no replica is known to have all committed records, the replicas report their logs, and
  *       the {@linkplain LogSelection best log} becomes the ISR. Until then there is no leader.
- *   <li>Replicas on fenced brokers, brokers in controlled shutdown and failed log directories leave
- *       the ISR. The last in-sync replicas stay in it, because they have all acknowledged records.
- *       Damaged and outvoted logs leave it if an intact one remains.
+ *   <li>Replicas on fenced or demoted brokers, brokers in controlled shutdown and failed log
+ *       directories leave the ISR. The last in-sync replicas stay in it, because they have all
+ *       acknowledged records. Damaged and outvoted logs leave it if an intact one remains.
  *   <li>If none of them is available, the first eligible leader that can lead replaces them.
  *       Without one, any replica does if unclean elections are allowed: records that only other
  *       replicas have are lost.
@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       when all in-sync replicas have read their logs and found them equal. It waits while
  *       replicas differ without a majority.
  *   <li>The leader is kept if possible. Otherwise the first in-sync replica that can lead is
- *       elected. A broker in controlled shutdown still leads if no other replica can.
+ *       elected. A broker that is demoted or in controlled shutdown still leads if no other replica
+ *       can.
  *   <li>While the ISR is smaller than {@code min.insync.replicas}, the replicas that leave it are
  *       eligible leaders (KIP-966).
  * </ol>
@@ -442,13 +443,14 @@ final class NextPartitionRegistration {
   }
 
   private void replaceUnavailableIsr() {
-    if (isr.stream().anyMatch(this::isOnline)) {
+    List<BrokerId> online = only(isr, this::isOnline);
+    if (online.stream().anyMatch(id -> !BrokersImage.of(image).isDemoted(id))) {
       return;
     }
     List<BrokerId> able = only(replicas, id -> complete.contains(id) && mayLead(id));
     if (!able.isEmpty()) {
       isr = List.of(able.stream().filter(this::isIntact).findFirst().orElse(able.get(0)));
-    } else if (uncleanAllowed) {
+    } else if (uncleanAllowed && online.isEmpty()) {
       byRecords().stream().filter(this::mayLead).findFirst().ifPresent(this::chooseUncleanly);
     }
   }

@@ -41,6 +41,21 @@ final class TcpLeaderLink implements LinkTransport {
   /** The last logged cause of a missing connection; empty after a successful one. */
   private String lastFailure = "";
 
+  /** Null while the connection works, or none was tried. */
+  private volatile @Nullable Outage outage;
+
+  /** Failed attempts in a row, in nanoseconds of the clock. */
+  private record Outage(long since, long lastFailureAt) {
+    /** Longer than an attempt and the pause after it; then the link is not needed any more. */
+    private static final long BETWEEN_FAILURES_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    boolean lasts(long now) {
+      return now - lastFailureAt < BETWEEN_FAILURES_NANOS;
+    }
+  }
+
   TcpLeaderLink(TcpPeerLinks.Parts parts, BrokerId leader, int number, EventLoop loop) {
     this.parts = parts;
     this.leader = leader;
@@ -57,6 +72,19 @@ final class TcpLeaderLink implements LinkTransport {
 
   FollowedPartition follow(TopicId topicId, int partition, FollowerFetchListener listener) {
     return core.follow(topicId, partition, listener);
+  }
+
+  /** Whether this broker has been trying in vain to connect. Thread-safe. */
+  boolean isFailing() {
+    Outage known = outage;
+    long now = parts.clock().nanoTime();
+    return known != null && known.lasts(now) && now - known.since() >= Outage.CONFIRMED_NANOS;
+  }
+
+  private void noteFailure() {
+    Outage known = outage;
+    long now = parts.clock().nanoTime();
+    outage = new Outage(known != null && known.lasts(now) ? known.since() : now, now);
   }
 
   void close() {
@@ -208,6 +236,7 @@ final class TcpLeaderLink implements LinkTransport {
         return;
       }
       accepted = true;
+      outage = null;
       if (lastFailure.isEmpty()) {
         log.debug("Fetching from broker {} (connection {})", leader, number);
       } else {
@@ -223,6 +252,7 @@ final class TcpLeaderLink implements LinkTransport {
         return;
       }
       connection = null;
+      noteFailure();
       if (!lastFailure.equals(reason)) {
         lastFailure = reason;
         log.info("Not fetching from broker {} (connection {}): {}", leader, number, reason);

@@ -7,8 +7,10 @@ import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.EventLoops;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -61,6 +63,18 @@ public final class TcpPeerLinks implements PeerLinks, AutoCloseable {
   @Override
   public LeaderLink link(BrokerId leader) {
     return byLeader.computeIfAbsent(leader, this::connections);
+  }
+
+  /** The leaders that this broker fails to connect to. Thread-safe. */
+  public Set<BrokerId> unreachable() {
+    Set<BrokerId> failing = new HashSet<>();
+    byLeader.forEach(
+        (leader, connections) -> {
+          if (connections.links().stream().anyMatch(TcpLeaderLink::isFailing)) {
+            failing.add(leader);
+          }
+        });
+    return failing;
   }
 
   private Connections connections(BrokerId leader) {

@@ -60,6 +60,8 @@ public final class LocalReplicas implements Replicas {
   private final CompletableFuture<Done> ready;
   private final List<ReplicaDirectory> directories;
   private final List<Path> offlineDirectories;
+  private final List<FreeSpaceWatch> space;
+  private final Executor blockingIo;
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private final ImagePublisher.Subscription subscription;
 
@@ -70,14 +72,21 @@ public final class LocalReplicas implements Replicas {
       ActorRef<RequestedVerifications.Command> verifications,
       CompletableFuture<Done> ready,
       List<ReplicaDirectory> directories,
-      List<Path> offlineDirectories,
-      ImagePublisher images) {
+      Parts parts,
+      Executor blockingIo) {
+    ImagePublisher images = parts.images();
+    this.blockingIo = blockingIo;
+    this.space =
+        directories.stream()
+            .map(one -> new FreeSpaceWatch(one, parts.disk(), parts.settings()))
+            .toList();
+    space.forEach(FreeSpaceWatch::measure);
     this.registry = registry;
     this.supervisor = supervisor;
     this.verifications = verifications;
     this.ready = ready;
     this.directories = directories;
-    this.offlineDirectories = offlineDirectories;
+    this.offlineDirectories = parts.offlineDirectories();
     this.subscription =
         images.subscribe(
             image -> {
@@ -191,8 +200,8 @@ public final class LocalReplicas implements Replicas {
                 "verifications"),
         ready,
         placement.directories(),
-        parts.offlineDirectories(),
-        parts.images());
+        parts,
+        blockingIo);
   }
 
   private static ReplicaEntity.Node node(
@@ -275,6 +284,16 @@ public final class LocalReplicas implements Replicas {
   public boolean isOffline(Path logDirectory) {
     return offlineDirectories.contains(logDirectory)
         || directories.stream().anyMatch(one -> one.path().equals(logDirectory) && one.hasFailed());
+  }
+
+  @Override
+  public void measureFreeSpace() {
+    space.forEach(one -> one.measureOn(blockingIo));
+  }
+
+  @Override
+  public List<Path> fullDirectories() {
+    return space.stream().filter(FreeSpaceWatch::isFull).map(FreeSpaceWatch::path).toList();
   }
 
   @Override

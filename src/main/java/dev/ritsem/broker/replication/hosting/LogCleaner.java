@@ -16,6 +16,7 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.CleanerLimits;
 import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.config.CleanerSettings;
+import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -60,6 +61,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   record Stop(CompletableFuture<Done> done) implements Command {}
 
   private record ScanDue() implements Command {}
+
+  private record SpaceCheckDue() implements Command {}
 
   private record Scanned(List<Found> found, @Nullable Throwable fault) implements Command {}
 
@@ -128,6 +131,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
+        .onMessage(SpaceCheckDue.class, due -> onSpaceCheckDue())
         .onMessage(ScanDue.class, message -> onScanDue())
         .onMessage(Scanned.class, this::onScanned)
         .onMessage(Ended.class, this::onEnded)
@@ -164,6 +168,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
       Log log = partition.status().log();
       if (log != null
           && log.config().compacts()
+          && hasRoom(partition)
           && !partition.isUncleanable()
           && !log.integrity().isSuspect()
           && !log.digests().isReading()
@@ -173,6 +178,21 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     }
     found.sort(Comparator.comparing(Found::target));
     return found;
+  }
+
+  private static boolean hasRoom(ReplicaHandle partition) {
+    return partition.home().reserve().admits(DiskReserve.Writer.BACKGROUND);
+  }
+
+  /** A compaction must not take the last of a disk. What it has replaced so far stays. */
+  private Behavior<Command> onSpaceCheckDue() {
+    runs.values().stream()
+        .filter(run -> !hasRoom(run.found().partition()))
+        .forEach(run -> run.work().cancel());
+    if (runs.isEmpty()) {
+      timers.cancel(new SpaceCheckDue());
+    }
+    return this;
   }
 
   private static Optional<Found> examine(ReplicaHandle partition, Log log) {
@@ -235,6 +255,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     RunningCompaction run =
         new RunningCompaction(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);
+    timers.startTimerWithFixedDelay(new SpaceCheckDue(), DiskReserve.INTERVAL);
     failing.remove(run.name());
     getContext()
         .pipeToSelf(

@@ -12,6 +12,7 @@ import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.Checkpoints;
+import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.LogMove;
 import dev.ritsem.broker.log.directory.PartitionDirectory;
@@ -62,6 +63,7 @@ final class ReplicaDirectory implements LogHome {
   private final Executor openers;
 
   private final FlushRounds flushes = new FlushRounds();
+  private final DiskReserve reserve = new DiskReserve();
 
   private final TruncationCheckpoints truncations;
 
@@ -639,6 +641,11 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public Executor reads() {
     return openers;
+  }
+
+  @Override
+  public DiskReserve reserve() {
+    return reserve;
   }
 
   @Override

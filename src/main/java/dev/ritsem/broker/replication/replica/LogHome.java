@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.replica;
 
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.LogCompaction;
+import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.repair.LogRepair;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -33,6 +34,9 @@ public interface LogHome {
 
   /** Runs the flushes for which appends wait. */
   FlushRounds flushes();
+
+  /** The free space of the disk. */
+  DiskReserve reserve();
 
   /** Closes and repairs a log, which is {@linkplain #open opened} next. Blocks, or ends later. */
   CompletionStage<Void> repair(Log log, LogRepair repair);

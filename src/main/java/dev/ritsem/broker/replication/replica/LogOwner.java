@@ -23,9 +23,7 @@ import dev.ritsem.broker.replication.replica.LogTasks.Task;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.supervision.Supervised;
-import dev.ritsem.wire.record.RecordBatch;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +70,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private final RoleSwitcher role;
   private final ManifestReports manifests;
   private final ProducerMemory producers;
+  private final AppendAdmission admission;
 
   /** The last role from the parent; null before the first. */
   private LogOwnerCommand.@Nullable RoleCommand assigned;
@@ -97,6 +96,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
     this.manifests = new ManifestReports(parts.parent());
     this.producers = new ProducerMemory(partition.memory());
+    this.admission = new AppendAdmission(partition, producers);
     this.role = new RoleSwitcher(this, parts, context.getSelf(), timers, tasks);
   }
 
@@ -236,7 +236,11 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private Behavior<LogOwnerCommand> onAppend(LogOwnerCommand.Append append) {
     LeaderRole leader = role.leader();
     if (leader != null && log != null) {
-      if (admitsProducer(append, leader, log) && !role.extension().takes(append)) {
+      AppendAdmission.Refusal refusal = admission.refusalOf(append.request(), log);
+      if (refusal != null) {
+        leader.refuse(
+            append.request().firstBatch(), append.listener(), refusal.error(), refusal.message());
+      } else if (!role.extension().takes(append)) {
         append.applyTo(leader, log);
       }
     } else if (waitsForRole()) {
@@ -252,23 +256,6 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       partition.chargeRefusals();
     }
     return this;
-  }
-
-  /**
-   * Refuses a new producer without memory. After THROTTLING_QUOTA_EXCEEDED librdkafka would give
-   * up.
-   */
-  private boolean admitsProducer(LogOwnerCommand.Append append, LeaderRole leader, Log open) {
-    String account = append.request().account();
-    RecordBatch first = append.request().firstBatch();
-    if (account == null || !open.isNewProducer(first)) {
-      return true;
-    }
-    Optional<MemoryBudget.Refusal> refusal = producers.admit(account);
-    refusal.ifPresent(
-        why ->
-            leader.refuse(first, append.listener(), ErrorCode.NOT_ENOUGH_REPLICAS, why.message()));
-    return refusal.isEmpty();
   }
 
   private Behavior<LogOwnerCommand> onAskLeader(LogOwnerCommand.AskLeader<?, ?> request) {

@@ -6,8 +6,10 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.directory.DiskReserve.Writer;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 import dev.ritsem.broker.metadata.topic.LogReport;
@@ -321,6 +323,15 @@ final class RoleSwitcher implements ReplicaRole.Owner {
       wakePending = true;
       self.tell(LogOwnerCommand.WakeReaders.MESSAGE);
     }
+  }
+
+  @Override
+  public boolean takesCopies(int bytes) {
+    boolean isOfBrokers = SystemTopics.isManagedByBrokers(partition.id().topic());
+    return partition
+        .home()
+        .reserve()
+        .take(isOfBrokers ? Writer.COORDINATOR : Writer.BACKGROUND, bytes);
   }
 
   @Override

@@ -112,14 +112,15 @@ final class FollowerProgress {
   }
 
   /** Whether it has lagged for longer than the rules allow. */
-  boolean isOutOfSync(long leaderStart, long leaderEnd, IsrRules rules, long nowMs) {
+  boolean isOutOfSync(
+      long leaderStart, long leaderEnd, IsrRules rules, boolean areAllLost, long nowMs) {
     if (hasAll(leaderStart, leaderEnd)) {
       return false;
     }
     if (nowMs - caughtUpMs > rules.lagMaxMs()) {
       return true;
     }
-    if (linked) {
+    if (linked || (areAllLost && nowMs - caughtUpMs < rules.aloneAfterMs())) {
       return false;
     }
     return isKnown()

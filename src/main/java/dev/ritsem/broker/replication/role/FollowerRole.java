@@ -242,6 +242,10 @@ public final class FollowerRole implements ReplicaRole {
     OptionalLong damagedBatch = log.integrity().batchWithEpochAfter(leaderEpoch.value());
     if (damagedBatch.isPresent()) {
       replaceLastBatch(damagedBatch.getAsLong());
+    } else if (response instanceof FollowerFetchResponse.Records records && !hasRoomFor(records)) {
+      // The log start offset must still arrive: it frees space.
+      followOffsets(records.highWatermark(), records.logStartOffset(), records.logEndOffset());
+      pause();
     } else if (response instanceof FollowerFetchResponse.Records records) {
       append(records);
       failures = 0;
@@ -258,6 +262,11 @@ public final class FollowerRole implements ReplicaRole {
       truncate((FollowerFetchResponse.Diverging) response);
     }
     awaitsFlush = tooManyUnflushed();
+  }
+
+  private boolean hasRoomFor(FollowerFetchResponse.Records response) {
+    int bytes = response.records().sizeInBytes();
+    return bytes == 0 || owner.takesCopies(bytes);
   }
 
   /** Its true epoch is unknown, so the logs can only be compared without it. */

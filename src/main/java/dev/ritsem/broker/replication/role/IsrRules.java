@@ -7,11 +7,16 @@ package dev.ritsem.broker.replication.role;
  * @param deadLinkMaxMs how long ago its last fetch request may be once its connection is lost: it
  *     is down, not slow
  * @param silenceMaxMs the same for one that has not fetched since the leader's role began
+ * @param aloneAfterMs how long a leader that has lost the connections of all followers waits before
+ *     it continues alone. The controller removes followers that are down sooner; if it is the
+ *     leader that is cut off, they must stay in the ISR to be elected
  * @param retryMs how long to wait after the controller has refused a proposal
  */
-public record IsrRules(long lagMaxMs, long deadLinkMaxMs, long silenceMaxMs, long retryMs) {
+public record IsrRules(
+    long lagMaxMs, long deadLinkMaxMs, long silenceMaxMs, long aloneAfterMs, long retryMs) {
   private static final long DEAD_LINK_MAX_MS = 2_000L;
   private static final long SILENCE_MAX_MS = 6_000L;
+  private static final long ALONE_AFTER_MS = 10_000L;
   private static final long RETRY_MS = 500L;
 
   /** The rules for a configured lag; the other times are never longer. */
@@ -20,6 +25,7 @@ public record IsrRules(long lagMaxMs, long deadLinkMaxMs, long silenceMaxMs, lon
         lagMaxMs,
         Math.min(lagMaxMs, DEAD_LINK_MAX_MS),
         Math.min(lagMaxMs, SILENCE_MAX_MS),
+        Math.min(lagMaxMs, ALONE_AFTER_MS),
         RETRY_MS);
   }
 }

@@ -376,8 +376,17 @@ final class LeaderCore<T> {
 
   private boolean shouldBeMember(FollowerProgress follower, IsrCandidates candidates, long nowMs) {
     return follower.isMember()
-        ? !follower.isOutOfSync(logStart, logEnd, rules, nowMs)
+        ? !follower.isOutOfSync(logStart, logEnd, rules, hasLostAllFollowers(), nowMs)
         : isCaughtUp(follower) && candidates.mayJoin(follower.id(), follower.brokerEpoch());
+  }
+
+  private boolean hasLostAllFollowers() {
+    for (FollowerProgress follower : counted) {
+      if (follower.isLinked()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The registered one for a member that has not fetched from this leader. */

@@ -33,6 +33,9 @@ public sealed interface ReplicaRole permits LeaderRole, FollowerRole {
     /** The view of the log may have changed: waiting readers look at it soon. */
     void viewChanged();
 
+    /** Whether the disk has room for so many bytes of a follower, which then count as written. */
+    boolean takesCopies(int bytes);
+
     /** Call {@link #timeReached} after a while; replaces an earlier request. */
     void wakeAfter(long delayMs);
 

@@ -59,6 +59,7 @@ public final class HealthRules {
    */
   public static Health of(ClusterState state, LogDirectories directories, GroupLags groups) {
     List<Problem> problems = new ArrayList<>();
+    problems.addAll(ResourceProblems.of(state, directories.known()));
     String missing = missing(state);
     Map<TopicPartition, SuspectLogs> suspects = SuspectLogs.of(state, directories);
     partitions(
@@ -72,7 +73,6 @@ public final class HealthRules {
     problems.addAll(DamageProblems.of(state, directories, suspects));
     disks(problems, directories.known());
     for (LogDirectory one : directories.known()) {
-      problems.addAll(ResourceProblems.of(one.broker(), one.details().resources()));
       problems.addAll(RestartProblems.of(one.broker(), one.details().restarts()));
     }
     partitions(
@@ -428,7 +428,8 @@ public final class HealthRules {
   }
 
   private static void quorum(List<Problem> problems, ClusterState state) {
-    if (state.controller() == ClusterState.NONE) {
+    if (state.controller() == ClusterState.NONE
+        && problems.stream().noneMatch(one -> one.kind().equals(ResourceProblems.LOST_QUORUM))) {
       problems.add(
           0,
           problem(

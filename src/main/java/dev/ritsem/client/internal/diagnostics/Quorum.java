@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
@@ -29,8 +30,9 @@ public final class Quorum {
    * @param voter whether it keeps them, or only follows
    * @param behind entries that it lacks
    * @param directoryId of its first log directory
+   * @param address of a voter for other nodes, as {@code host:port}; empty for other members
    */
-  public record Member(int id, boolean voter, long behind, String directoryId) {}
+  public record Member(int id, boolean voter, long behind, String directoryId, String address) {}
 
   /** The voters, then the other nodes. */
   public CompletionStage<List<Member>> members() {
@@ -45,9 +47,11 @@ public final class Quorum {
                   .forEach(
                       quorum -> {
                         long end = quorum.highWatermark();
-                        members.addAll(members(quorum.currentVoters().stream(), true, end));
+                        members.addAll(
+                            members(response, quorum.currentVoters().stream(), true, end));
                         members.addAll(
                             members(
+                                response,
                                 quorum.observers().stream().filter(Quorum::hasJournal),
                                 false,
                                 end));
@@ -60,19 +64,24 @@ public final class Quorum {
   public CompletionStage<List<String>> addresses() {
     return cluster
         .quorum()
-        .thenApply(
-            response ->
-                response.nodes().stream()
-                    .flatMap(node -> node.listeners().stream())
-                    .map(listener -> listener.host() + ":" + listener.port())
-                    .toList());
+        .thenApply(response -> response.nodes().stream().flatMap(Quorum::addressesOf).toList());
+  }
+
+  private static Stream<String> addressesOf(DescribeQuorumResponseData.Node node) {
+    return node.listeners().stream()
+        .map(
+            one ->
+                (one.host().contains(":") ? "[" + one.host() + "]" : one.host())
+                    + ":"
+                    + one.port());
   }
 
   private static boolean hasJournal(ReplicaState observer) {
     return !observer.replicaDirectoryId().equals(Uuid.ZERO_UUID);
   }
 
-  private static List<Member> members(Stream<ReplicaState> replicas, boolean voter, long end) {
+  private static List<Member> members(
+      DescribeQuorumResponseData response, Stream<ReplicaState> replicas, boolean voter, long end) {
     return replicas
         .map(
             one ->
@@ -80,7 +89,12 @@ public final class Quorum {
                     one.replicaId(),
                     voter,
                     Math.max(0, end - one.logEndOffset()),
-                    one.replicaDirectoryId().toString()))
+                    one.replicaDirectoryId().toString(),
+                    response.nodes().stream()
+                        .filter(node -> node.nodeId() == one.replicaId())
+                        .flatMap(Quorum::addressesOf)
+                        .findFirst()
+                        .orElse("")))
         .sorted(Comparator.comparingInt(Member::id))
         .toList();
   }

@@ -2,19 +2,70 @@ package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.client.admin.Health.Problem;
 import dev.ritsem.client.admin.Health.Status;
+import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.wire.calls.ResourceReport;
 import dev.ritsem.wire.calls.ResourceReport.MemoryShortage;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The health problems of a node that is short of something. */
 final class ResourceProblems {
+  static final String LOST_QUORUM = "lost-quorum";
   static final String MEMORY = "short-of-memory";
 
   private ResourceProblems() {}
 
-  static List<Problem> of(int node, ResourceReport resources) {
+  /** The problems that the nodes report in the details of their log directories. */
+  static List<Problem> of(ClusterState state, List<LogDirectory> directories) {
+    // All nodes report a demotion.
+    Set<Problem> problems = new LinkedHashSet<>();
+    for (LogDirectory one : directories) {
+      ResourceReport resources = one.details().resources();
+      if (state.controller() == ClusterState.NONE && !resources.emptyVoters().isEmpty()) {
+        problems.add(lostQuorum(one.broker(), resources.emptyVoters()));
+      }
+      problems.addAll(of(one.broker(), resources));
+    }
+    return List.copyOf(problems);
+  }
+
+  private static Problem lostQuorum(int survivor, List<Integer> emptyVoters) {
+    List<String> ids = emptyVoters.stream().map(String::valueOf).toList();
+    return HealthRules.problem(
+        Status.FAILING,
+        LOST_QUORUM,
+        "The metadata quorum is lost: voters %s have returned without their data"
+            .formatted(String.join(", ", ids)),
+        ids,
+        ("If their disks are only not mounted, mount them. Otherwise stop node %d, and run 'ritsem"
+                + " rebuild-quorum' there")
+            .formatted(survivor));
+  }
+
+  private static List<Problem> of(int node, ResourceReport resources) {
     List<Problem> problems = new ArrayList<>();
+    if (!resources.fullDirectories().isEmpty()) {
+      problems.add(
+          HealthRules.problem(
+              Status.FAILING,
+              "disk-reserve-reached",
+              "A disk of node %d is full: it refuses new records".formatted(node),
+              resources.fullDirectories(),
+              "Lower retention.ms or retention.bytes of the largest topics, delete topics, or add"
+                  + " space. Writes then resume by themselves"));
+    }
+    for (ResourceReport.Demotion demotion : resources.demoted()) {
+      problems.add(
+          HealthRules.problem(
+              Status.DEGRADED,
+              "demoted-nodes",
+              "Node %d has lost its leaderships: %s"
+                  .formatted(demotion.broker(), demotion.reason()),
+              List.of(Integer.toString(demotion.broker())),
+              "Check the node's disks, load and network. It returns by itself when it is well"));
+    }
     MemoryShortage memory = resources.memory();
     if (memory != null) {
       problems.add(

@@ -355,6 +355,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 brokers,
                 control::isSilent,
                 ClusterSettings.voterCount(settings, nodeId),
+                control::emptyVoters,
                 control.lease()),
             new NodeContext.Machine(loops.executors().size(), disk, heap, memory, sources),
             system,

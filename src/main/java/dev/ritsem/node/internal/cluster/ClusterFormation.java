@@ -59,6 +59,8 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   /** The interval on a member, which only has to detect another cluster, or its own removal. */
   private static final Duration TICK_AS_MEMBER = Duration.ofSeconds(3);
 
+  private static final Duration GREET_AGAIN = Duration.ofMillis(500);
+
   private static final long FIRST_REPORT_MS = 1_000;
   private static final long NEXT_REPORT_MS = 10_000;
 
@@ -68,9 +70,17 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   /** The messages between nodes. */
   sealed interface Message extends Command, ControlMessage {}
 
-  /** Announces this node to a voter, and may request its vote. */
+  /**
+   * Announces this node to a voter, and may request its vote.
+   *
+   * @param voters that this node knows; empty if it looks for them
+   */
   record Greeting(
-      NodeAnnouncement from, boolean requestsVote, long sentMs, ActorRef<Answer> replyTo)
+      NodeAnnouncement from,
+      boolean requestsVote,
+      long sentMs,
+      List<ClusterSettings.VoterAddress> voters,
+      ActorRef<Answer> replyTo)
       implements Message {}
 
   /**
@@ -101,6 +111,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   record Tick() implements Command {}
 
+  /** A member greets missing voters more often than it does the rest. */
+  private record GreetAgain() implements Command {}
+
   private record BecameUp() implements Command {}
 
   private record VoterProbed(BrokerId voter, boolean hasResponded) implements Command {}
@@ -113,6 +126,11 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
    * @param incarnation random id of this start of the node
    * @param clusterId the cluster id of the node's data, if it is known yet
    * @param founded called before this node forms a new cluster
+   * @param listenMs how long the node waits for the greeting of a running cluster before it forms
+   *     one
+   * @param announced receives what other nodes say about themselves
+   * @param claimed called if this node is its own only voter, but a running cluster has it as one
+   *     of these
    * @param waitingFor receives the missing voters every few seconds, and finally an empty list
    */
   public record Parts(
@@ -123,6 +141,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       Supplier<Optional<String>> clusterId,
       Clock clock,
       Runnable founded,
+      long listenMs,
+      Consumer<NodeAnnouncement> announced,
+      Consumer<List<ClusterSettings.VoterAddress>> claimed,
       Consumer<List<BrokerId>> waitingFor) {}
 
   private final TimerScheduler<Command> timers;
@@ -131,6 +152,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   private final VoterProbes probes = new VoterProbes();
   private final Cluster cluster;
   private final CompletableFuture<Done> joined;
+  private final long listenUntilMs;
   private long greetMs;
   private long reportMs;
   private long repeatMs;
@@ -155,6 +177,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
         new FormationCore(
             parts.settings(), parts.kafka(), parts.incarnation(), FormationTimings.DEFAULT);
     this.cluster = Cluster.get(context.getSystem());
+    this.listenUntilMs = nowMs() + parts.listenMs();
     this.reportMs = nowMs() + FIRST_REPORT_MS;
     cluster
         .subscriptions()
@@ -188,6 +211,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
         .onMessage(Greeting.class, this::onGreeting)
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(Tick.class, tick -> onTick())
+        .onMessage(GreetAgain.class, again -> onGreetAgain())
         .onMessage(VoterProbed.class, this::onVoterProbed)
         .onMessage(BecameUp.class, up -> onBecameUp())
         .build();
@@ -196,6 +220,11 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   private Behavior<Command> onGreeting(Greeting greeting) {
     if (hasBegunToLeave()) {
       return this;
+    }
+    parts.announced().accept(greeting.from());
+    if (isClaimedBy(greeting)) {
+      parts.claimed().accept(greeting.voters());
+      return end();
     }
     MembershipView view = view();
     core.votersAre(parts.voters().get());
@@ -219,7 +248,28 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     return this;
   }
 
+  /**
+   * Whether a cluster that has grown out of this node misses it, while it takes itself for a new
+   * one.
+   */
+  private boolean isClaimedBy(Greeting greeting) {
+    ClusterSettings own = parts.settings();
+    ClusterSettings.VoterAddress self = new ClusterSettings.VoterAddress(own.self(), own.address());
+    String theirs = greeting.from().clusterId();
+    return parts.voters().get().equals(List.of(self))
+        && greeting.voters().size() > 1
+        && greeting.voters().contains(self)
+        && theirs != null
+        && !theirs.equals(clusterId());
+  }
+
+  private Behavior<Command> onGreetAgain() {
+    greet(view());
+    return this;
+  }
+
   private Behavior<Command> onAnswer(Answer answer) {
+    parts.announced().accept(answer.from());
     if (answer.refusal() != null && joined.isDone()) {
       // A member keeps running: starting nodes need its responses.
       logger.warn(
@@ -307,12 +357,16 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
             core.announcement(view, clusterId()),
             core.requestsVotes(nowMs(), view, clusterId()),
             nowMs(),
+            parts.voters().get(),
             getContext().getSelf().narrow());
     for (ClusterSettings.VoterAddress voter : parts.voters().get()) {
       if (!voter.id().equals(parts.settings().self())
-          && !view.contains(voter.id(), voter.address())) {
+          && !view.reaches(voter.id(), voter.address())) {
         actorAt(getContext().getSystem(), voter.address())
             .tell(greeting, akka.actor.ActorRef.noSender());
+        if (joined.isDone()) {
+          timers.startSingleTimer(new GreetAgain(), GREET_AGAIN);
+        }
       }
     }
   }
@@ -330,6 +384,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       return end();
     }
     seenAsMember = seenAsMember || !isLeaving(status);
+    if (nowMs() < listenUntilMs) {
+      return this;
+    }
     Decision decision = core.decide(nowMs(), view(), clusterId());
     if (decision instanceof FormationCore.Join join) {
       logger.debug("Joining the cluster of node {} at {}", join.id(), join.member());

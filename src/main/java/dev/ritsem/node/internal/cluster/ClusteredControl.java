@@ -16,6 +16,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.liveness.AkkaClusterMembers;
+import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.liveness.BrokerSession;
 import dev.ritsem.broker.liveness.ClusterMembers;
 import dev.ritsem.broker.liveness.ClusterTimings;
@@ -78,6 +79,7 @@ import dev.ritsem.wire.transport.TransportOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -129,9 +131,13 @@ public final class ClusteredControl implements NodeControl {
   private final HeartbeatConnections heartbeats;
   private final InterBrokerClient otherBrokers;
   private final NamedVoters named;
+  private final EmptyVoters emptyVoters;
 
   /** Null until the cluster id is known. */
   private volatile @Nullable TcpPeerLinks links;
+
+  /** Null until the node has replicas. */
+  private volatile @Nullable ConditionWatch condition;
 
   /** Whether this node has formed the cluster, and so has the newest of a majority's metadata. */
   private volatile boolean founder;
@@ -191,6 +197,10 @@ public final class ClusteredControl implements NodeControl {
             parts.loops(),
             parts.clock());
     this.otherBrokers = interBrokerClient();
+    this.emptyVoters =
+        new EmptyVoters(
+            () -> VotersImage.idsIn(parts.images().current(), voters),
+            () -> parts.images().current().version());
     CompletionStage<Done> formed =
         ClusterFormation.start(
             system,
@@ -202,6 +212,13 @@ public final class ClusteredControl implements NodeControl {
                 parts.directories()::clusterId,
                 parts.clock(),
                 () -> founder = true,
+                GrownCluster.listenMs(parts.settings(), cluster, parts.directories().clusterId()),
+                this::announced,
+                all ->
+                    blockingIo.execute(
+                        () ->
+                            GrownCluster.rejoin(
+                                all, new KnownVoters(parts.disk(), parts.settings()), system)),
                 parts.observer()::waitingFor));
     DowningByMajority.countVoters(
         system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));
@@ -233,6 +250,7 @@ public final class ClusteredControl implements NodeControl {
                 voters,
                 members.selfUid(),
                 heartbeats.clients(),
+                this::condition,
                 timings,
                 parts.images(),
                 follower,
@@ -240,6 +258,27 @@ public final class ClusteredControl implements NodeControl {
     heartbeats.renew(session);
     Callbacks.onSuccess(session.lost(), this::onSessionLost);
     DiskWatch.start(system, parts.directories().paths().get(0), () -> session.leave(LEAVE_LIMIT));
+  }
+
+  private void announced(NodeAnnouncement node) {
+    boolean wasLost = !emptyVoters().isEmpty();
+    emptyVoters.announced(node);
+    if (!wasLost && !emptyVoters().isEmpty()) {
+      logger.error(
+          "The metadata quorum is lost: {} returned without data. If their disks are only not"
+              + " mounted, mount them. Otherwise stop this node, and run 'ritsem rebuild-quorum' here",
+          MissingNodes.named(emptyVoters()));
+    }
+  }
+
+  @Override
+  public List<BrokerId> emptyVoters() {
+    return emptyVoters.ifTooMany();
+  }
+
+  private BrokerCondition condition() {
+    ConditionWatch watch = condition;
+    return watch == null ? BrokerCondition.WELL : watch.get();
   }
 
   /** Fails the start: as the oldest member this node would run a controller that cannot recover. */
@@ -422,6 +461,18 @@ public final class ClusteredControl implements NodeControl {
 
   @Override
   public void takeBrokers(String clusterId, SocketServer server, Replicas replicas) {
+    condition =
+        new ConditionWatch(
+            new ConditionWatch.Parts(
+                parts.nodeId(),
+                parts.loops().executors(),
+                parts.disk(),
+                parts.directories().paths(),
+                replicas,
+                Objects.requireNonNull(links)::unreachable,
+                parts.images(),
+                otherBrokers,
+                parts.clock()));
     List<ConnectionUpgrade> upgrades = new ArrayList<>();
     upgrades.add(
         new PeerUpgrade(
@@ -495,6 +546,10 @@ public final class ClusteredControl implements NodeControl {
 
   @Override
   public void close() {
+    ConditionWatch watch = condition;
+    if (watch != null) {
+      watch.close();
+    }
     named.close();
     heartbeats.close();
     otherBrokers.close();

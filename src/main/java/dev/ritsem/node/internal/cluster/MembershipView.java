@@ -27,4 +27,8 @@ record MembershipView(boolean member, List<Member> others) {
     return others.stream()
         .anyMatch(other -> other.id().equals(id) && other.address().equals(address));
   }
+
+  boolean reaches(BrokerId id, NodeAddress address) {
+    return others.contains(new Member(id, address, /* reachable= */ true));
+  }
 }

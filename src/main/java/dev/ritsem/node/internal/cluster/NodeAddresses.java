@@ -67,6 +67,10 @@ public final class NodeAddresses {
     return above <= PORT_MAX ? above : port - PORT_DISTANCE;
   }
 
+  static boolean isLoopback(NodeAddress address) {
+    return LOOPBACK.contains(address.host());
+  }
+
   /** The address to bind for inter-node connections. */
   static NodeAddress toBind(Settings settings, NodeAddress address) {
     return settings

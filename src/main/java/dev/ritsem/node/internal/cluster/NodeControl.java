@@ -78,4 +78,9 @@ public interface NodeControl {
 
   /** The actors with threads or open files, in the order in which they must be stopped. */
   List<ActorRef<?>> actors();
+
+  /** The voters that have lost their data, if they are too many for a quorum; otherwise none. */
+  default List<BrokerId> emptyVoters() {
+    return List.of();
+  }
 }

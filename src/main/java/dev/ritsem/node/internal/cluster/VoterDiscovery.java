@@ -142,7 +142,7 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
           "Waiting for the nodes at {} to discover the voters or form a new cluster",
           core.missing());
     }
-    Greeting greeting = new Greeting(self, false, 0, getContext().getSelf().narrow());
+    Greeting greeting = new Greeting(self, false, 0, List.of(), getContext().getSelf().narrow());
     for (NodeAddress server : ticks < FIRST_REPORT ? servers : spellings) {
       if (!server.equals(self.address())) {
         ClusterFormation.actorAt(getContext().getSystem(), server)

@@ -51,7 +51,7 @@ public final class ClusterFeature implements Feature {
             node.replicas(),
             node.images(),
             SupervisionTree.of(node.system()).restarts(),
-            resources::report,
+            () -> resources.report(node),
             TierSettings.isEnabled(node.settings()),
             node.clock());
     node.handlers()

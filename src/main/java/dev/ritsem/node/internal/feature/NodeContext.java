@@ -77,6 +77,7 @@ public record NodeContext(
    * @param suspected brokers without heartbeats at the moment; metadata responses name no leader
    *     there
    * @param voters the number of voters
+   * @param emptyVoters see {@link dev.ritsem.node.internal.cluster.NodeControl#emptyVoters}
    * @param lease held while this broker may act as a leader
    */
   public record Cluster(
@@ -86,6 +87,7 @@ public record NodeContext(
       BrokerClient brokers,
       Predicate<BrokerId> suspected,
       int voters,
+      Supplier<List<BrokerId>> emptyVoters,
       LeadershipLease lease) {}
 
   /**

@@ -1,12 +1,16 @@
 package dev.ritsem.node.internal.feature;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.limit.MemoryArea;
+import dev.ritsem.broker.log.directory.DiskReserve;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.node.internal.memory.MemoryMetrics;
 import dev.ritsem.node.internal.memory.MemoryWatch;
 import dev.ritsem.wire.calls.ResourceReport;
@@ -20,7 +24,11 @@ public final class ResourceFeature implements Feature {
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
-    return List.of(new SettingsCatalogue.Section("Memory", "", List.of(MemoryArea.BUDGET_BYTES)));
+    return List.of(
+        new SettingsCatalogue.Section(
+            "Memory and disk space",
+            "",
+            List.of(MemoryArea.BUDGET_BYTES, DiskReserve.RESERVE_BYTES)));
   }
 
   @Override
@@ -35,6 +43,15 @@ public final class ResourceFeature implements Feature {
           node.memory().coordinatorsHave(runningReplicas(node.images().current()));
           watch.check();
         });
+    node.every(DiskReserve.INTERVAL, node.replicas()::measureFreeSpace);
+    node.metrics()
+        .gauge(
+            MetricName.of("ritsem.server", "Node", "Value").tagged("name", "FullLogDirectoryCount"),
+            () -> node.replicas().fullDirectories().size());
+    node.metrics()
+        .gauge(
+            MetricName.of("ritsem.server", "Node", "Value").tagged("name", "Demoted"),
+            () -> BrokersImage.of(node.images().current()).isDemoted(node.nodeId()) ? 1 : 0);
   }
 
   /** The nodes that could coordinate one group. */
@@ -46,7 +63,18 @@ public final class ResourceFeature implements Feature {
             offsets.partitions().get(0).replicas().size(), BrokersImage.of(image).active().size());
   }
 
-  ResourceReport report() {
-    return new ResourceReport(Objects.requireNonNull(memory, "not started").shortage());
+  ResourceReport report(NodeContext node) {
+    return new ResourceReport(
+        Objects.requireNonNull(memory, "not started").shortage(),
+        node.replicas().fullDirectories().stream()
+            .map(path -> path.toAbsolutePath().toString())
+            .toList(),
+        BrokersImage.of(node.images().current()).active().stream()
+            .filter(BrokerRegistration::isDemoted)
+            .map(
+                one ->
+                    new ResourceReport.Demotion(one.id().value(), String.valueOf(one.demotion())))
+            .toList(),
+        node.cluster().emptyVoters().get().stream().map(BrokerId::value).toList());
   }
 }

@@ -66,7 +66,8 @@ public final class VotersCommand extends DiagnosticCommand {
       return;
     }
     ClusterState state = cluster.state();
-    TextTable table = new TextTable(List.of("NODE", "ROLE", "STATE", "BEHIND", "DIRECTORY ID"));
+    TextTable table =
+        new TextTable(List.of("NODE", "ROLE", "STATE", "BEHIND", "ADDRESS", "DIRECTORY ID"));
     for (Member one : members) {
       table.add(
           List.of(
@@ -75,6 +76,7 @@ public final class VotersCommand extends DiagnosticCommand {
                   + (one.id() == state.controller() ? " (controller)" : ""),
               isDown(state, one) ? "down" : "up",
               one.behind(),
+              one.address(),
               one.directoryId()));
     }
     table.print(out());

@@ -240,6 +240,14 @@ class GroupMetricsTest {
 
   private static class NoReplicas implements Replicas {
     @Override
+    public void measureFreeSpace() {}
+
+    @Override
+    public List<Path> fullDirectories() {
+      return List.of();
+    }
+
+    @Override
     public void abandon() {}
 
     @Override

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.replica;
 
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.LogCompaction;
+import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.repair.LogRepair;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,5 +59,10 @@ public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpo
   @Override
   public void delete(Log removed) {
     removed.delete();
+  }
+
+  @Override
+  public DiskReserve reserve() {
+    return new DiskReserve();
   }
 }

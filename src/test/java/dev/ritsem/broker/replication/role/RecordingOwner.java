@@ -103,4 +103,9 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   public void fail(String what, Throwable fault) {
     throw new IllegalStateException(what, fault);
   }
+
+  @Override
+  public boolean takesCopies(int bytes) {
+    return true;
+  }
 }

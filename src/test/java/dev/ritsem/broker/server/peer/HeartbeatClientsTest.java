@@ -7,6 +7,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.liveness.BrokerLivenessListener;
 import dev.ritsem.broker.liveness.HeartbeatFrame;
 import dev.ritsem.broker.liveness.HeartbeatReceiver;
@@ -293,7 +294,8 @@ class HeartbeatClientsTest {
   }
 
   private static SessionHeartbeat heartbeat(long memberUid, long number) {
-    return new SessionHeartbeat(BROKER, 5, memberUid, number, 3, true, false, null);
+    return new SessionHeartbeat(
+        BROKER, 5, memberUid, number, 3, true, false, BrokerCondition.WELL, null);
   }
 
   private BrokerCrashDetector crashDetector(BrokerLivenessListener listener) {

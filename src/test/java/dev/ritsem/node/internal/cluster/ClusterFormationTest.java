@@ -212,6 +212,9 @@ class ClusterFormationTest {
             () -> Optional.ofNullable(clusterId),
             clock,
             () -> {},
+            0,
+            announced -> {},
+            claiming -> {},
             missing::add));
   }
 

@@ -79,6 +79,10 @@ final class ProduceOperation {
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
           ErrorCode.UNKNOWN_TOPIC_ID);
 
+  /** These codes also stand for a lack of memory or disk space, so they come with their reason. */
+  private static final Set<ErrorCode> AMBIGUOUS =
+      EnumSet.of(ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.KAFKA_STORAGE_ERROR);
+
   /** The client by which Kafka's own tools write into internal topics. */
   private static final String ADMIN_CLIENT_ID = "__admin_client";
 
@@ -506,9 +510,7 @@ final class ProduceOperation {
       countFailure(result.error());
       response
           .setErrorCode(result.error().code())
-          // This code also stands for a lack of memory or disk space, so it needs its reason.
-          .setErrorMessage(
-              result.error() == ErrorCode.NOT_ENOUGH_REPLICAS ? result.message() : null)
+          .setErrorMessage(AMBIGUOUS.contains(result.error()) ? result.message() : null)
           .setBaseOffset(result.baseOffset())
           .setLogAppendTimeMs(result.logAppendTimeMs())
           .setLogStartOffset(result.logStartOffset());

@@ -1,0 +1,265 @@
+package dev.ritsem.multijvm.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.ritsem.multijvm.Checkout;
+import dev.ritsem.multijvm.Clients;
+import dev.ritsem.multijvm.Deadline;
+import dev.ritsem.multijvm.ExternalProgram;
+import dev.ritsem.multijvm.NodeOptions;
+import dev.ritsem.multijvm.RealCluster;
+import dev.ritsem.multijvm.RealNode;
+import dev.ritsem.multijvm.RealNodes;
+import dev.ritsem.multijvm.Stopwatch;
+import dev.ritsem.multijvm.Verdict;
+import dev.ritsem.multijvm.WireConnection;
+import dev.ritsem.multijvm.link.Party;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes that are sick but not dead, and lost disks: the entries of the troubleshooting guide. */
+@Tag("nightly")
+@Tag("alone")
+@Timeout(300)
+class BadDaysIT {
+  private static final Duration FAILOVER = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int RECORDS_PER_SECOND = 100;
+  private static final TopicPartition RIDES = new TopicPartition("rides", 0);
+
+  @RegisterExtension final RealCluster cluster = RealCluster.of(3);
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void needsRitsem() {
+    assumeFalse(RealNodes.areKafka());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWhoseDiskHangsLosesItsPartitionsAndGetsThemBack(boolean isController)
+      throws IOException {
+    cluster.prepare(directory);
+    List<Path> stalls = cluster.nodes().stream().map(RealNode::installStallingDisk).toList();
+    cluster.restore();
+    try (AuditedTopic topic = AuditedTopic.start(cluster, "hanging", RECORDS_PER_SECOND)) {
+      RealNode sick = topic.leader(isController);
+
+      Files.createFile(stalls.get(sick.nodeId() - 1));
+      awaitFailover(sick, topic.name());
+      topic.awaitFlow();
+
+      Files.delete(stalls.get(sick.nodeId() - 1));
+      Deadline.in(LIMIT)
+          .await(sick + " leads again", () -> leads(sick, topic.name()), cluster::logTails);
+      AuditedTopic.awaitAllInSync(cluster, topic.name());
+      topic.audit();
+    }
+  }
+
+  @Test
+  void nothingMovesWhenAllDisksHang() throws IOException {
+    cluster.prepare(directory);
+    List<Path> stalls = cluster.nodes().stream().map(RealNode::installStallingDisk).toList();
+    cluster.restore();
+    try (AuditedTopic topic = AuditedTopic.start(cluster, "all-slow", RECORDS_PER_SECOND)) {
+      for (Path stall : stalls) {
+        Files.createFile(stall);
+      }
+      Stopwatch.start().holdUntil(FAILOVER);
+      for (Path stall : stalls) {
+        Files.delete(stall);
+      }
+
+      topic.awaitFlow();
+      assertThat(ritsem("health").out()).doesNotContain("lost its leaderships");
+      topic.audit();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aOneWayCutFailsOver(boolean isInbound) {
+    cluster.behindProxies().start(directory);
+    try (AuditedTopic topic = AuditedTopic.start(cluster, "cut", RECORDS_PER_SECOND)) {
+      RealNode cut = topic.leader(/* isController= */ false);
+      Party own = Party.node(cut.nodeId());
+
+      for (RealNode other : cluster.others(cut)) {
+        Party peer = Party.node(other.nodeId());
+        cluster.network().drop(isInbound ? peer : own, isInbound ? own : peer);
+      }
+      awaitFailover(cut, topic.name());
+
+      cluster.restore();
+      AuditedTopic.awaitAllInSync(cluster, topic.name());
+      topic.awaitFlow();
+      topic.audit();
+    }
+  }
+
+  private void awaitFailover(RealNode sick, String topic) {
+    Deadline.in(FAILOVER)
+        .await(sick + " leads nothing", () -> !leads(sick, topic), cluster::logTails);
+  }
+
+  private boolean leads(RealNode node, String topic) throws IOException {
+    return WireConnection.metadata(cluster.others(node).get(0).address(), topic)
+        .topics()
+        .find(topic)
+        .partitions()
+        .stream()
+        .anyMatch(partition -> partition.leaderId() == node.nodeId());
+  }
+
+  @Test
+  void writesResumeAfterAllDisksWereFull() {
+    assumeTrue(RealNode.canHaveOwnDisk(), "needs mount namespaces");
+    cluster
+        .with(
+            NodeOptions.defaults()
+                .withDisk("96m")
+                .with("log.retention.check.interval.ms", "1000")
+                .with("log.segment.delete.delay.ms", "0"))
+        .start(directory);
+    List<Long> pids = cluster.nodes().stream().map(RealNode::pid).toList();
+    createRides();
+    ProducerRecord<byte[], byte[]> large = new ProducerRecord<>(RIDES.topic(), new byte[500_000]);
+    try (KafkaProducer<byte[], byte[]> producer =
+        Clients.producer(cluster, Map.of("enable.idempotence", false, "retries", 0))) {
+      Throwable refusal =
+          Stream.generate(() -> failureOf(() -> Clients.answer(producer.send(large))))
+              .limit(1_000)
+              .flatMap(List::stream)
+              .findFirst()
+              .orElseThrow();
+
+      assertThat(refusal)
+          .rootCause()
+          .isInstanceOf(KafkaStorageException.class)
+          .hasMessageContaining("disk is full");
+      assertThat(Clients.readAll(cluster, RIDES)).hasSizeGreaterThan(100);
+      Deadline.in(LIMIT)
+          .await(
+              "health says it",
+              () -> ritsem("health").out().contains("is full: it refuses new records"));
+
+      ritsem("configs", "--alter", "--topic", RIDES.topic(), "--add-config", "retention.ms=1000")
+          .mustSucceed();
+      Deadline.in(LIMIT)
+          .await(
+              "writes resume",
+              () -> failureOf(() -> Clients.answer(producer.send(large))).isEmpty(),
+              cluster::logTails);
+    }
+    AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+    assertThat(cluster.nodes().stream().filter(RealNode::isRunning).map(RealNode::pid))
+        .isEqualTo(pids);
+    assertThat(cluster.logTails()).doesNotContain("No space left");
+  }
+
+  private static List<Throwable> failureOf(Runnable action) {
+    return Stream.ofNullable(catchThrowable(action::run)).toList();
+  }
+
+  @Test
+  void aQuorumIsRebuiltFromItsLastVoter() {
+    cluster.start(directory);
+    createRides();
+    produce(100);
+    RealNode survivor = cluster.node(1);
+    cluster.others(survivor).forEach(RealNode::kill);
+    cluster.others(survivor).forEach(RealNode::loseDisk);
+    cluster.others(survivor).forEach(RealNode::launch);
+    Deadline.in(LIMIT)
+        .await(
+            "health names it",
+            () -> ritsem("health").toString().contains("rebuild-quorum"),
+            () -> ritsem("health") + cluster.logTails());
+
+    assertThat(survivor.runOffline("rebuild-quorum", "--execute").exitCode())
+        .as("while it runs")
+        .isNotZero();
+    survivor.stop();
+    assertThat(survivor.runOffline("rebuild-quorum").mustSucceed().out())
+        .contains("What may be lost", "Nothing was changed");
+    survivor.runOffline("rebuild-quorum", "--execute").mustSucceed();
+    cluster.restore();
+
+    AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+    survivor.kill();
+    produce(1);
+    assertThat(Clients.readAll(cluster, RIDES)).hasSize(101);
+  }
+
+  @Test
+  void theFirstNodeOfAGrownClusterRejoinsOnAnEmptyDisk() throws IOException {
+    cluster.start(directory);
+    createRides();
+    produce(100);
+    RealNode first = cluster.node(1);
+    assertThat(ritsem("voters").out()).contains("127.0.0.1:" + cluster.remotingOf(first).getPort());
+    first.kill();
+    first.loseDisk();
+
+    first.configureAsOnlyVoter();
+    first.start();
+
+    assertThat(WireConnection.metadata(first.address()).clusterId())
+        .isEqualTo(WireConnection.metadata(cluster.node(2).address()).clusterId());
+    AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+    assertThat(Clients.readAll(first, RIDES)).hasSize(100);
+  }
+
+  private void createRides() {
+    Clients.createTopic(
+        cluster,
+        new NewTopic(RIDES.topic(), Map.of(0, List.of(2, 3, 1)))
+            .configs(Map.of("min.insync.replicas", "2")));
+    AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+  }
+
+  private void produce(int count) {
+    try (KafkaProducer<byte[], byte[]> producer = Clients.producer(cluster, Map.of())) {
+      Clients.produce(
+          producer,
+          IntStream.range(0, count)
+              .mapToObj(i -> new ProducerRecord<byte[], byte[]>(RIDES.topic(), new byte[1]))
+              .toList());
+    }
+  }
+
+  private Verdict ritsem(String... arguments) {
+    return ExternalProgram.command(
+        "",
+        Stream.of(
+                List.of(Checkout.root().resolve("scripts/ritsem").toString()),
+                List.of(arguments),
+                List.of("--bootstrap-server", cluster.bootstrap()))
+            .flatMap(List::stream)
+            .toArray(String[]::new));
+  }
+}

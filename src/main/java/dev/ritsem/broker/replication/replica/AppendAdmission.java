@@ -1,0 +1,51 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.directory.DiskReserve;
+import dev.ritsem.broker.log.directory.DiskReserve.Writer;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.wire.record.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a leader has the memory and the disk space for an append. All clients retry the errors
+ * that it gives; after THROTTLING_QUOTA_EXCEEDED librdkafka would give up. Used by the log's owner.
+ */
+final class AppendAdmission {
+  private final ProducerMemory producers;
+  private final DiskReserve reserve;
+  private final boolean isOfBrokers;
+
+  /** Why an append is refused. */
+  record Refusal(ErrorCode error, String message) {}
+
+  AppendAdmission(ReplicaHandle partition, ProducerMemory producers) {
+    this.producers = producers;
+    this.reserve = partition.home().reserve();
+    this.isOfBrokers = SystemTopics.isManagedByBrokers(partition.id().topic());
+  }
+
+  /** Null if the append may go ahead. */
+  @Nullable Refusal refusalOf(AppendRequest request, Log log) {
+    RecordBatch first = request.firstBatch();
+    String account = request.account();
+    if (account != null && log.isNewProducer(first)) {
+      MemoryBudget.Refusal refusal = producers.admit(account).orElse(null);
+      if (refusal != null) {
+        return new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, refusal.message());
+      }
+    }
+    Writer writer = isOfBrokers ? Writer.COORDINATOR : Writer.PRODUCER;
+    // Without its marker a transaction would block consumers and compaction.
+    if (first.isControl() || reserve.take(writer, request.batches().buffer().remaining())) {
+      return null;
+    }
+    // A coordinator takes a storage error for the loss of its partition.
+    return new Refusal(
+        account == null ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.KAFKA_STORAGE_ERROR,
+        "The leader's disk is full. Writes resume when retention or a deletion has freed space");
+  }
+}

@@ -1,0 +1,133 @@
+package dev.ritsem.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.liveness.BrokerCondition;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.testing.QuietLogs;
+import dev.ritsem.testing.Seeds;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The cluster simulation with brokers that are sick but alive, on top of all other faults: their
+ * disks are at the reserve, their heaps are nearly full, or they report stalls. {@code
+ * -Dritsem.simulation.seeds=1000} runs more seeds.
+ */
+@ExtendWith(QuietLogs.class)
+class ShortageSimulationTest {
+  private static final int STEP_MS = 250;
+  private static final int SHORTAGE_MS_MAX = 6_000;
+  private static final long DISK_BYTES = 1_000_000_000;
+  private static final int STALL_MS = 5_000;
+
+  private enum Shortage {
+    NONE,
+    MEMORY,
+    SPACE,
+    PROGRESS
+  }
+
+  private static final class Shortages extends ClusterMutation {
+    private final Map<BrokerId, BrokerCondition> conditions = new HashMap<>();
+    private final Set<BrokerId> demoted = new HashSet<>();
+
+    /** The shortages of one process. */
+    private final class Course {
+      private final BrokerProcess process;
+      private final Replicas replicas;
+      private final MemoryBudget memory;
+      private Shortage shortage = Shortage.NONE;
+      private long untilMs;
+
+      Course(BrokerProcess process, Replicas replicas, MemoryBudget memory) {
+        this.process = process;
+        this.replicas = replicas;
+        this.memory = memory;
+      }
+
+      void step() {
+        Machine machine = process.machine();
+        long nowMs = machine.scheduler().nowMs();
+        if (nowMs >= untilMs) {
+          change(nowMs);
+        }
+        replicas.measureFreeSpace();
+        conditions.put(
+            machine.id(),
+            new BrokerCondition(
+                0,
+                shortage == Shortage.PROGRESS ? STALL_MS : 0,
+                !replicas.fullDirectories().isEmpty(),
+                Set.of()));
+        if (BrokersImage.of(process.control().images().current()).isDemoted(machine.id())) {
+          demoted.add(machine.id());
+        }
+        machine.afterMs(STEP_MS, this::step);
+      }
+
+      private void change(long nowMs) {
+        Random random = process.cluster().random();
+        boolean isTime = untilMs > 0 && nowMs < Simulation.FAULTS_MS - SHORTAGE_MS_MAX / 2;
+        shortage =
+            isTime ? Shortage.values()[random.nextInt(Shortage.values().length)] : Shortage.NONE;
+        untilMs = nowMs + 1 + random.nextInt(SHORTAGE_MS_MAX);
+        memory.heapIsNearlyFull(shortage == Shortage.MEMORY);
+        // The reserve is a tenth, so each of its thresholds is passed now and then.
+        process
+            .machine()
+            .disk()
+            .reportSpace(
+                shortage == Shortage.SPACE
+                    ? new Disk.Space(DISK_BYTES, random.nextLong(DISK_BYTES / 10))
+                    : null);
+      }
+    }
+
+    @Override
+    void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {
+      process.machine().afterMs(1, new Course(process, replicas, memory)::step);
+    }
+
+    @Override
+    BrokerCondition condition(Machine machine) {
+      return conditions.getOrDefault(machine.id(), BrokerCondition.WELL);
+    }
+  }
+
+  @Test
+  void invariantsHold() {
+    run(Integer.getInteger("ritsem.simulation.seeds", 6));
+  }
+
+  @Test
+  @Tag("nightly")
+  void invariantsHoldForManySeeds() {
+    assertThat(run(300)).as("demotions").isGreaterThan(30);
+  }
+
+  /** Returns how many brokers were demoted. */
+  private int run(int seeds) {
+    AtomicInteger demotions = new AtomicInteger();
+    Seeds.forEach(
+        getClass(),
+        seeds,
+        seed -> {
+          Shortages shortages = new Shortages();
+          new Simulation(seed, shortages, Simulation.invariants()).run();
+          demotions.addAndGet(shortages.demoted.size());
+        });
+    return demotions.get();
+  }
+}

@@ -13,18 +13,19 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port of the controller listener, which other nodes and admin clients ({@code
- * bootstrap.controllers}, KIP-919) share. Nodes are relayed to Akka's remoting on loopback, and
- * clients are handed to the {@link SocketServer}. It runs beside the event loops that carry
- * records, and stays open until they end, because a node needs remoting to leave its cluster.
+ * The port at which a node of a cluster listens for the others. They are relayed to Akka's remoting
+ * on loopback. If it is the port of the controller listener, admin clients ({@code
+ * bootstrap.controllers}, KIP-919) share it, and are handed to the {@link SocketServer}. It runs
+ * beside the event loops that carry records, and stays open until they end, because a node needs
+ * remoting to leave its cluster.
  */
 public final class ControllerPort {
   private static final Logger log = LoggerFactory.getLogger(ControllerPort.class);
@@ -36,24 +37,23 @@ public final class ControllerPort {
 
   private final SocketServer clients;
   private final EventLoops loops;
-  private final InetSocketAddress remoting;
   private final SharedBudget<ClientNetwork> silent = new SharedBudget<>(SILENT_MAX);
 
-  private ControllerPort(SocketServer clients, EventLoops loops, InetSocketAddress remoting) {
+  private volatile @Nullable InetSocketAddress remoting;
+
+  private ControllerPort(SocketServer clients, EventLoops loops) {
     this.clients = clients;
     this.loops = loops;
-    this.remoting = remoting;
   }
 
   /**
    * Binds the port.
    *
-   * @return the free address on loopback that Akka's remoting has to bind
    * @throws IOException if the port cannot be bound
    */
-  public static InetSocketAddress open(
+  public static ControllerPort open(
       InetSocketAddress address, SocketServer clients, EventLoops loops) throws IOException {
-    ControllerPort port = new ControllerPort(clients, loops, freeAddress());
+    ControllerPort port = new ControllerPort(clients, loops);
     ChannelFuture bound =
         clients
             .bootstrap(loops.aside())
@@ -70,14 +70,12 @@ public final class ControllerPort {
     if (!bound.isSuccess()) {
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
-    return port.remoting;
+    return port;
   }
 
-  /** Akka does not tell which port it has bound if it is left to choose one. */
-  private static InetSocketAddress freeAddress() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return (InetSocketAddress) probe.getLocalSocketAddress();
-    }
+  /** Remoting has started at this address. Until now, nodes were disconnected. */
+  public void relayTo(InetSocketAddress address) {
+    remoting = address;
   }
 
   /** Reads the first bytes of a connection, and passes it on with them. */
@@ -107,11 +105,18 @@ public final class ControllerPort {
       if (peer == FirstBytes.INCOMPLETE) {
         return;
       }
+      InetSocketAddress target = remoting;
+      // A TLS hello without our protocol fails in Akka, which tells the peer why.
+      boolean isClient = peer == FirstBytes.CLIENT && clients.hasControllerListener();
+      if (target == null && !isClient) {
+        close();
+        return;
+      }
       channel.config().setAutoRead(false);
       received.retain();
       context.pipeline().remove(this);
-      if (peer == FirstBytes.NODE) {
-        RemotingRelay.connect(channel, received, remoting);
+      if (!isClient) {
+        RemotingRelay.connect(channel, received, Objects.requireNonNull(target));
       } else {
         channel
             .deregister()

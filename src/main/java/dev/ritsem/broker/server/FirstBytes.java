@@ -46,4 +46,9 @@ public enum FirstBytes {
   private static boolean contains(ByteBuf bytes, byte[] wanted) {
     return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(wanted), bytes) >= 0;
   }
+
+  /** Whether a connection begins with a TLS handshake. */
+  static boolean isTls(ByteBuf received) {
+    return received.getByte(received.readerIndex()) == TLS_HANDSHAKE;
+  }
 }

@@ -43,6 +43,9 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
     dialling.addListener(
         result -> {
           if (result.isSuccess() && accepted.isActive()) {
+            if (!FirstBytes.isTls(received)) {
+              accepted.pipeline().addLast(new RemotingFrames());
+            }
             accepted.pipeline().addLast(new RemotingRelay(dialled)).fireChannelRead(received);
             accepted.config().setAutoRead(true);
           } else {

@@ -546,4 +546,8 @@ public final class SocketServer {
             advertised.host(),
             advertised.port() == 0 ? bound.getPort() : advertised.port());
   }
+
+  boolean hasControllerListener() {
+    return controllerListener != null;
+  }
 }

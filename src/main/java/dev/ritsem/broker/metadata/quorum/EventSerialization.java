@@ -2,10 +2,11 @@ package dev.ritsem.broker.metadata.quorum;
 
 import akka.actor.Actor;
 import akka.actor.ActorSystem;
+import akka.actor.ExtendedActorSystem;
 import akka.persistence.PersistentRepr;
+import akka.persistence.serialization.MessageSerializer;
 import akka.persistence.serialization.Snapshot;
-import akka.serialization.Serialization;
-import akka.serialization.SerializationExtension;
+import akka.persistence.serialization.SnapshotSerializer;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 
@@ -14,10 +15,14 @@ import java.nio.ByteBuffer;
  * back.
  */
 public final class EventSerialization {
-  private final Serialization serialization;
+  /** Not registered with the actor system, where other nodes could choose them for a message. */
+  private final MessageSerializer events;
+
+  private final SnapshotSerializer snapshots;
 
   public EventSerialization(ActorSystem system) {
-    this.serialization = SerializationExtension.get(system);
+    this.events = new MessageSerializer((ExtendedActorSystem) system);
+    this.snapshots = new SnapshotSerializer((ExtendedActorSystem) system);
   }
 
   public byte[] serialize(PersistentRepr event) throws NotSerializableException {
@@ -30,7 +35,7 @@ public final class EventSerialization {
             Actor.noSender(),
             event.writerUuid());
     try {
-      return serialization.serialize(stored).get();
+      return events.toBinary(stored);
     } catch (Exception e) {
       // Serializers also throw undeclared exceptions.
       NotSerializableException rejection =
@@ -44,7 +49,7 @@ public final class EventSerialization {
 
   /** Serializers also throw undeclared exceptions. */
   byte[] serializeSnapshot(Object state) {
-    return serialization.serialize(new Snapshot(state)).get();
+    return snapshots.toBinary(new Snapshot(state));
   }
 
   /** The state in a snapshot, as {@link QuorumSnapshots} stores it. */
@@ -52,7 +57,7 @@ public final class EventSerialization {
     byte[] bytes = new byte[stored.remaining()];
     stored.duplicate().get(bytes);
     try {
-      return serialization.deserialize(bytes, Snapshot.class).get().data();
+      return ((Snapshot) snapshots.fromBinary(bytes, Snapshot.class)).data();
     } catch (Exception e) {
       // Serializers also throw undeclared exceptions.
       throw new IllegalStateException("the snapshot cannot be deserialized", e);
@@ -63,7 +68,7 @@ public final class EventSerialization {
     byte[] bytes = new byte[stored.remaining()];
     stored.duplicate().get(bytes);
     try {
-      return serialization.deserialize(bytes, PersistentRepr.class).get();
+      return (PersistentRepr) events.fromBinary(bytes, PersistentRepr.class);
     } catch (Exception e) {
       // Serializers also throw undeclared exceptions.
       throw new IllegalStateException("event %d cannot be deserialized".formatted(sequenceNr), e);

@@ -13,6 +13,7 @@ import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.settings.ProducerKeys;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -21,15 +22,27 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The settings in a block with the layout of {@code ritsem.persistence}. */
-record JournalConfig(JournalTopics topics, Config client, Optional<Connector> connector) {
+record JournalConfig(
+    JournalTopics topics,
+    List<String> trustedSerializers,
+    Config client,
+    Optional<Connector> connector) {
   private static final Set<String> NAMES =
-      Set.of("topic", "partitions", "client", "journal", "snapshot-store", "query");
+      Set.of(
+          "topic",
+          "partitions",
+          "trusted-serializers",
+          "client",
+          "journal",
+          "snapshot-store",
+          "query");
 
   static JournalConfig of(ActorSystem system, String path, Optional<Connector> connector) {
     Config block = system.settings().config().getConfig(path);
     block.root().forEach((name, value) -> checkName(path, name, value));
     return new JournalConfig(
         new JournalTopics(block.getString("topic"), block.getInt("partitions")),
+        block.getStringList("trusted-serializers"),
         block.getConfig("client").withFallback(ClientBlock.of(system)),
         connector);
   }

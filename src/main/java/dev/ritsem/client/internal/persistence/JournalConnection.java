@@ -44,7 +44,10 @@ final class JournalConnection {
   JournalConnection(ActorSystem system, JournalConfig config) {
     this.system = system;
     this.config = config;
-    this.format = new PayloadFormat(SerializationExtension.get(system));
+    this.format =
+        new PayloadFormat(
+            SerializationExtension.get(system),
+            new TrustedSerializers(system, config.trustedSerializers()));
     Partitioner bySlice =
         (topic, key, value, count) ->
             Slices.partitionOf(Slices.of(new String(Objects.requireNonNull(key), UTF_8)), count);

@@ -32,8 +32,10 @@ final class PayloadFormat {
   private static final String ADAPTER_MANIFEST = "akka.adapter.manifest";
 
   private final Serialization serialization;
+  private final TrustedSerializers trusted;
 
-  PayloadFormat(Serialization serialization) {
+  PayloadFormat(Serialization serialization, TrustedSerializers trusted) {
+    this.trusted = trusted;
     this.serialization = serialization;
   }
 
@@ -64,6 +66,7 @@ final class PayloadFormat {
 
   private byte[] serialize(String prefix, Object value, List<Header> headers) {
     Serializer serializer = serialization.findSerializerFor(value);
+    trusted.require(serializer);
     add(headers, prefix + SERIALIZER, Integer.toString(serializer.identifier()));
     add(headers, prefix + MANIFEST, Serializers.manifestFor(serializer, value));
     return serialization.serialize(value).get();
@@ -106,7 +109,16 @@ final class PayloadFormat {
 
   private Object deserialize(String prefix, byte[] bytes, Headers headers) {
     int serializer = Integer.parseInt(text(headers, prefix + SERIALIZER));
-    return serialization.deserialize(bytes, serializer, text(headers, prefix + MANIFEST)).get();
+    Option<Serializer> chosen = serialization.serializerByIdentity().get(serializer);
+    if (chosen.isDefined()) {
+      trusted.require(chosen.get());
+    }
+    try {
+      return serialization.deserialize(bytes, serializer, text(headers, prefix + MANIFEST)).get();
+    } catch (StackOverflowError e) {
+      // Akka would end the JVM.
+      throw new SerializationException("A record is nested too deeply", e);
+    }
   }
 
   private static String text(Headers headers, String name) {

@@ -6,9 +6,11 @@ import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.ClockAndRandomness;
+import dev.ritsem.broker.akkainternal.RemotingInternals;
 import dev.ritsem.broker.liveness.membership.MembershipTimings;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.quorum.QuorumRemoting;
@@ -17,6 +19,8 @@ import dev.ritsem.broker.metadata.quorum.Voter;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.EventLoopsSetup;
 import dev.ritsem.broker.replication.journal.LocalJournalSetup;
+import dev.ritsem.broker.server.ControllerPort;
+import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.internal.cluster.ClusterAkkaConfig;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
@@ -25,9 +29,12 @@ import dev.ritsem.node.internal.cluster.RemotingTls;
 import dev.ritsem.wire.transport.BindFaults;
 import dev.ritsem.wire.transport.EventLoops;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -121,8 +128,36 @@ public final class NodeActorSystem {
     }
   }
 
+  /**
+   * Starts the actor system of a node in a cluster, with remoting behind a {@link ControllerPort}.
+   */
+  public static ActorSystem<Void> startBehindPort(
+      Parts parts, EventLoops loops, Path firstDirectory, SocketServer server) {
+    ClusterSettings cluster = ClusterSettings.of(parts.settings(), parts.nodeId());
+    NodeAddress own = cluster.bindAddress();
+    ControllerPort port;
+    try {
+      port = ControllerPort.open(new InetSocketAddress(own.host(), own.port()), server, loops);
+    } catch (IOException e) {
+      throw cannotListen(own, e);
+    }
+    Config onLoopback =
+        ConfigFactory.parseMap(
+                Map.of("hostname", InetAddress.getLoopbackAddress().getHostAddress(), "port", 0))
+            .atPath("akka.remote.artery.bind")
+            .withFallback(parts.akka());
+    ActorSystem<Void> system =
+        start(
+            new Parts(parts.nodeId(), parts.settings(), onLoopback, parts.disk(), parts.sources()),
+            loops,
+            firstDirectory,
+            cluster);
+    port.relayTo(RemotingInternals.boundAddress(system.classicSystem()));
+    return system;
+  }
+
   /** The error for the operator if the address for other nodes cannot be bound. */
-  public static NodeStartException cannotListen(NodeAddress address, Exception cause) {
+  private static NodeStartException cannotListen(NodeAddress address, Exception cause) {
     return new NodeStartException(
         "cannot listen for other nodes at %s: %s"
             .formatted(address, BindFaults.explain(address.host(), address.port(), cause)),
@@ -153,6 +188,9 @@ public final class NodeActorSystem {
                 new EventLoopsSetup(loops.executors(), loops.aside()),
                 new LocalJournalSetup(
                     parts.disk(), firstDirectory.resolve(DECISIONS), parts.sources().clock())));
+    if (cluster != null) {
+      setups.add(SerializersInUse.guarded(AkkaDefaults.reference()));
+    }
     if (cluster == null || cluster.controls()) {
       setups.add(
           new QuorumSetup(

@@ -39,7 +39,6 @@ import dev.ritsem.broker.security.StoredScramCredentials;
 import dev.ritsem.broker.security.TokenPasswords;
 import dev.ritsem.broker.security.access.PolicyPlugins;
 import dev.ritsem.broker.server.ConnectionLimits;
-import dev.ritsem.broker.server.ControllerPort;
 import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.SocketServer;
@@ -58,7 +57,6 @@ import dev.ritsem.node.internal.akka.NodeActorSystem;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.node.internal.cluster.ClusteredControl;
 import dev.ritsem.node.internal.cluster.FirstMetadata;
-import dev.ritsem.node.internal.cluster.NodeAddress;
 import dev.ritsem.node.internal.cluster.NodeControl;
 import dev.ritsem.node.internal.cluster.StandaloneControl;
 import dev.ritsem.node.internal.feature.Feature;
@@ -71,7 +69,6 @@ import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.EventLoops;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -198,22 +195,9 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   }
 
   private ActorSystem<?> startSystem(SocketServer server, EventLoops loops, Path firstDirectory) {
-    return SocketServerSettings.controllerListener(settings).isEmpty()
-        ? NodeActorSystem.start(parts(), loops, firstDirectory)
-        : NodeActorSystem.start(parts(), loops, firstDirectory, openControllerPort(server, loops));
-  }
-
-  /** Returns the settings for remoting behind that port. */
-  private ClusterSettings openControllerPort(SocketServer server, EventLoops loops) {
-    ClusterSettings cluster = ClusterSettings.of(settings, NodeIdentity.nodeId(settings));
-    NodeAddress own = cluster.bindAddress();
-    try {
-      InetSocketAddress inner =
-          ControllerPort.open(new InetSocketAddress(own.host(), own.port()), server, loops);
-      return cluster.boundTo(new NodeAddress(inner.getAddress().getHostAddress(), inner.getPort()));
-    } catch (IOException e) {
-      throw NodeActorSystem.cannotListen(own, e);
-    }
+    return ClusterSettings.clustered(settings, NodeIdentity.nodeId(settings))
+        ? NodeActorSystem.startBehindPort(parts(), loops, firstDirectory, server)
+        : NodeActorSystem.start(parts(), loops, firstDirectory);
   }
 
   /** Starts the node in an actor system that was made with {@link NodeActorSystem#setup}. */

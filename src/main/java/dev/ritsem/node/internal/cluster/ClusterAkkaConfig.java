@@ -28,6 +28,7 @@ public final class ClusterAkkaConfig {
           acceptable-heartbeat-pause = 30 s
           expected-response-after = 10 s
         }
+        remote.deployment { enable-allow-list = on, allowed-actor-classes = [] }
         remote.artery {
           transport = tcp
           # On a busy machine the default of 3 s ends the start.
@@ -35,6 +36,7 @@ public final class ClusterAkkaConfig {
           advanced {
             maximum-frame-size = 2 MiB
             buffer-pool-size = 4
+            compression { actor-refs.max = off, manifests.max = off }
             inbound-lanes = 1
             outbound-lanes = 1
             outbound-restart-backoff = 200 ms

@@ -305,11 +305,6 @@ public record ClusterSettings(
                         .formatted(setting, name)));
   }
 
-  /** The same settings for remoting that binds another address. */
-  public ClusterSettings boundTo(NodeAddress other) {
-    return new ClusterSettings(self, address, other, voters, controls, heartbeatPort);
-  }
-
   /** The same settings with other voters. */
   ClusterSettings withVoters(List<VoterAddress> named) {
     return new ClusterSettings(self, address, bindAddress, named, controls, heartbeatPort);

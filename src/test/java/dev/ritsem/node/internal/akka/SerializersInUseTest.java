@@ -1,0 +1,121 @@
+package dev.ritsem.node.internal.akka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSystem;
+import akka.actor.BootstrapSetup;
+import akka.actor.Identify;
+import akka.actor.setup.ActorSystemSetup;
+import akka.cluster.protobuf.msg.ClusterMessages;
+import akka.remote.SystemMessageFormats.SystemMessage;
+import akka.serialization.Serialization;
+import akka.serialization.SerializationExtension;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** What a peer can make the serializers of a node do. */
+class SerializersInUseTest {
+  private static final int CLUSTER = 5;
+  private static final int MISCELLANEOUS = 16;
+  private static final int ARTERY = 17;
+  private static final int SYSTEM_MESSAGES = 22;
+
+  private static final Config REFERENCE = ConfigFactory.defaultReference();
+  private static final ActorSystem SYSTEM =
+      ActorSystem.create(
+          "serializers",
+          ActorSystemSetup.create(
+              BootstrapSetup.create(SerializersInUse.of(REFERENCE, false)),
+              SerializersInUse.guarded(REFERENCE)));
+
+  private final Serialization serialization = SerializationExtension.get(SYSTEM);
+
+  @AfterAll
+  static void stop() {
+    SYSTEM.terminate();
+    SYSTEM.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  private Throwable refusal(int serializer, String manifest, byte[] bytes) {
+    return serialization.deserialize(bytes, serializer, manifest).failed().get();
+  }
+
+  @Test
+  void onlyListedSerializersCanBeChosen() {
+    assertThat(CollectionConverters.asJava(serialization.serializerByIdentity()).values())
+        .filteredOn(one -> !(one instanceof GuardedSerializer || one instanceof UnusedSerializer))
+        .extracting(one -> one.getClass().getName())
+        .allMatch(
+            name ->
+                name.matches(
+                    "akka.serialization.\\w+\\$?|akka.actor.typed.internal.MiscMessageSerializer"));
+  }
+
+  @Test
+  void aConfigurationIncludesNothing() {
+    String text = "include file(\"/etc/hosts\")";
+
+    assertThat(refusal(MISCELLANEOUS, "CF", text.getBytes(UTF_8)))
+        .hasMessageContaining("nodes do not send it");
+    assertThat(refusal(CLUSTER, "IJ", join(text)))
+        .hasMessageContaining("not allowed in valid JSON");
+    assertThat(refusal(CLUSTER, "IJ", join("{\"a\":".repeat(5_000))))
+        .hasMessageContaining("too many objects");
+    assertThat(serialization.deserialize(join("{\"include\":1}"), CLUSTER, "IJ").isSuccess())
+        .isTrue();
+  }
+
+  private static byte[] join(String config) {
+    return ClusterMessages.InitJoin.newBuilder().setCurrentConfig(config).build().toByteArray();
+  }
+
+  @Test
+  void nestingIsBounded() {
+    Object nested = "core";
+    for (int i = 0; i < 20; i++) {
+      nested = Option.apply(nested);
+    }
+    byte[] startsOfGroups = new byte[1_000_000];
+    Arrays.fill(startsOfGroups, (byte) 0x7b);
+
+    assertThat(refusal(MISCELLANEOUS, "C", serialization.serialize(nested).get()))
+        .hasMessageContaining("nested too deeply");
+    assertThat(refusal(CLUSTER, "J", startsOfGroups)).hasMessageContaining("refused");
+    assertThat(
+            serialization
+                .deserialize(serialization.serialize(new Identify("it")).get(), MISCELLANEOUS, "A")
+                .get())
+        .isEqualTo(new Identify("it"));
+  }
+
+  @Test
+  void gossipDoesNotExpandWithoutALimit() throws IOException {
+    ByteArrayOutputStream bomb = new ByteArrayOutputStream();
+    try (OutputStream gzip = new GZIPOutputStream(bomb)) {
+      gzip.write(new byte[3 << 20]);
+    }
+
+    assertThat(refusal(CLUSTER, "W", bomb.toByteArray())).hasMessageContaining("expands too much");
+  }
+
+  @Test
+  void peersDoNotControlActorsOrTables() {
+    byte[] terminate =
+        SystemMessage.newBuilder().setType(SystemMessage.Type.TERMINATE).build().toByteArray();
+
+    assertThat(refusal(SYSTEM_MESSAGES, "", terminate)).hasMessageContaining("death watch");
+    assertThat(refusal(MISCELLANEOUS, "P", new byte[0]))
+        .hasMessageContaining("nodes do not send it");
+    assertThat(refusal(ARTERY, "f", new byte[0])).hasMessageContaining("compression is off");
+  }
+}

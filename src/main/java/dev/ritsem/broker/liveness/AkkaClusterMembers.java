@@ -16,6 +16,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import akka.cluster.typed.Subscribe;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import dev.ritsem.broker.metadata.quorum.Voter;
 import dev.ritsem.broker.supervision.Supervised;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class AkkaClusterMembers implements ClusterMembers {
   }
 
   private static Voter voter(BrokerId id, Address address) {
-    return new Voter(id, address.host().get(), (Integer) address.port().get());
+    return new Voter(id, AkkaHosts.restore(address.host().get()), (Integer) address.port().get());
   }
 
   private static boolean isGone(Member member) {

@@ -17,7 +17,7 @@ final class OtherConsoles {
       Pattern.compile("https?://(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+]):\\d{1,5}");
 
   private static final Pattern THIS_MACHINE =
-      Pattern.compile("localhost|127\\.[0-9.]+|\\[(?:::|0:0:0:0:0:0:0:)1]");
+      Pattern.compile("(?:localhost|127\\.[0-9.]+|\\[(?:::|0:0:0:0:0:0:0:)1]):\\d+");
 
   private OtherConsoles() {}
 
@@ -33,7 +33,7 @@ final class OtherConsoles {
       if (report != null
           && broker.id() != self.value()
           && ORIGIN.matcher(report.url()).matches()
-          && (!THIS_MACHINE.matcher(URI.create(report.url()).getHost()).matches()
+          && (!THIS_MACHINE.matcher(URI.create(report.url()).getAuthority()).matches()
               || (own != null && own.host().equals(broker.host())))) {
         others.add(new Console(broker.id(), report.url()));
       }

@@ -6,6 +6,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.liveness.ClusterRoles;
+import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import java.net.InetSocketAddress;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -59,7 +60,8 @@ public final class MemberDetectorUpdates {
     OptionalInt port = ClusterRoles.heartbeatPort(member.getRoles());
     return port.isEmpty()
         ? null
-        : InetSocketAddress.createUnresolved(member.address().host().get(), port.getAsInt());
+        : InetSocketAddress.createUnresolved(
+            AkkaHosts.plain(member.address().host().get()), port.getAsInt());
   }
 
   /** Records a message of a broker. */

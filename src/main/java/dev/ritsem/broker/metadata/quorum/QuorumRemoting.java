@@ -12,7 +12,8 @@ public interface QuorumRemoting {
       (system, to, path, message) ->
           Adapter.toClassic(system)
               .actorSelection(
-                  "akka://%s@%s:%d%s".formatted(system.name(), to.host(), to.port(), path))
+                  "akka://%s@%s:%d%s"
+                      .formatted(system.name(), AkkaHosts.escape(to.host()), to.port(), path))
               .tell(message, akka.actor.ActorRef.noSender());
 
   /**

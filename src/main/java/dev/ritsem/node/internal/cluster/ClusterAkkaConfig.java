@@ -22,6 +22,7 @@ public final class ClusterAkkaConfig {
       """
       akka {
         actor.provider = cluster
+        io.dns.inet-address.provider-object = "dev.ritsem.node.internal.cluster.NodeHostResolver$Provider"
         remote.watch-failure-detector {
           heartbeat-interval = 10 s
           unreachable-nodes-reaper-interval = 10 s
@@ -129,7 +130,7 @@ public final class ClusterAkkaConfig {
     }
     return ConfigFactory.parseMap(
             Map.of(
-                "akka.remote.artery.canonical.hostname", settings.address().host(),
+                "akka.remote.artery.canonical.hostname", settings.address().hostForAkka(),
                 "akka.remote.artery.canonical.port", settings.address().port(),
                 "akka.remote.artery.bind.hostname", settings.bindAddress().host(),
                 "akka.remote.artery.bind.port", settings.bindAddress().port()))

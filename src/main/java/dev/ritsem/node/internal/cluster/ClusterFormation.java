@@ -23,6 +23,7 @@ import dev.ritsem.base.ControlMessage;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.ClusterRoles;
 import dev.ritsem.broker.metadata.image.Stored;
+import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.node.internal.cluster.FormationCore.Decision;
 import java.time.Duration;
@@ -374,7 +375,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   /** The actor of another node. */
   static ActorSelection actorAt(ActorSystem<?> system, NodeAddress address) {
     return Adapter.toClassic(system)
-        .actorSelection("akka://%s@%s/system/%s".formatted(system.name(), address, NAME));
+        .actorSelection(
+            "akka://%s@%s:%s/system/%s"
+                .formatted(system.name(), address.hostForAkka(), address.port(), NAME));
   }
 
   private Behavior<Command> act() {
@@ -440,7 +443,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   private akka.actor.Address akkaAddress(NodeAddress address) {
     return new akka.actor.Address(
-        "akka", getContext().getSystem().name(), address.host(), address.port());
+        "akka", getContext().getSystem().name(), address.hostForAkka(), address.port());
   }
 
   private @Nullable String clusterId() {
@@ -487,7 +490,8 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
                 new MembershipView.Member(
                     id,
                     new NodeAddress(
-                        member.address().host().get(), (Integer) member.address().port().get()),
+                        AkkaHosts.plain(member.address().host().get()),
+                        (Integer) member.address().port().get()),
                     reachable));
   }
 

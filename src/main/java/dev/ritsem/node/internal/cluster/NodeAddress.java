@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.cluster;
 
+import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import java.util.Optional;
 
 /**
@@ -39,7 +40,7 @@ public record NodeAddress(String host, int port) {
       return Optional.empty();
     }
     int value = Integer.parseInt(port);
-    return value >= 1 && value <= PORT_MAX
+    return value >= 1 && value <= PORT_MAX && AkkaHosts.isValid(text.substring(0, colon))
         ? Optional.of(new NodeAddress(host, value))
         : Optional.empty();
   }
@@ -47,6 +48,11 @@ public record NodeAddress(String host, int port) {
   /** The host; an IPv6 address in brackets. */
   String hostInUri() {
     return host.contains(":") ? "[" + host + "]" : host;
+  }
+
+  /** The host in the addresses of actors. */
+  String hostForAkka() {
+    return AkkaHosts.escape(hostInUri());
   }
 
   @Override

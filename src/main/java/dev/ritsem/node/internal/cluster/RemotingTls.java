@@ -15,6 +15,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.akkainternal.RemotingInternals;
+import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import dev.ritsem.broker.security.NodeCertificates;
 import dev.ritsem.broker.security.TlsKeys;
 import dev.ritsem.broker.server.FirstBytes;
@@ -190,7 +191,8 @@ public final class RemotingTls implements SSLEngineProvider {
   }
 
   @Override
-  public SSLEngine createClientSSLEngine(String hostname, int port) {
+  public SSLEngine createClientSSLEngine(String hostForAkka, int port) {
+    String hostname = AkkaHosts.plain(hostForAkka);
     SSLEngine engine = dialling.engine(hostname, port);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(new String[] {FirstBytes.NODE_PROTOCOL});

@@ -48,7 +48,12 @@ public final class NodeCertificates {
 
   /** Whether a certificate with this distinguished name belongs to a node. */
   public boolean include(String name) {
-    return all || name.equals(own) || superUsers.contains(principal(name));
+    return all || name.equals(own) || isSuperUser(name);
+  }
+
+  /** Whether {@code super.users} lists the principal of a distinguished name. */
+  public boolean isSuperUser(String name) {
+    return superUsers.contains(principal(name));
   }
 
   private String principal(String name) {

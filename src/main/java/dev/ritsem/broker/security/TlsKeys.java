@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.KafkaException;
@@ -60,6 +61,9 @@ public final class TlsKeys implements AutoCloseable {
   /** Overrides for the client certificates of a listener. */
   private final @Nullable String clientAuth;
 
+  /** Throws a {@link KafkaException} if this node cannot use the certificate. */
+  private final Consumer<X509Certificate> usageCheck;
+
   /** A factory that was replaced may still be in use by a connection that begins. */
   private final List<SslFactory> made = Collections.synchronizedList(new ArrayList<>());
 
@@ -84,7 +88,9 @@ public final class TlsKeys implements AutoCloseable {
       Map<String, Object> configs,
       Class<? extends SslEngineFactory> engines,
       ConnectionMode mode,
-      @Nullable String clientAuth) {
+      @Nullable String clientAuth,
+      Consumer<X509Certificate> usageCheck) {
+    this.usageCheck = usageCheck;
     this.listener = listener;
     this.mode = mode;
     this.configs = new HashMap<>(configs);
@@ -112,7 +118,12 @@ public final class TlsKeys implements AutoCloseable {
   static TlsKeys toAcceptClients(
       String listener, Map<String, Object> configs, @Nullable String clientAuth) {
     return new TlsKeys(
-        listener, configs, OpenSslEngineFactory.class, ConnectionMode.SERVER, clientAuth);
+        listener,
+        configs,
+        OpenSslEngineFactory.class,
+        ConnectionMode.SERVER,
+        clientAuth,
+        own -> {});
   }
 
   /**
@@ -121,23 +132,33 @@ public final class TlsKeys implements AutoCloseable {
    * @param listener of the other nodes, whose settings on this node count
    * @throws SettingsException if the keys cannot be used
    */
-  public static TlsKeys toDialNodes(Settings settings, String listener) {
-    return toDial(settings, listener, OpenSslEngineFactory.class);
+  public static TlsKeys toDialNodes(Settings settings, String listener, String protocol) {
+    boolean showsCertificate = NodeCertificates.areRequestedAt(settings, listener, protocol);
+    return toDial(
+        settings,
+        listener,
+        OpenSslEngineFactory.class,
+        showsCertificate ? ServerOnlyCertificates::refuse : own -> {});
   }
 
   /** The same for Akka's remoting, which is made for the JVM's engines. */
-  public static TlsKeys toDialRemoting(Settings settings, String listener) {
-    return toDial(settings, listener, DefaultSslEngineFactory.class);
+  public static TlsKeys toDialRemoting(
+      Settings settings, String listener, ServerOnlyCertificates serverOnly) {
+    return toDial(settings, listener, DefaultSslEngineFactory.class, serverOnly::requireNode);
   }
 
   private static TlsKeys toDial(
-      Settings settings, String listener, Class<? extends SslEngineFactory> engines) {
+      Settings settings,
+      String listener,
+      Class<? extends SslEngineFactory> engines,
+      Consumer<X509Certificate> usageCheck) {
     return new TlsKeys(
         listener,
         ListenerConfigs.of(settings, ListenerName.normalised(listener)),
         engines,
         ConnectionMode.CLIENT,
-        null);
+        null,
+        usageCheck);
   }
 
   /**
@@ -160,7 +181,7 @@ public final class TlsKeys implements AutoCloseable {
               .formatted(listener, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG));
     }
     return new TlsKeys(
-        listener, configs, DefaultSslEngineFactory.class, ConnectionMode.SERVER, REQUIRED);
+        listener, configs, NodeSslEngineFactory.class, ConnectionMode.SERVER, REQUIRED, own -> {});
   }
 
   /** For one connection. */
@@ -199,7 +220,11 @@ public final class TlsKeys implements AutoCloseable {
   }
 
   private Optional<X509Certificate> ownCertificate() {
-    KeyStore keys = ownKeys();
+    return certificateOf(current);
+  }
+
+  private Optional<X509Certificate> certificateOf(SslFactory factory) {
+    KeyStore keys = keysOf(factory);
     if (keys == null) {
       return Optional.empty();
     }
@@ -217,9 +242,9 @@ public final class TlsKeys implements AutoCloseable {
   }
 
   /** Null if an engine factory of the operator's does not show them. */
-  private @Nullable KeyStore ownKeys() {
+  private @Nullable KeyStore keysOf(SslFactory factory) {
     try {
-      return current.sslEngineFactory().keystore();
+      return factory.sslEngineFactory().keystore();
     } catch (RuntimeException e) {
       log.debug("The SSL engine factory of listener {} does not expose a key store", listener, e);
       return null;
@@ -257,12 +282,13 @@ public final class TlsKeys implements AutoCloseable {
     factory.configure(configs);
     made.add(factory);
     if (mode == ConnectionMode.SERVER && !hasOwnEngines) {
-      KeyStoreCheck.run(factory.sslEngineFactory().keystore(), keyPassword());
+      KeyStoreCheck.run(factory.sslEngineFactory().keystore(), keyPassword(configs));
     }
+    certificateOf(factory).ifPresent(usageCheck);
     return factory;
   }
 
-  private char @Nullable [] keyPassword() {
+  static char @Nullable [] keyPassword(Map<String, ?> configs) {
     Object own = configs.get(SslConfigs.SSL_KEY_PASSWORD_CONFIG);
     return (own == null ? configs.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG) : own)
             instanceof Password password

@@ -28,7 +28,7 @@ final class InterBrokerSecurity {
   static ConnectionSecurity of(Settings settings, Listener listener, ActorSystem<?> system) {
     ConnectionSecurity security = ConnectionSecurity.PLAINTEXT;
     if (listener.encrypts()) {
-      TlsKeys keys = TlsKeys.toDialNodes(settings, listener.name());
+      TlsKeys keys = TlsKeys.toDialNodes(settings, listener.name(), listener.securityProtocol());
       watch(keys, system.classicSystem());
       security = ConnectionSecurity.ssl(keys::engine);
     }

@@ -17,11 +17,13 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.akkainternal.RemotingInternals;
 import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import dev.ritsem.broker.security.NodeCertificates;
+import dev.ritsem.broker.security.ServerOnlyCertificates;
 import dev.ritsem.broker.security.TlsKeys;
 import dev.ritsem.broker.server.FirstBytes;
 import dev.ritsem.broker.server.Listener;
 import dev.ritsem.broker.server.SocketServerSettings;
 import dev.ritsem.wire.transport.BoundedLog;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,11 +31,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -63,6 +67,7 @@ public final class RemotingTls implements SSLEngineProvider {
   private final TlsKeys dialling;
   private final TlsKeys accepting;
   private final NodeCertificates nodes;
+  private final ServerOnlyCertificates serverOnly;
 
   /** Whether this node must connect to nodes without TLS. */
   private final boolean dialsPlaintext;
@@ -78,7 +83,6 @@ public final class RemotingTls implements SSLEngineProvider {
 
   private RemotingTls(
       Settings settings, String listener, String protocol, boolean dials, boolean accepts) {
-    this.dialling = TlsKeys.toDialRemoting(settings, listener);
     this.accepting = TlsKeys.toAcceptRemoting(settings, listener);
     this.nodes =
         new NodeCertificates(
@@ -86,6 +90,8 @@ public final class RemotingTls implements SSLEngineProvider {
             listener,
             protocol.equals("SSL") || clientsHoldCertificates(settings),
             accepting.ownName());
+    this.serverOnly = new ServerOnlyCertificates(voterHosts(settings), nodes::isSuperUser);
+    this.dialling = TlsKeys.toDialRemoting(settings, listener, serverOnly);
     this.dialsPlaintext = dials;
     this.acceptsPlaintext = accepts;
   }
@@ -108,6 +114,16 @@ public final class RemotingTls implements SSLEngineProvider {
                     listener.getValue(),
                     !AUTHENTICATED.contains(protocols.values().iterator().next()),
                     !AUTHENTICATED.containsAll(protocols.values())));
+  }
+
+  private static List<String> voterHosts(Settings settings) {
+    return Stream.of(ClusterSettings.VOTERS, QuorumRoles.BOOTSTRAP_SERVERS)
+        .flatMap(setting -> settings.optional(setting).stream().flatMap(List::stream))
+        .flatMap(
+            voter -> NodeAddress.read(voter.substring(voter.indexOf('@') + 1).strip()).stream())
+        .map(NodeAddress::host)
+        .distinct()
+        .toList();
   }
 
   /** Admin clients also use the controller listener. */
@@ -231,6 +247,7 @@ public final class RemotingTls implements SSLEngineProvider {
       return Option.empty();
     }
     try {
+      serverOnly.requireNode((X509Certificate) session.getPeerCertificates()[0]);
       String name = session.getPeerPrincipal().getName();
       return nodes.include(name)
           ? Option.empty()
@@ -240,7 +257,7 @@ public final class RemotingTls implements SSLEngineProvider {
                               + " nor listed in")
                           .formatted(name)
                       + " super.users"));
-    } catch (SSLPeerUnverifiedException e) {
+    } catch (SSLPeerUnverifiedException | ConfigException e) {
       return Option.apply(e);
     }
   }

@@ -19,4 +19,11 @@ public interface Clock {
     long later = time + delay;
     return delay > 0 && later < time ? Long.MAX_VALUE : later;
   }
+
+  /**
+   * How long the calling thread has worked; only differences mean something. Takes a system call.
+   */
+  default long threadCpuNanos() {
+    return nanoTime();
+  }
 }

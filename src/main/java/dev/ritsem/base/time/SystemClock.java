@@ -1,5 +1,8 @@
 package dev.ritsem.base.time;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+
 /** The system clock. */
 public enum SystemClock implements Clock {
   INSTANCE;
@@ -12,5 +15,13 @@ public enum SystemClock implements Clock {
   @Override
   public long nanoTime() {
     return System.nanoTime();
+  }
+
+  @Override
+  public long threadCpuNanos() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
+        ? threads.getCurrentThreadCpuTime()
+        : nanoTime();
   }
 }

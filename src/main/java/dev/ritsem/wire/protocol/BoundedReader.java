@@ -29,12 +29,6 @@ final class BoundedReader implements Readable {
    */
   static final int FIELDS_MAX = 2_000_000;
 
-  /**
-   * Maximum time for one message, during which other connections of the loop wait. A regular
-   * message with 100,000 fields takes 5 ms; the rest allows for pauses of a busy machine.
-   */
-  static final long READING_NANOS_MAX = 150_000_000L;
-
   /** Messages with fewer fields do not read the clock. */
   private static final int UNTIMED_FIELDS = 256;
 
@@ -54,11 +48,10 @@ final class BoundedReader implements Readable {
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   private final ByteBuffer buffer;
-  private final Clock clock;
+  private final ReadingTime time;
   private final short version;
   private final LongPredicate memory;
   private int fields;
-  private long startNanos;
 
   /** The number read last, which may be the length of an array. */
   private int lastNumber;
@@ -69,9 +62,13 @@ final class BoundedReader implements Readable {
    * @param memory reserves bytes, or refuses the message
    */
   BoundedReader(ByteBuffer buffer, Clock clock, short version, LongPredicate memory) {
+    this(buffer, new ReadingTime(clock), version, memory);
+  }
+
+  private BoundedReader(ByteBuffer buffer, ReadingTime time, short version, LongPredicate memory) {
     this.memory = memory;
     this.buffer = buffer;
-    this.clock = clock;
+    this.time = time;
     this.version = version;
   }
 
@@ -198,19 +195,18 @@ final class BoundedReader implements Readable {
     if (version != TRUSTED
         && lastNumber >= KeyCollisions.ELEMENTS_MIN
         && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
-      long beganNanos = clock.nanoTime();
       if (KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::slice)) {
         throw malformed("the keys of " + lastNumber + " elements collide");
       }
       // A check that has run out of time has found nothing.
-      checkTime(clock.nanoTime() - beganNanos);
+      checkTime();
     }
     return buffer.remaining();
   }
 
   @Override
   public Readable slice() {
-    return new BoundedReader(buffer.slice(), clock, version, bytes -> true);
+    return new BoundedReader(buffer.slice(), time, version, bytes -> true);
   }
 
   void reserve(long bytes) {
@@ -236,17 +232,13 @@ final class BoundedReader implements Readable {
     if (fields > FIELDS_MAX) {
       throw malformed("the message has more than " + FIELDS_MAX + " fields");
     }
-    long now = clock.nanoTime();
-    if (fields == UNTIMED_FIELDS) {
-      startNanos = now;
-    }
-    checkTime(now - startNanos);
+    checkTime();
   }
 
-  private static void checkTime(long nanos) {
-    if (nanos > READING_NANOS_MAX) {
+  private void checkTime() {
+    if (time.isUsedUp()) {
       throw malformed(
-          "the message took more than %d ms to read".formatted(READING_NANOS_MAX / 1_000_000));
+          "the message took more than %s ms to read".formatted(ReadingTime.NANOS_MAX / 1_000_000));
     }
   }
 

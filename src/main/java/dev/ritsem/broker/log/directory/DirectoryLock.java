@@ -138,8 +138,13 @@ final class DirectoryLock implements AutoCloseable {
         return;
       }
       for (Path below : directoriesIn(search.remove())) {
-        refuseLogDirectory(asGiven, below);
-        search.add(below);
+        try {
+          refuseLogDirectory(asGiven, below);
+          search.add(below);
+        } catch (AccessDeniedException e) {
+          // For example lost+found. It has no data of this user's nodes.
+          LOG.debug("{}: belongs to another user; not searched", below, e);
+        }
       }
     }
   }
@@ -148,8 +153,6 @@ final class DirectoryLock implements AutoCloseable {
     try {
       return disk.list(path).stream().filter(Disk.Entry::directory).map(Disk.Entry::path).toList();
     } catch (IOException e) {
-      // For example lost+found. A directory that this user cannot read has no data of this user's
-      // nodes.
       LOG.debug("{}: not checked for other nodes' data", path, e);
       return List.of();
     }
@@ -169,8 +172,6 @@ final class DirectoryLock implements AutoCloseable {
       } catch (FileLockedException e) {
         throw new LogDirectoryException(
             asGiven, "it contains %s, which is in use by %s".formatted(below, e.holder()), e);
-      } catch (AccessDeniedException e) {
-        LOG.debug("{}: belongs to another user; not searched", below, e);
       }
     }
   }

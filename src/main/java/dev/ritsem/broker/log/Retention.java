@@ -86,7 +86,7 @@ final class Retention {
     }
     long newestMs = active.maxTimestamp() >= 0 ? active.maxTimestamp() : active.lastModifiedMs();
     return config.deletionMs() >= 0
-        && nowMs - newestMs > config.deletionMs()
+        && hasExpired(active, newestMs)
         && (config.isTiered()
             || new Retention(view, config, Long.MAX_VALUE, nowMs).byTime() == closed);
   }
@@ -110,10 +110,19 @@ final class Retention {
       return 0;
     }
     int count = 0;
-    while (isDeletable(count) && nowMs - newestMs(count) > config.deletionMs()) {
+    while (isDeletable(count) && hasExpired(view.segments().get(count), newestMs(count))) {
       count++;
     }
     return count;
+  }
+
+  /**
+   * A timestamp in the future keeps records, as in Kafka. But it must not keep them on the local
+   * disk if they have a copy.
+   */
+  private boolean hasExpired(Segment segment, long newestMs) throws IOException {
+    boolean agesByFile = newestMs > nowMs && config.isTiered() && !config.isCopyDisabled();
+    return nowMs - (agesByFile ? segment.lastModifiedMs() : newestMs) > config.deletionMs();
   }
 
   private int bySize() {

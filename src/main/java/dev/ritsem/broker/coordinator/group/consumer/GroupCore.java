@@ -12,6 +12,7 @@ import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGro
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupRegularExpression;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMember;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMetadata;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
@@ -243,6 +244,11 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
       members.forEach(member -> remove(member, output));
       forgetUnusedPatterns(output);
       raiseEpoch(nowMs, output);
+      if (state().members().isEmpty()) {
+        // No heartbeat will compute it (KAFKA-20442). The next member need not wait for its own.
+        assignedAtMs = 0;
+        output.append(new ConsumerGroupTargetAssignmentMetadata(groupId(), state().epoch(), 0));
+      }
     }
   }
 

@@ -2,6 +2,23 @@
 groups:
   - name: ritsem
     rules:
+      # Without this rule a total outage would be silent: the others need series to fire.
+      - alert: RitsemClusterDown
+        expr: absent(up{job="ritsem"} == 1)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No node is responding
+          action: Start the nodes, or check that Prometheus can reach them
+
+      - alert: RitsemClusterMetricsMissing
+        expr: absent(up{job="ritsem-cluster"} == 1)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: No node is serving /metrics/cluster, so the alerts for consumer lag cannot fire
+          action: Check the targets of the job ritsem-cluster in Prometheus
+
       - alert: RitsemPartitionsWithoutLeader
         expr: sum(kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 30s
@@ -19,7 +36,7 @@ groups:
           action: Start the nodes that are down, or look for a slow node
 
       - alert: RitsemNoController
-        expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1
+        expr: (sum(kafka_controller_kafkacontroller_activecontrollercount) or vector(0)) != 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -43,20 +60,42 @@ groups:
           action: Look for a node that is down or lagging
 
       - alert: RitsemNextRestartStopsWrites
-        expr: sum by (topic) (kafka_topic_partitions_stopped_by_restarts) > 0
+        expr: max by (topic) (kafka_topic_partitions_stopped_by_restarts) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.topic }} has no more replicas than min.insync.replicas: the next node restart will block writes with acks=all"
-          action: Add a replica to its partitions with 'ritsem move', or lower the topic's min.insync.replicas
+          action: Add a replica with 'ritsem topics --alter --replication-factor', or lower the topic's min.insync.replicas
 
       - alert: RitsemDiskNearlyFull
-        expr: ritsem_log_logmanager_usablebytes / ritsem_log_logmanager_totalbytes < 0.1
+        expr: ritsem_log_logmanager_usablebytes / ritsem_log_logmanager_totalbytes < 0.15
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the disk for {{ $labels.logDirectory }} on {{ $labels.instance }} is free: writes will fail when it is full"
+          summary: "{{ $value | humanizePercentage }} of the disk for {{ $labels.logDirectory }} on {{ $labels.instance }} is free: writes will be refused when only its reserve is left"
           action: Lower retention.bytes or retention.ms of the largest topics, or move partitions to other nodes
+
+      - alert: RitsemDiskFull
+        expr: ritsem_server_node_fulllogdirectorycount > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is refusing new records because a disk is full"
+          action: Lower the retention of the largest topics, delete topics, or add space; writes then resume by themselves
+
+      - alert: RitsemNodeDemoted
+        expr: ritsem_server_node_demoted > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has lost its leaderships because it is slow, unreachable or full"
+          action: "'ritsem health' shows the reason"
+
+      - alert: RitsemShortOfMemory
+        expr: increase(ritsem_server_memorybudget_refusals_total[5m]) + increase(ritsem_server_memorybudget_evictions_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is refusing new state or closing connections because it is short of memory"
+          action: "'ritsem health' names the heaviest users"
 
       - alert: RitsemLogDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
@@ -174,8 +213,8 @@ groups:
 
       - alert: RitsemGroupStalled
         expr: |
-          sum by (consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
-          and sum by (consumergroup, topic) (changes(kafka_consumergroup_current_offset_sum[15m])) == 0
+          max by (consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
+          and max by (consumergroup, topic) (changes(kafka_consumergroup_current_offset_sum[15m])) == 0
           unless on (consumergroup) kafka_consumergroup_held_seconds > 0
         for: 5m
         labels: { severity: warning }

@@ -13,8 +13,8 @@ scrape_configs:
     static_configs:
       - targets: [node-1:8080, node-2:8080, node-3:8080]
 
-  # Cluster-wide metrics. Scrape only one node, because dashboards sum over all targets.
+  # Cluster-wide metrics. Each node serves the same series, so that lag alerts survive the loss of one. Aggregate them with max.
   - job_name: ritsem-cluster
     metrics_path: /metrics/cluster
     static_configs:
-      - targets: [node-1:8080]
+      - targets: [node-1:8080, node-2:8080, node-3:8080]

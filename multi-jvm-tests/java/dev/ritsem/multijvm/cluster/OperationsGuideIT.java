@@ -2,13 +2,16 @@ package dev.ritsem.multijvm.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.multijvm.Deadline;
 import dev.ritsem.multijvm.GuideShell;
 import dev.ritsem.multijvm.PortRow;
 import dev.ritsem.node.ClusterContents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,28 @@ class OperationsGuideIT {
         "repair-corrupted-data",
         "troubleshooting",
         "tiered-storage");
+  }
+
+  @Test
+  void replicasAreAddedAndRemoved() throws IOException {
+    createCluster("");
+    run("ritsem topics --alter --topic rides --replication-factor 1");
+    awaitReplicasOfFirstPartition("\\d");
+
+    run("ritsem move rides:0 --to 3,1");
+    awaitReplicasOfFirstPartition("3,1");
+
+    follow("replication-factor");
+    awaitReplicasOfFirstPartition("3,1,2");
+  }
+
+  private void awaitReplicasOfFirstPartition(String pattern) {
+    Pattern line = Pattern.compile("Partition: 0\\s.*Replicas: " + pattern + "\\s");
+    Deadline.in(Duration.ofMinutes(1))
+        .await(
+            "the replicas are " + pattern,
+            () -> line.matcher(run("ritsem topics --describe --topic rides")).find(),
+            () -> run("ritsem topics --describe --topic rides"));
   }
 
   @Test

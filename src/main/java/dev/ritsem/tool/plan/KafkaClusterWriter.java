@@ -2,18 +2,12 @@ package dev.ritsem.tool.plan;
 
 import static dev.ritsem.tool.plan.AdminAnswers.get;
 
-import dev.ritsem.base.placement.PlacedPartition;
-import dev.ritsem.base.placement.Placement;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.admin.Reassignment;
+import dev.ritsem.client.internal.diagnostics.ReplicationFactor;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,15 +16,11 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
-import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -92,38 +82,12 @@ public final class KafkaClusterWriter implements ClusterWriter {
 
   @Override
   public CompletionStage<?> setReplicas(String topic, int replicas) {
-    TopicDescription description = get(admin.describeTopic(topic));
-    Map<TopicPartition, List<Integer>> moves = new HashMap<>();
-    get(admin.listReassignments()).forEach(move -> moves.put(move.partition(), move.after()));
-    Collection<Node> nodes = get(admin.describeCluster()).brokers();
-    Placement placement =
-        new Placement(
-            nodes.stream()
-                .sorted(Comparator.comparingInt(Node::id))
-                .map(node -> new Placement.Broker(node.id(), node.rack(), true, true))
-                .toList(),
-            Placement.FIRST);
-    Map<TopicPartitionInfo, PlacedPartition> placed = new LinkedHashMap<>();
-    for (TopicPartitionInfo partition : description.partitions()) {
-      List<Integer> ids =
-          moves.getOrDefault(
-              new TopicPartition(topic, partition.partition()), ids(partition.replicas()));
-      placed.put(partition, placement.add(ids));
-    }
-    List<Reassignment> after = new ArrayList<>();
-    placed.forEach(
-        (partition, planned) -> {
-          if (planned.size() != replicas) {
-            int leader = Objects.requireNonNullElse(partition.leader(), Node.noNode()).id();
-            if (!placement.resize(planned, ids(partition.isr()), leader, replicas)) {
-              throw new InvalidReplicationFactorException(
-                  "%d replicas require as many brokers; running brokers: %d"
-                      .formatted(replicas, nodes.size()));
-            }
-            after.add(
-                new Reassignment(new TopicPartition(topic, partition.partition()), planned.ids()));
-          }
-        });
+    List<Reassignment> after =
+        ReplicationFactor.plan(
+            get(admin.describeTopic(topic)),
+            get(admin.listReassignments()),
+            get(admin.describeCluster()).brokers(),
+            replicas);
     return checking
         ? DONE
         : admin.reassignPartitions(after).thenAccept(KafkaClusterWriter::requireNone);
@@ -133,10 +97,6 @@ public final class KafkaClusterWriter implements ClusterWriter {
     if (!refused.isEmpty()) {
       throw new InvalidReplicaAssignmentException(refused.values().iterator().next());
     }
-  }
-
-  private static List<Integer> ids(List<Node> nodes) {
-    return nodes.stream().map(Node::id).toList();
   }
 
   @Override

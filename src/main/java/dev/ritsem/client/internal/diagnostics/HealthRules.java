@@ -336,7 +336,7 @@ public final class HealthRules {
                   + " with no more replicas than min.insync.replicas: writes with acks=all will"
                   + " fail during the next restart",
               stopped.stream().map(Located::name).toList(),
-              "Add a replica, or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%d'"
+              "Add a replica with 'ritsem topics --alter --replication-factor', or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%d'"
                   .formatted(first.topic().name(), first.partition().replicas().size() - 1)));
     }
   }

@@ -39,11 +39,7 @@ public final class MovePlan {
    */
   public static List<Reassignment> to(
       ClusterState state, Collection<TopicPartition> partitions, List<Integer> nodes) {
-    for (int node : nodes) {
-      if (!state.isUp(node)) {
-        throw new IllegalArgumentException("node %d is not running".formatted(node));
-      }
-    }
+    requireRunning(state, nodes);
     MovePlan plan = new MovePlan(state, nodes.stream().distinct().toList());
     Map<TopicPartition, List<Integer>> before = new LinkedHashMap<>();
     partitions.forEach(id -> before.put(id, replicas(state, id)));
@@ -56,6 +52,29 @@ public final class MovePlan {
         .map(one -> new Reassignment(one.getKey(), takesAll ? plan.nodes : one.getValue().ids()))
         .filter(move -> !move.replicas().equals(before.get(move.partition())))
         .toList();
+  }
+
+  /**
+   * Puts one partition on all of these nodes, which may be more than it has replicas.
+   *
+   * @throws IllegalArgumentException as {@link #to}
+   */
+  public static List<Reassignment> exactly(
+      ClusterState state, TopicPartition partition, List<Integer> nodes) {
+    List<Integer> wanted = nodes.stream().distinct().toList();
+    if (wanted.size() <= replicas(state, partition).size()) {
+      return to(state, List.of(partition), nodes);
+    }
+    requireRunning(state, nodes);
+    return List.of(new Reassignment(partition, wanted));
+  }
+
+  private static void requireRunning(ClusterState state, List<Integer> nodes) {
+    for (int node : nodes) {
+      if (!state.isUp(node)) {
+        throw new IllegalArgumentException("node %d is not running".formatted(node));
+      }
+    }
   }
 
   private static List<Integer> replicas(ClusterState state, TopicPartition id) {

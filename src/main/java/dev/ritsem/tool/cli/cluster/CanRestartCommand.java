@@ -40,7 +40,9 @@ public final class CanRestartCommand extends DiagnosticCommand {
     if (printsTable()) {
       out().printf("%s: %s%n", check.allowed() ? "yes" : "no", check.reason());
       if (!check.allowed() && check.isOutageInevitable()) {
-        out().println("Waiting does not help. Add replicas or nodes, or use --accept-outage.");
+        out()
+            .println(
+                "Waiting does not help. Add replicas (topics --alter --replication-factor) or nodes, or use --accept-outage.");
       }
     } else {
       print(check);

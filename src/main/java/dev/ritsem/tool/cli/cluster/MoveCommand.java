@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     name = "move",
     description = {
       "Reassign replicas to other nodes or to another disk on the same node.",
-      "Clients are not interrupted, and the replication factor does not change.",
+      "Clients are not interrupted. To change the replication factor, use topics --alter.",
       "Without arguments, show the reassignments in progress."
     },
     footer = {
@@ -189,7 +189,11 @@ public final class MoveCommand extends DiagnosticCommand {
     requireSteady(partitions, cluster.await(cluster.monitor().reassignedSince(state)));
     List<Reassignment> moves;
     try {
-      moves = MovePlan.to(state, partitions, nodes);
+      boolean namesOnePartition = partitions.size() == 1 && names.get(0).contains(":");
+      moves =
+          namesOnePartition
+              ? MovePlan.exactly(state, partitions.iterator().next(), nodes)
+              : MovePlan.to(state, partitions, nodes);
     } catch (IllegalArgumentException e) {
       throw new ToolException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
     }
@@ -209,7 +213,15 @@ public final class MoveCommand extends DiagnosticCommand {
                         null,
                         refused.get(move.partition())))
             .toList(),
-        "The replicas are already on these nodes.");
+        "The replicas are already on these nodes. To change their number, run '%s'."
+            .formatted(
+                Launcher.commandLine(
+                    "topics",
+                    "--alter",
+                    "--topic",
+                    partitions.iterator().next().topic(),
+                    "--replication-factor",
+                    "N")));
   }
 
   /** A partition that moves has its old and its new replicas, and a plan would keep that number. */

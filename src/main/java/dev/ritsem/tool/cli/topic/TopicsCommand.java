@@ -1,7 +1,10 @@
 package dev.ritsem.tool.cli.topic;
 
 import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.client.admin.Reassignment;
+import dev.ritsem.client.internal.diagnostics.ReplicationFactor;
 import dev.ritsem.tool.cli.command.ExitCode;
+import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
@@ -92,7 +95,8 @@ public final class TopicsCommand extends RitsemCommand {
   @Option(
       names = "--replication-factor",
       paramLabel = "N",
-      description = "Number of replicas of each partition.")
+      description =
+          "Number of replicas of each partition. With --alter, replicas are added or removed in the background.")
   private @Nullable Short replicationFactor;
 
   @Option(
@@ -202,7 +206,9 @@ public final class TopicsCommand extends RitsemCommand {
         "--replica-assignment requires --create or --alter",
         action.create || action.alter);
     requireAction(
-        replicationFactor != null, "--replication-factor requires --create", action.create);
+        replicationFactor != null,
+        "--replication-factor requires --create or --alter",
+        action.create || action.alter);
     requireAction(
         !configs.isEmpty(),
         "--config requires --create; use 'configs --alter' for an existing topic",
@@ -381,11 +387,48 @@ public final class TopicsCommand extends RitsemCommand {
 
   private void alter(ClusterSession session) {
     Integer total = partitions;
-    if (total == null) {
+    Short factor = replicationFactor;
+    if (total != null && factor == null) {
+      addPartitions(session, total);
+    } else if (factor != null && factor > 0 && total == null && assignment == null) {
+      change(session, name -> changeReplicas(session, name, factor));
+    } else {
       throw new ToolException(
           ExitCode.USAGE,
-          "--alter requires --partitions; to change topic configs, use: ritsem configs");
+          "--alter requires --partitions, or a --replication-factor of at least 1, but not both; to change topic configs, use: ritsem configs");
     }
+  }
+
+  private void changeReplicas(ClusterSession session, String name, int factor) {
+    List<Reassignment> moves =
+        ReplicationFactor.plan(
+            session.request(admin -> admin.describeTopic(name)),
+            session.request(admin -> admin.listReassignments()),
+            session.request(admin -> admin.describeCluster()).brokers(),
+            factor);
+    Map<TopicPartition, String> refused =
+        moves.isEmpty() ? Map.of() : session.request(admin -> admin.reassignPartitions(moves));
+    if (!refused.isEmpty()) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "%s of %s keep their replicas: %s"
+              .formatted(
+                  refused.size(),
+                  Plural.of(moves.size(), "partition"),
+                  refused.values().iterator().next()));
+    }
+    output.report(
+        moves.isEmpty()
+            ? "Topic %s already has a replication factor of %s.".formatted(name, factor)
+            : "Changing the replication factor of %s to %s. '%s' shows the progress."
+                .formatted(name, factor, Launcher.commandLine("move")),
+        new JsonObject()
+            .with("topic", name)
+            .with("replicationFactor", factor)
+            .with("result", moves.isEmpty() ? "unchanged" : "started"));
+  }
+
+  private void addPartitions(ClusterSession session, int total) {
     change(
         session,
         name -> {

@@ -132,6 +132,9 @@ public final class BlockingBrokerConnection {
       return new ProduceResponseData();
     }
     int size = read(Integer.BYTES, deadline).getInt();
+    if (size == FrameAssembler.HTTP) {
+      throw new IOException(FrameAssembler.NOT_KAFKA);
+    }
     if (size < Integer.BYTES || size > limits.maxFrameBytes()) {
       throw new IOException("invalid response size of " + size + " bytes from the broker");
     }

@@ -43,6 +43,12 @@ public final class FrameAssembler {
 
   private static final int LENGTH_BYTES = 4;
 
+  /** The first four bytes of an HTTP response, taken for a length. */
+  public static final int HTTP = 0x4854_5450;
+
+  public static final String NOT_KAFKA =
+      "this port serves HTTP; use the port of a Kafka listener, by default 9092";
+
   /** What a TLS connection begins with: a handshake record of version 3. */
   private static final int TLS_HANDSHAKE = 0x1603;
 
@@ -207,6 +213,9 @@ public final class FrameAssembler {
     if (length < 0 || length > frameBytesMax) {
       if (length >>> Short.SIZE == TLS_HANDSHAKE) {
         throw new FrameLengthException("the peer uses TLS, but this listener does not");
+      }
+      if (length == HTTP) {
+        throw new FrameLengthException(NOT_KAFKA);
       }
       throw new FrameLengthException(
           "invalid frame size of %d bytes; the maximum is %d".formatted(length, frameBytesMax));

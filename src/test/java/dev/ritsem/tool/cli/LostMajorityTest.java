@@ -46,7 +46,8 @@ class LostMajorityTest {
     } else {
       assertThat(run.out())
           .as(command)
-          .containsPattern("[Nn]o active controller|no: unknown: the metadata quorum")
+          .containsPattern(
+              "[Nn]o active controller|no: cannot be checked, because the metadata quorum")
           .doesNotContain("HEALTHY", "receives its heartbeats");
     }
   }

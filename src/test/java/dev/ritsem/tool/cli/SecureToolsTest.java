@@ -111,7 +111,7 @@ class SecureToolsTest {
             "top --count 1",
             "Could not list the clients of node 1",
             "can-restart 1",
-            "no: unknown",
+            "no: cannot be checked",
             "verify",
             "node 1: the user lacks the Alter permission on the cluster",
             "health hidden-0",

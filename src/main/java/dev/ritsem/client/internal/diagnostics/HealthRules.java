@@ -188,7 +188,14 @@ public final class HealthRules {
       String what,
       String next,
       Predicate<Located> affected) {
-    List<String> names = state.partitions().filter(affected).map(Located::name).toList();
+    // The examples begin with the user's own topics.
+    List<String> names =
+        state
+            .partitions()
+            .filter(affected)
+            .sorted(Comparator.comparing(one -> one.topic().name().startsWith("_")))
+            .map(Located::name)
+            .toList();
     if (!names.isEmpty()) {
       problems.add(
           problem(severity, kind, count(names.size(), "partition") + " " + what, names, next));
@@ -310,18 +317,26 @@ public final class HealthRules {
               (down.size() == 1
                       ? "Start the node. The end of its log shows why it stopped"
                       : "Start the nodes. Their logs show why they stopped")
-                  + (voters.isEmpty() ? "" : ". " + replacement(voters, state.controller()))));
+                  + (voters.isEmpty() ? "" : ". " + replacement(voters, state))));
     }
   }
 
-  private static String replacement(List<String> voters, int controller) {
-    return "N%s in the metadata quorum: after ritsem.cluster.lost.voter.ms, another node with the"
-            .formatted(nodes(voters, "is a voter", "are voters").substring(1))
-        + " controller role takes over"
-        + (controller == ClusterState.NONE
-            ? ""
-            : ". The log of the controller, node %d, shows what the replacement is waiting for"
-                .formatted(controller));
+  private static String replacement(List<String> voters, ClusterState state) {
+    String role =
+        "N%s in the metadata quorum"
+            .formatted(nodes(voters, "is a voter", "are voters").substring(1));
+    boolean hasSpare =
+        state.brokers().values().stream()
+            .anyMatch(
+                broker ->
+                    broker.up()
+                        && state.voters().stream().noneMatch(one -> one.id() == broker.id()));
+    if (!hasSpare || state.controller() == ClusterState.NONE) {
+      return role + ", and no other broker can take over";
+    }
+    return role
+        + ". If another node has the controller role, it takes over, by default after 15 minutes. The log of the controller, node %s, shows what the replacement is waiting for"
+            .formatted(state.controller());
   }
 
   private static void restarts(List<Problem> problems, ClusterState state) {
@@ -415,9 +430,26 @@ public final class HealthRules {
     return problem(
         Status.UNKNOWN,
         "unknown",
-        "Could not check " + subjects.stream().limit(EXAMPLES).collect(Collectors.joining("; ")),
+        "Could not check " + byReason(subjects),
         subjects,
-        "Problems can go undetected while a node is unreachable or you lack a permission");
+        subjects.stream().anyMatch(one -> one.contains("cannot be resolved"))
+            ? "Check advertised.listeners: this machine cannot resolve the host that a node advertises"
+            : "Problems can go undetected while a node is unreachable or you lack a permission");
+  }
+
+  /** Says each reason once, for subjects like {@code the disks of node 1: the reason}. */
+  private static String byReason(List<String> subjects) {
+    Map<String, List<String>> grouped = new LinkedHashMap<>();
+    for (String subject : subjects) {
+      int end = subject.contains(": ") ? subject.indexOf(": ") : subject.length();
+      grouped
+          .computeIfAbsent(subject.substring(end), first -> new ArrayList<>())
+          .add(subject.substring(0, end));
+    }
+    return grouped.entrySet().stream()
+        .limit(EXAMPLES)
+        .map(one -> list(one.getValue()) + one.getKey())
+        .collect(Collectors.joining("; "));
   }
 
   /** Whether the cluster does its work. Some problems of groups and settings stay for long. */

@@ -22,6 +22,7 @@ public enum NamedPermission {
   ALTER(ResourceType.TOPIC, AclOperation.ALTER),
   DESCRIBE(ResourceType.TOPIC, AclOperation.DESCRIBE),
   GROUP(ResourceType.GROUP, AclOperation.READ),
+  DESCRIBE_GROUP(ResourceType.GROUP, AclOperation.DESCRIBE),
   DELETE_GROUP(ResourceType.GROUP, AclOperation.DELETE),
   TRANSACTIONAL_ID(ResourceType.TRANSACTIONAL_ID, AclOperation.WRITE);
 

@@ -64,11 +64,12 @@ public final class RestartRules {
             .toList();
     if (!unknown.isEmpty()) {
       return refused(
-          "unknown: you are not authorized to read min.insync.replicas of %s"
+          "cannot be checked, because you are not authorized to read min.insync.replicas of %s"
               .formatted(HealthRules.list(unknown)));
     }
     if (directories.hasOtherTopics(node, state)) {
-      return refused("unknown: it hosts replicas of topics that you are not authorized to see");
+      return refused(
+          "cannot be checked, because it hosts replicas of topics that you are not authorized to see");
     }
     List<String> reasons = new ArrayList<>();
     List<String> blocked =
@@ -84,13 +85,14 @@ public final class RestartRules {
     }
     if (state.voters().isEmpty()) {
       return refused(
-          "unknown: the metadata quorum cannot be described, and it may depend on this node");
+          "cannot be checked, because the metadata quorum cannot be described, and it may depend on this node");
     }
 
     // Only they show the topics that the user may not see.
     String unread = directories.whyUnknown(node);
     if (unread != null) {
-      return refused("unknown: its log directories cannot be read (%s)".formatted(unread));
+      return refused(
+          "cannot be checked, because its log directories cannot be read (%s)".formatted(unread));
     }
     List<String> outages = outages(state, node);
     return outages.isEmpty()

@@ -8,6 +8,7 @@ import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.output.OutputOption;
+import dev.ritsem.tool.cli.output.Plural;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -97,6 +98,12 @@ final class OffsetResetting {
         session.request(admin -> admin.listConsumerGroupOffsets(group));
     Collection<TopicPartition> partitions = scope.partitions(session, committed.keySet());
     OffsetTarget target = to.target(partitions);
+    long uncommitted = partitions.stream().filter(one -> !committed.containsKey(one)).count();
+    if (target instanceof OffsetTarget.Current && uncommitted > 0) {
+      err.printf(
+          "Warning: %s has no committed offset in %s. --to-current uses their log end, so applying these offsets skips all of their records. --all-topics covers only committed offsets.%n",
+          group, Plural.of(uncommitted, "partition"));
+    }
     for (TopicPartition partition : partitions) {
       if (target instanceof OffsetTarget.Shift && !committed.containsKey(partition)) {
         throw new ToolException(
@@ -137,7 +144,7 @@ final class OffsetResetting {
   private boolean isInactive(String group) {
     var found = session.request(admin -> GroupLookup.describe(admin, List.of(group))).get(group);
     if (found == null) {
-      // The first commit creates the group.
+      err.printf("Note: group '%s' does not exist. Setting its offsets creates it.%n", group);
       return true;
     }
     GroupState now = found.groupState();

@@ -61,6 +61,12 @@ final class AclSelection {
       description = "Join a consumer group and commit its offsets.")
   private List<String> groups = new ArrayList<>();
 
+  @Option(
+      names = "--describe-group",
+      paramLabel = "GROUP",
+      description = "Describe a group and read its offsets.")
+  private List<String> describedGroups = new ArrayList<>();
+
   @Option(names = "--delete-group", paramLabel = "GROUP", description = "Delete a group.")
   private List<String> deletedGroups = new ArrayList<>();
 
@@ -141,6 +147,7 @@ final class AclSelection {
             NamedPermission.ALTER, alter,
             NamedPermission.DESCRIBE, describe,
             NamedPermission.GROUP, groups,
+            NamedPermission.DESCRIBE_GROUP, describedGroups,
             NamedPermission.DELETE_GROUP, deletedGroups,
             NamedPermission.TRANSACTIONAL_ID, transactionalIds));
   }

@@ -174,7 +174,7 @@ class HealthRulesTest {
     assertThat(health.problems().get(1).next())
         .isEqualTo("The partitions recover automatically once node 3 is up again");
     assertThat(health.problems().get(2).next())
-        .contains("Node 3 is a voter", "another node", "log of the controller, node 1");
+        .contains("Node 3 is a voter", "no other broker can take over");
   }
 
   @Test
@@ -345,7 +345,7 @@ class HealthRulesTest {
             new RestartCheck(
                 false,
                 false,
-                "unknown: it hosts replicas of topics that you are not authorized to see"));
+                "cannot be checked, because it hosts replicas of topics that you are not authorized to see"));
   }
 
   @Test
@@ -358,7 +358,9 @@ class HealthRulesTest {
     assertThat(RestartRules.check(state, disks, 2))
         .isEqualTo(
             new RestartCheck(
-                false, false, "unknown: its log directories cannot be read (it does not respond)"));
+                false,
+                false,
+                "cannot be checked, because its log directories cannot be read (it does not respond)"));
     assertThat(RestartRules.check(state, disks, 3).allowed())
         .as("it was down at the reading")
         .isFalse();

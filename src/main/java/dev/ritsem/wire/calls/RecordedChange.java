@@ -17,6 +17,9 @@ public record RecordedChange(
   /** The kind of changes about suspect logs, of which nodes and clients record different ones. */
   public static final String DAMAGE = "damage";
 
+  /** The kind of changes of leaders. */
+  public static final String LEADER = "leader";
+
   private static final int TEXT_MAX = 500;
 
   public RecordedChange {

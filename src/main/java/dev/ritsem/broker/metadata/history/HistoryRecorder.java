@@ -10,12 +10,17 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares each image with the one before. Every node does so, and keeps what is not recorded yet:
- * if the controller moves, its next node records the rest. Not thread-safe.
+ * if the controller moves, its next node records the rest. Every node also logs the changes of
+ * leaders. Not thread-safe.
  */
 public final class HistoryRecorder {
+  private static final Logger logger = LoggerFactory.getLogger("Leaders");
+
   private static final int WAITING_MAX = 100;
 
   private final BrokerId self;
@@ -65,6 +70,9 @@ public final class HistoryRecorder {
     last = image;
     if (before != null && before.version() < image.version()) {
       List<RecordedChange> changes = ImageChanges.between(before, image, clock.nowMs(), settings);
+      changes.stream()
+          .filter(change -> change.kind().equals(RecordedChange.LEADER))
+          .forEach(change -> logger.info("{}: {}", change.subject(), change.text()));
       if (!changes.isEmpty()) {
         waiting.add(new Comparison(before.version(), image.version(), changes));
       }

@@ -220,7 +220,7 @@ public final class ImageChanges {
     moved.forEach(
         (way, partitions) ->
             add(
-                "leader",
+                RecordedChange.LEADER,
                 partitions.size() <= PARTITIONS_NAMED
                     ? String.join(", ", partitions)
                     : partitions.size() + " partitions",

@@ -31,6 +31,7 @@ import dev.ritsem.broker.replication.replica.LogHome;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaState;
 import dev.ritsem.broker.replication.replica.ReplicaState.Leader;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ final class ReplicaDirectory implements LogHome {
 
   private final FlushRounds flushes = new FlushRounds();
   private final DiskReserve reserve = new DiskReserve();
+  private final BoundedLog deletions;
 
   private final TruncationCheckpoints truncations;
 
@@ -123,6 +125,7 @@ final class ReplicaDirectory implements LogHome {
     this.anyAdded = findAdded().isPresent();
     this.disk = disk;
     this.clock = clock;
+    this.deletions = new BoundedLog(LoggerFactory.getLogger("Retention"), clock);
     this.openers = openers;
     this.truncations = new TruncationCheckpoints(directory.checkpoints()::writeTruncations);
     directory.partitions().forEach(partition -> found.put(partition.partition(), partition));
@@ -641,6 +644,11 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public Executor reads() {
     return openers;
+  }
+
+  @Override
+  public BoundedLog deletions() {
+    return deletions;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.repair.LogRepair;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -37,6 +38,9 @@ public interface LogHome {
 
   /** The free space of the disk. */
   DiskReserve reserve();
+
+  /** Where logs say what retention has deleted. Beyond a few lines a second, it only counts. */
+  BoundedLog deletions();
 
   /** Closes and repairs a log, which is {@linkplain #open opened} next. Blocks, or ends later. */
   CompletionStage<Void> repair(Log log, LogRepair repair);

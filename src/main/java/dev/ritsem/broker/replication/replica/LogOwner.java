@@ -258,6 +258,22 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     return this;
   }
 
+  private void applyRetention(Log open) {
+    int deleted = open.applyRetention();
+    if (deleted > 0) {
+      partition
+          .home()
+          .deletions()
+          .info(
+              () ->
+                  "%s: retention deleted %s; the local log now begins at offset %s"
+                      .formatted(
+                          partition.id().topicPartition(),
+                          deleted == 1 ? "1 segment" : deleted + " segments",
+                          open.published().localLogStartOffset()));
+    }
+  }
+
   private Behavior<LogOwnerCommand> onAskLeader(LogOwnerCommand.AskLeader<?, ?> request) {
     if (role.leader() != null && request.extension().isInstance(role.extension())) {
       request.applyTo(role.extension());
@@ -389,7 +405,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       switch (task) {
         case RETENTION -> {
           // Only renames expired files, which is fast; another task deletes them.
-          open.applyRetention();
+          applyRetention(open);
           manifests.sendIfChanged(open);
           open.closeIdleFiles();
           role.extension().logChanged();
@@ -462,7 +478,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       manifests.sendIfDue(open);
       role.flushed();
       if (releases) {
-        open.applyRetention();
+        applyRetention(open);
         manifests.sendIfChanged(open);
         partition.waiters().fireNews();
       }

@@ -1,13 +1,16 @@
 package dev.ritsem.broker.replication.replica;
 
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.repair.LogRepair;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** A home that has one log, opened by the test. */
 public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpoints)
@@ -64,5 +67,10 @@ public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpo
   @Override
   public DiskReserve reserve() {
     return new DiskReserve();
+  }
+
+  @Override
+  public BoundedLog deletions() {
+    return new BoundedLog(LoggerFactory.getLogger("Retention"), SystemClock.INSTANCE);
   }
 }

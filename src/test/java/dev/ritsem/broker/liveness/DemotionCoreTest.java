@@ -1,0 +1,120 @@
+package dev.ritsem.broker.liveness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.liveness.ClusterTimings.Profile;
+import dev.ritsem.broker.metadata.controller.ClusterFixture;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Three brokers, of which 0 leads a partition. The controller carries out what the core asks. */
+class DemotionCoreTest {
+  private static final int STEP_MS = 250;
+  private static final BrokerCondition STALLED = new BrokerCondition(0, 5_000, false, Set.of());
+  private static final BrokerCondition FULL = new BrokerCondition(0, 0, true, Set.of());
+  private static final BrokerCondition MISSES_0 =
+      new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)));
+
+  private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
+  private final DemotionCore core = new DemotionCore(ClusterTimings.of(Profile.SAFE));
+  private final Map<Integer, BrokerCondition> conditions = new HashMap<>();
+  private long now;
+
+  @BeforeEach
+  void createTopics() {
+    cluster.assigned("replicated", 0, 1, 2);
+    cluster.assigned("alone", 0);
+  }
+
+  private void run(int seconds) {
+    for (int ms = 0; ms < 1_000 * seconds; ms += STEP_MS) {
+      now += TimeUnit.MILLISECONDS.toNanos(STEP_MS);
+      core.imageChanged(cluster.image);
+      for (int id = 0; id < 3; id++) {
+        core.received(
+            new SessionHeartbeat(
+                new BrokerId(id),
+                cluster.broker(id).epoch(),
+                id,
+                ms,
+                0,
+                true,
+                false,
+                conditions.getOrDefault(id, BrokerCondition.WELL),
+                null),
+            now);
+      }
+      core.due(now).forEach(change -> cluster.commit(cluster.core.decide(cluster.image, change)));
+    }
+  }
+
+  private List<Integer> demoted() {
+    return List.of(0, 1, 2).stream().filter(id -> cluster.broker(id).isDemoted()).toList();
+  }
+
+  private PartitionRegistration partition(String topic) {
+    return cluster.topic(topic).partitions().get(0);
+  }
+
+  @Test
+  void aStalledBrokerKeepsOnlyWhatNoOtherCanTake() {
+    conditions.put(0, STALLED);
+    run(2);
+    assertThat(demoted()).isEmpty();
+
+    run(2);
+
+    assertThat(cluster.broker(0).demotion()).contains("disk");
+    assertThat(partition("replicated").leader()).isEqualTo(new BrokerId(1));
+    assertThat(partition("replicated").isr()).doesNotContain(new BrokerId(0));
+    assertThat(partition("alone").leader()).isEqualTo(new BrokerId(0));
+  }
+
+  @Test
+  void nothingMovesWhenAllAreEquallySlow() {
+    conditions.putAll(Map.of(0, STALLED, 1, STALLED, 2, STALLED));
+    run(60);
+
+    assertThat(demoted()).isEmpty();
+  }
+
+  @Test
+  void atMostHalfAreDemoted() {
+    conditions.putAll(Map.of(0, FULL, 1, FULL, 2, FULL));
+    run(60);
+
+    assertThat(demoted()).hasSize(1);
+  }
+
+  @Test
+  void oneFollowerAloneCannotAccuseItsLeader() {
+    conditions.put(1, MISSES_0);
+    run(10);
+    assertThat(demoted()).isEmpty();
+
+    conditions.put(2, MISSES_0);
+    run(2);
+    assertThat(demoted()).containsExactly(0);
+  }
+
+  @Test
+  void aRelapseDoublesTheWait() {
+    for (int waitS : List.of(10, 20)) {
+      conditions.put(0, STALLED);
+      run(15);
+      conditions.clear();
+
+      run(waitS - 1);
+      assertThat(demoted()).containsExactly(0);
+      run(2);
+      assertThat(demoted()).isEmpty();
+    }
+  }
+}

@@ -4,7 +4,7 @@ package dev.ritsem.base;
 public record OffsetRange(long from, long to) {
   public OffsetRange {
     if (from < 0 || to < from) {
-      throw new IllegalArgumentException("invalid offset range from %d to %d".formatted(from, to));
+      throw new IllegalArgumentException("invalid offset range from %s to %s".formatted(from, to));
     }
   }
 

@@ -38,7 +38,7 @@ public record CommitterSettings(
         || maxInterval.isNegative()
         || maxInterval.isZero()) {
       throw new IllegalArgumentException(
-          "batch %d, bytes %d, interval %s and parallelism %d must be positive"
+          "batch %s, bytes %s, interval %s and parallelism %s must be positive"
               .formatted(maxBatch, maxBatchBytes, maxInterval, parallelism));
     }
   }

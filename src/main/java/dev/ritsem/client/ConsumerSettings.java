@@ -37,7 +37,7 @@ public final class ConsumerSettings<K, V> {
   private void checkOrder(Setting<? extends Number> less, Setting<? extends Number> more) {
     if (get(less).longValue() > get(more).longValue()) {
       throw new SettingsException(
-          "%s (%d) must not exceed %s (%d)"
+          "%s (%s) must not exceed %s (%s)"
               .formatted(less.name(), get(less), more.name(), get(more)));
     }
   }

@@ -193,7 +193,7 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
     byte[] bytes = config.keySerializer().serialize(topic, key);
     if (bytes == null || bytes.length > KeySequences.KEY_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "the key must not be null or longer than %d bytes".formatted(KeySequences.KEY_BYTES_MAX));
+          "the key must not be null or longer than %s bytes".formatted(KeySequences.KEY_BYTES_MAX));
     }
     return bytes;
   }

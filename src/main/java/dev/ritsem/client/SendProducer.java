@@ -114,7 +114,7 @@ public final class SendProducer<K, V> implements AutoCloseable {
       fail(
           call,
           new TimeoutException(
-              "the producer's buffer is full, and %d calls are already waiting"
+              "the producer's buffer is full, and %s calls are already waiting"
                   .formatted(WAITING_MAX)));
     } else if (!offered.isEnqueued()) {
       fail(call, ended());

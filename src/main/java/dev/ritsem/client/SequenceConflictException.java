@@ -14,7 +14,7 @@ public final class SequenceConflictException extends KafkaException {
   /** A conflict between the expected and the actual last sequence number of a key. */
   public SequenceConflictException(long expectedSequence, long lastSequence) {
     super(
-        "expected the key's last sequence number to be %d, but it is %d"
+        "expected the key's last sequence number to be %s, but it is %s"
             .formatted(expectedSequence, lastSequence));
     this.lastSequence = lastSequence;
   }

@@ -24,7 +24,7 @@ public record TransactionalSourceSettings(
     }
     if (maxBatch < 1 || maxInterval.isNegative() || maxInterval.isZero()) {
       throw new IllegalArgumentException(
-          "batch %d and interval %s must be positive".formatted(maxBatch, maxInterval));
+          "batch %s and interval %s must be positive".formatted(maxBatch, maxInterval));
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Subscription;
@@ -59,7 +60,8 @@ public final class BoundedBody implements BodySubscriber<byte[]> {
       progress.addAndGet(more);
       if (more > bytesMax - count) {
         body.completeExceptionally(
-            new IOException("the response has more than %,d bytes".formatted(bytesMax)));
+            new IOException(
+                String.format(Locale.ROOT, "the response has more than %,d bytes", bytesMax)));
         return;
       }
       if (more > bytes.length - count) {

@@ -15,7 +15,7 @@ public record CoordinatorSettings(
   public CoordinatorSettings {
     if (loadBufferBytes < 1 || appendTimeoutMs < 1) {
       throw new IllegalArgumentException(
-          "invalid load buffer size (%d bytes) or append timeout (%d ms)"
+          "invalid load buffer size (%s bytes) or append timeout (%s ms)"
               .formatted(loadBufferBytes, appendTimeoutMs));
     }
   }

@@ -20,7 +20,7 @@ public record CoordinatorTopic(
     configs = Map.copyOf(configs);
     if (partitions < 1 || replicationFactor < 1) {
       throw new IllegalArgumentException(
-          "%s: %d partitions with %d replicas".formatted(name, partitions, replicationFactor));
+          "%s: %s partitions with %s replicas".formatted(name, partitions, replicationFactor));
     }
   }
 

@@ -55,7 +55,7 @@ final class LoadSummary {
       return null;
     }
     String line =
-        "Loaded %d partitions of %s: %d %s from %d records in %d ms"
+        "Loaded %s partitions of %s: %s %s from %s records in %s ms"
             .formatted(
                 partitionCount,
                 topic,

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +234,7 @@ final class StateMachineCore<
     }
     if (first.number() < number) {
       throw new IllegalStateException(
-          "write %d of %s completed before write %d".formatted(number, entityId, first.number()));
+          "write %s of %s completed before write %s".formatted(number, entityId, first.number()));
     }
     return open.remove();
   }
@@ -249,7 +250,7 @@ final class StateMachineCore<
     }
     if (first.number() < number) {
       throw new IllegalStateException(
-          "write %d of %s was rejected before write %d completed"
+          "write %s of %s was rejected before write %s completed"
               .formatted(number, entityId, first.number()));
     }
     List<Open> lost = List.copyOf(open);
@@ -389,7 +390,10 @@ final class StateMachineCore<
       bytes += entry.sizeInBytes();
       if (bytes > DECISION_BYTES_MAX) {
         throw new IllegalStateException(
-            "a single decision cannot append more than %,d bytes".formatted(DECISION_BYTES_MAX));
+            String.format(
+                Locale.ROOT,
+                "a single decision cannot append more than %,d bytes",
+                DECISION_BYTES_MAX));
       }
       entries.add(entry);
       machine.replay(event, ofProducer);

@@ -152,7 +152,7 @@ public final class HttpCall {
     } catch (NumberFormatException e) {
       // The same answer as for a number that is too large.
     }
-    throw HttpException.badRequest("%s must be a number from 0 to %d".formatted(name, max));
+    throw HttpException.badRequest("%s must be a number from 0 to %s".formatted(name, max));
   }
 
   /** Whether the client waits for server-sent events. */

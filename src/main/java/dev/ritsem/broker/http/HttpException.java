@@ -86,7 +86,7 @@ public final class HttpException extends RuntimeException {
         TOO_LONG,
         bytesMax == 0
             ? "this path does not accept a request body"
-            : "the body must not be longer than %d bytes".formatted(bytesMax));
+            : "the body must not be longer than %s bytes".formatted(bytesMax));
   }
 
   /** A parameter that cannot be used. */

@@ -140,7 +140,7 @@ public sealed interface HttpReply {
                   e.getOriginalMessage(),
                   at == null
                       ? ""
-                      : ", line %d, column %d".formatted(at.getLineNr(), at.getColumnNr())));
+                      : ", line %s, column %s".formatted(at.getLineNr(), at.getColumnNr())));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read JSON", e);
     }

@@ -148,7 +148,7 @@ public final class HttpServer {
     }
     if (!bound.isSuccess()) {
       place =
-          "none: cannot listen on %s:%d: %s (%s)"
+          "none: cannot listen on %s:%s: %s (%s)"
               .formatted(
                   address.host(),
                   address.port(),
@@ -214,7 +214,7 @@ public final class HttpServer {
 
   private String urlOf(InetSocketAddress bound) {
     String host = bound.getAddress().isAnyLocalAddress() ? "localhost" : address.host();
-    return "%s://%s:%d"
+    return "%s://%s:%s"
         .formatted(
             login.encrypts() ? "https" : "http",
             host.contains(":") ? "[" + host + "]" : host,
@@ -226,7 +226,7 @@ public final class HttpServer {
     place =
         address.port() == 0 || address.port() == bound.getPort()
             ? url
-            : "%s (port %d is in use)".formatted(url, address.port());
+            : "%s (port %s is in use)".formatted(url, address.port());
     log.info("console: {}", place);
     if (login.isOpen() && !bound.getAddress().isLoopbackAddress()) {
       log.warn(

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.http;
 
 import dev.ritsem.base.limit.Limiter;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -53,9 +54,16 @@ public final class UserLimit {
   private HttpException refusal(String user) {
     return HttpException.tooManyRequests(
         held.heldBy(user) >= ofUserMax
-            ? "the per-user limit of %,d %s on this node has been reached; close some or let them finish"
-                .formatted(ofUserMax, what)
-            : "this node has reached its limit of %,d %s; try another node".formatted(max, what),
+            ? String.format(
+                Locale.ROOT,
+                "the per-user limit of %,d %s on this node has been reached; close some or let them finish",
+                ofUserMax,
+                what)
+            : String.format(
+                Locale.ROOT,
+                "this node has reached its limit of %,d %s; try another node",
+                max,
+                what),
         RETRY_S);
   }
 

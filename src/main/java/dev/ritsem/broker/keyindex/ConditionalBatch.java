@@ -29,7 +29,7 @@ public final class ConditionalBatch {
   private static final int MALFORMED_NAMED_MAX = 100;
 
   private static final String MALFORMED =
-      "A record of a topic with %s=true needs a key of at most %d bytes, and one header %s with the key's last sequence number in decimal digits (0 for a new key)"
+      "A record of a topic with %s=true needs a key of at most %s bytes, and one header %s with the key's last sequence number in decimal digits (0 for a new key)"
           .formatted(
               KeySequences.TOPIC_CONFIG, KeySequences.KEY_BYTES_MAX, KeySequences.EXPECTED_HEADER);
 
@@ -52,7 +52,7 @@ public final class ConditionalBatch {
    */
   public static ConditionalBatch of(ValidatedBatches batches) {
     if (batches.recordCount() > KeySequences.BATCH_RECORDS_MAX) {
-      throw tooLarge("%d records".formatted(KeySequences.BATCH_RECORDS_MAX));
+      throw tooLarge("%s records".formatted(KeySequences.BATCH_RECORDS_MAX));
     }
     ConditionalBatch conditions = new ConditionalBatch();
     for (RecordBatch batch : BatchIterator.over(batches.buffer())) {
@@ -81,14 +81,14 @@ public final class ConditionalBatch {
             || recordBytes > RECORD_BYTES_MAX
             || Math.max(bytes, batch.sizeInBytes()) > BATCH_BYTES_MAX) {
           throw tooLarge(
-              "%d MB, or %d MB per record, after decompression"
+              "%s MB, or %s MB per record, after decompression"
                   .formatted(BATCH_BYTES_MAX >> 20, RECORD_BYTES_MAX >> 20));
         }
         if (recordBytes > HEADER_NAME_CHARS_MAX
             && record.headers().stream().mapToInt(header -> header.key().length()).sum()
                 > HEADER_NAME_CHARS_MAX) {
           throw tooLarge(
-              "%d characters of header names per record".formatted(HEADER_NAME_CHARS_MAX));
+              "%s characters of header names per record".formatted(HEADER_NAME_CHARS_MAX));
         }
         add(KeyEntry.of(record), errors);
       }

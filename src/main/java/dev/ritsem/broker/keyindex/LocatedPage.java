@@ -56,7 +56,7 @@ public final class LocatedPage {
     if (firstSequence > 0 && entries.isEmpty()) {
       throw new WireException(
           ErrorCode.OFFSET_OUT_OF_RANGE,
-          "Record %d of the key was lost when an operator discarded damaged records of %s"
+          "Record %s of the key was lost when an operator discarded damaged records of %s"
               .formatted(firstSequence, log.id().topicPartition()));
     }
     try {

@@ -284,7 +284,7 @@ public final class HeartbeatFrame {
     }
     if (frame.hasRemaining()) {
       throw new MalformedException(
-          "%d trailing bytes after a %s".formatted(frame.remaining(), what), null);
+          "%s trailing bytes after a %s".formatted(frame.remaining(), what), null);
     }
     return read;
   }

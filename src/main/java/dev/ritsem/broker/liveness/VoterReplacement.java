@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -167,7 +168,7 @@ final class VoterReplacement {
   private Decision growth(List<BrokerId> members, BrokerId next) {
     return new Decision(
         new VoterChange(next, NO_DIRECTORY, true),
-        "The metadata quorum has %d of %d voters (%s); adding node %s"
+        "The metadata quorum has %s of %s voters (%s); adding node %s"
             .formatted(members.size(), votersMin, VoterPolicy.VOTERS_MIN, next));
   }
 
@@ -216,8 +217,11 @@ final class VoterReplacement {
   }
 
   private String describe(VoterStatus lost) {
-    return "Metadata voter %s has not responded for %,d s"
-        .formatted(lost.id(), lostAfter.toSeconds());
+    return String.format(
+        Locale.ROOT,
+        "Metadata voter %s has not responded for %,d s",
+        lost.id(),
+        lostAfter.toSeconds());
   }
 
   private static int majority(int voters) {

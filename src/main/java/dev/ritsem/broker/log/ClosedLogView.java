@@ -51,7 +51,7 @@ record ClosedLogView(ClosedLog log, LeaderEpochs epochs, Supplier<CompletableFut
     if (offset < logStartOffset() || offset > logEndOffset()) {
       throw new WireException(
           ErrorCode.OFFSET_OUT_OF_RANGE,
-          "Received request for offset %d for partition %s, but we only have log segments from offset %d up to %d."
+          "Received request for offset %s for partition %s, but we only have log segments from offset %s up to %s."
               .formatted(offset, log.id().topicPartition(), logStartOffset(), logEndOffset()));
     }
     if (offset >= Math.min(upToOffset, logEndOffset())) {

@@ -32,12 +32,12 @@ record FollowerBatches(
           || !batch.hasValidCrc()) {
         throw new WireException(
             ErrorCode.CORRUPT_MESSAGE,
-            "The batch at offset %d for %s is damaged".formatted(batch.baseOffset(), partition));
+            "The batch at offset %s for %s is damaged".formatted(batch.baseOffset(), partition));
       }
       if (batch.baseOffset() < nextOffset) {
         throw new WireException(
             ErrorCode.OFFSET_OUT_OF_RANGE,
-            "The batch at offset %d for %s starts before the next expected offset %d"
+            "The batch at offset %s for %s starts before the next expected offset %s"
                 .formatted(batch.baseOffset(), partition, nextOffset));
       }
       firstOffset = firstOffset < 0 ? batch.baseOffset() : firstOffset;

@@ -86,7 +86,7 @@ final class LogAppender {
     if (bytes > log.config().segmentBytes()) {
       throw new WireException(
           ErrorCode.RECORD_LIST_TOO_LARGE,
-          "Message batch size is %d bytes in append to partition %s, which exceeds the maximum configured segment size of %d."
+          "Message batch size is %s bytes in append to partition %s, which exceeds the maximum configured segment size of %s."
               .formatted(bytes, log.id().topicPartition(), log.config().segmentBytes()));
     }
   }
@@ -127,7 +127,7 @@ final class LogAppender {
     Segment active = chain.active();
     if (!active.fits(bytes, lastOffset)) {
       throw new IllegalStateException(
-          "offset %d is too far from the log end %d"
+          "offset %s is too far from the log end %s"
               .formatted(lastOffset, log.published().logEndOffset()));
     }
     if (hasGaps) {

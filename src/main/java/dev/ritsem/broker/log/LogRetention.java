@@ -105,7 +105,7 @@ final class LogRetention {
     if (start > highWatermark || start < 0) {
       throw new WireException(
           ErrorCode.OFFSET_OUT_OF_RANGE,
-          "Cannot increment the log start offset to %d of partition %s since it is larger than the high watermark %d"
+          "Cannot increment the log start offset to %s of partition %s since it is larger than the high watermark %s"
               .formatted(start, log.id().topicPartition(), highWatermark));
     }
     log.startsAt(start);

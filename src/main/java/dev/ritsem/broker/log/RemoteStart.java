@@ -46,7 +46,7 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
   public void verify() {
     if (logStartOffset > startOffset
         || epochs().entries().stream().anyMatch(entry -> entry.startOffset() > startOffset)) {
-      throw damaged("it begins at offset %d, after its end".formatted(startOffset));
+      throw damaged("it begins at offset %s, after its end".formatted(startOffset));
     }
     List<ProducerState> unused = producers();
   }

@@ -27,7 +27,7 @@ final class CallDeadline {
   void check() {
     if (clock.nanoTime() - startNanos > LIMIT.toNanos()) {
       throw RegistryException.timedOut(
-          "Processing the stored versions took more than %d seconds. If this happens again, delete old versions."
+          "Processing the stored versions took more than %s seconds. If this happens again, delete old versions."
               .formatted(LIMIT.toSeconds()));
     }
   }

@@ -7,6 +7,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SettingKind;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,8 +53,10 @@ record DataContract(@Nullable JsonFragment metadata, @Nullable JsonFragment rule
             .orElse(null);
     if (merged != null && merged.json().length() > JsonFragment.LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "The metadata and the rules of a schema must not exceed %,d characters each."
-              .formatted(JsonFragment.LENGTH_MAX));
+          String.format(
+              Locale.ROOT,
+              "The metadata and the rules of a schema must not exceed %,d characters each.",
+              JsonFragment.LENGTH_MAX));
     }
     return merged;
   }

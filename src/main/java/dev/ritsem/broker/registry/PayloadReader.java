@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -240,8 +241,11 @@ final class PayloadReader {
     String what = ofKey ? "key" : "value";
     int bytesMax = ofKey ? RecordIterator.OUTLINE_BYTES_MAX : valueBytesMax;
     if (whole.remaining() >= bytesMax) {
-      return "The record's %s is too large to validate: the limit is %,d bytes"
-          .formatted(what, bytesMax);
+      return String.format(
+          Locale.ROOT,
+          "The record's %s is too large to validate: the limit is %,d bytes",
+          what,
+          bytesMax);
     }
     SchemaPayload payload = SchemaPayload.of(record, ofKey);
     Known schema = payload == null ? null : parsed.get(payload.schema());

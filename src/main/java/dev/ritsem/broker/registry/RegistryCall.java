@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public record RegistryCall(
     Objects.requireNonNull(operation);
     Objects.requireNonNull(body);
     if (values.size() + parameters.size() > NAMES_MAX) {
-      throw new IllegalArgumentException("more than %d values and parameters".formatted(NAMES_MAX));
+      throw new IllegalArgumentException("more than %s values and parameters".formatted(NAMES_MAX));
     }
     values = Map.copyOf(values);
     parameters =
@@ -77,7 +78,7 @@ public record RegistryCall(
                   e.getOriginalMessage(),
                   at == null
                       ? ""
-                      : ", line %d, column %d".formatted(at.getLineNr(), at.getColumnNr())));
+                      : ", line %s, column %s".formatted(at.getLineNr(), at.getColumnNr())));
     }
   }
 
@@ -99,7 +100,8 @@ public record RegistryCall(
     String text = value("subject");
     if (text.length() > SUBJECT_LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "A subject name must not exceed %,d characters.".formatted(SUBJECT_LENGTH_MAX));
+          String.format(
+              Locale.ROOT, "A subject name must not exceed %,d characters.", SUBJECT_LENGTH_MAX));
     }
     SubjectName name = SubjectName.of(text);
     // A prefix behind that of the default context would name another subject after the next load.

@@ -8,6 +8,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.forwarding.EnvelopeUser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 
 /**
@@ -49,7 +50,8 @@ public final class RegistryEnvelope {
     if (data.remaining() > CALL_BYTES_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
-          "A schema registry request must not exceed %,d bytes.".formatted(CALL_BYTES_MAX));
+          String.format(
+              Locale.ROOT, "A schema registry request must not exceed %,d bytes.", CALL_BYTES_MAX));
     }
     byte[] bytes = new byte[data.remaining()];
     data.duplicate().get(bytes);

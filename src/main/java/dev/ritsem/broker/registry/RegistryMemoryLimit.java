@@ -5,6 +5,7 @@ import dev.ritsem.broker.registry.RegistryState.Setting;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -26,8 +27,10 @@ record RegistryMemoryLimit(RegistryState state, long sizeMax) {
     long all = state.sizeInBytes() + more;
     if (all > sizeMax) {
       throw RegistryException.tooLarge(
-          "The registry is full, with %,d bytes of schemas: permanently delete some, or increase the nodes' heap size."
-              .formatted(state.sizeInBytes()));
+          String.format(
+              Locale.ROOT,
+              "The registry is full, with %,d bytes of schemas: permanently delete some, or increase the nodes' heap size.",
+              state.sizeInBytes()));
     }
     String topic = SubjectPermissions.topicOf(subject);
     if (all > sizeMax / 2 && !topic.isEmpty() && sizeOf(topic) + more > sizeMax / 2) {

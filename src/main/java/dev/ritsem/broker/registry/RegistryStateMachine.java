@@ -5,6 +5,7 @@ import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.wire.registryclient.RegistryException;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -51,8 +52,11 @@ public final class RegistryStateMachine
     if (state.sizeInBytes() > sizeMax) {
       // Without the registry, but not out of memory.
       throw new IllegalStateException(
-          "the schemas in topic %s exceed %,d bytes: delete records from the topic, or increase the nodes' heap size"
-              .formatted(NodeRegistry.TOPIC, sizeMax));
+          String.format(
+              Locale.ROOT,
+              "the schemas in topic %s exceed %,d bytes: delete records from the topic, or increase the nodes' heap size",
+              NodeRegistry.TOPIC,
+              sizeMax));
     }
   }
 

@@ -96,7 +96,7 @@ final class SchemaControl {
       SchemaVersion used = state.version(place.subject(), place.version());
       if (used == null || (used.deleted() && !withDeleted)) {
         throw RegistryException.badSchema(
-            "it refers to version %d of subject '%s', which does not exist"
+            "it refers to version %s of subject '%s', which does not exist"
                 .formatted(place.version(), place.subject()));
       }
     }
@@ -116,7 +116,7 @@ final class SchemaControl {
     SchemaVersion known = state.version(added.subject(), added.version());
     if (known != null && !known.content().equals(added.content())) {
       throw RegistryException.notPermitted(
-          "Version %d of subject '%s' already exists with a different schema."
+          "Version %s of subject '%s' already exists with a different schema."
               .formatted(added.version(), added.subject()));
     }
     return added.version();

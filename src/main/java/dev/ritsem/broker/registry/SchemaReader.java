@@ -70,12 +70,13 @@ record SchemaReader(RegistryState state) {
         SchemaVersion used = state.version(place.subject(), place.version());
         if (used == null) {
           throw RegistryException.badSchema(
-              "it refers to version %d of subject '%s', which does not exist"
+              "it refers to version %s of subject '%s', which does not exist"
                   .formatted(place.version(), place.subject()));
         }
         if (begun.size() > SchemaType.REFERENCES_MAX) {
           throw RegistryException.badSchema(
-              "it references more than %,d schemas".formatted(SchemaType.REFERENCES_MAX));
+              String.format(
+                  Locale.ROOT, "it references more than %,d schemas", SchemaType.REFERENCES_MAX));
         }
         add(SubjectName.of(place.subject()).context(), used.content());
         texts.add(new ReferencedSchema(reference.name(), used.content().text()));

@@ -6,6 +6,7 @@ import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.schema.SchemaType;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -260,8 +261,10 @@ final class SchemaReads {
     List<SchemaVersion> page = session.call().page(all).stream().limit(SCHEMAS_MAX).toList();
     if (page.stream().mapToLong(one -> one.content().sizeInBytes()).sum() > LIST_BYTES_MAX) {
       throw RegistryException.tooLarge(
-          "The list exceeds %,d bytes: request fewer schemas with 'limit' or 'subjectPrefix'."
-              .formatted(LIST_BYTES_MAX));
+          String.format(
+              Locale.ROOT,
+              "The list exceeds %,d bytes: request fewer schemas with 'limit' or 'subjectPrefix'.",
+              LIST_BYTES_MAX));
     }
     return RegistryReply.json(
         page.stream().map(one -> SchemaViews.version(one, one.content().text())).toList());

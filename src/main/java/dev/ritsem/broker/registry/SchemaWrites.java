@@ -8,6 +8,7 @@ import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaType;
 import java.util.List;
+import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -128,8 +129,11 @@ final class SchemaWrites {
             : completed.stored(parsed, normalize);
     if (content.text().length() > SchemaType.LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "The stored form of the schema has %,d characters; the limit is %,d."
-              .formatted(content.text().length(), SchemaType.LENGTH_MAX));
+          String.format(
+              Locale.ROOT,
+              "The stored form of the schema has %,d characters; the limit is %,d.",
+              content.text().length(),
+              SchemaType.LENGTH_MAX));
     }
     Comparison comparison = rules.comparison(content.metadata());
     if (!imports && proposal.id() == 0) {

@@ -7,6 +7,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SettingStored;
 import dev.ritsem.broker.registry.RegistryState.Setting;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -49,7 +50,8 @@ final class SettingControl {
             .sum()
         > JsonFragment.LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "A config must not exceed %,d characters.".formatted(JsonFragment.LENGTH_MAX));
+          String.format(
+              Locale.ROOT, "A config must not exceed %,d characters.", JsonFragment.LENGTH_MAX));
     }
     requireRoom(state, before, new Setting(subject, merged), sizeMax);
     return new RegistryDecision<>(

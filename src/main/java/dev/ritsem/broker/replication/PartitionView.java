@@ -90,13 +90,13 @@ public record PartitionView(
       if (currentLeaderEpoch < leaderEpoch) {
         throw new WireException(
             ErrorCode.FENCED_LEADER_EPOCH,
-            "The current leader epoch is %d, but the request has %d"
+            "The current leader epoch is %s, but the request has %s"
                 .formatted(leaderEpoch, currentLeaderEpoch));
       }
       if (currentLeaderEpoch > leaderEpoch) {
         throw new WireException(
             ErrorCode.UNKNOWN_LEADER_EPOCH,
-            "The current leader epoch is %d, but the request has %d"
+            "The current leader epoch is %s, but the request has %s"
                 .formatted(leaderEpoch, currentLeaderEpoch));
       }
     }

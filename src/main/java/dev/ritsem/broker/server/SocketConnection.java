@@ -575,7 +575,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   void checkTimeouts(long nowNanos) {
     if (memory.isUnauthenticated()
         && TimeUnit.NANOSECONDS.toMillis(nowNanos - openedNanos) > LOGIN_MS_MAX) {
-      connection.close("it did not authenticate within %d s".formatted(LOGIN_MS_MAX / 1_000));
+      connection.close("it did not authenticate within %s s".formatted(LOGIN_MS_MAX / 1_000));
       return;
     }
     if (connection.isStalled(nowNanos, settings.frameStallMsMax())) {

@@ -171,7 +171,7 @@ public final class SocketServer {
       if (!bound.isSuccess()) {
         acceptors.forEach(SocketServer::close);
         throw new IOException(
-            "cannot listen on %s://%s:%d: %s"
+            "cannot listen on %s://%s:%s: %s"
                 .formatted(
                     listener.name(),
                     listener.host(),

@@ -274,7 +274,7 @@ public record SocketServerSettings(
     List<String> listeners = new ArrayList<>(settings.get(LISTENERS));
     String host = own.get().host();
     listeners.add(
-        "%s://%s:%d"
+        "%s://%s:%s"
             .formatted(
                 added,
                 host.contains(":") ? "[" + host + "]" : host,

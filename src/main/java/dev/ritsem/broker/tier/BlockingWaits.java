@@ -41,7 +41,7 @@ public interface BlockingWaits {
     } catch (ExecutionException e) {
       throw new IOException(problem + ": " + CompletionCause.of(e), e);
     } catch (TimeoutException e) {
-      throw new IOException("%s: timed out after %d ms".formatted(problem, limit.toMillis()), e);
+      throw new IOException("%s: timed out after %s ms".formatted(problem, limit.toMillis()), e);
     }
   }
 }

@@ -121,7 +121,7 @@ final class PartLoader {
     RemoteLogSegmentMetadata next = segments.find(nextOffset).orElse(null);
     if (next == null || segments.abandonedFrom(next) <= next.endOffset()) {
       throw new EOFException(
-          "the remote segment %s ends before offset %d"
+          "the remote segment %s ends before offset %s"
               .formatted(segment.remoteLogSegmentId(), offset));
     }
     return new PartLoader(node, segments, next, keep).partWith(nextOffset).startingAt(offset);

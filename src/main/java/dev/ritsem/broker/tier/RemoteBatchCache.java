@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -60,8 +61,11 @@ final class RemoteBatchCache {
     int capacity = Math.max(PART_BYTES, size);
     if (!canHold(size)) {
       throw new IOException(
-          "a batch of %,d bytes does not fit into the remote record cache of %,d bytes; increase the heap size"
-              .formatted(size, bytesMax));
+          String.format(
+              Locale.ROOT,
+              "a batch of %,d bytes does not fit into the remote record cache of %,d bytes; increase the heap size",
+              size,
+              bytesMax));
     }
     while (bytes + capacity > bytesMax) {
       if (!removeOldest(finished, keep) && !removeOldest(unfinished, keep)) {

@@ -337,7 +337,7 @@ final class RemoteIndexes {
       byte[] rest = index.readNBytes(BYTES_MAX - begin.length);
       if (begin.length + rest.length == BYTES_MAX) {
         throw new IOException(
-            "the %s index of %s has more than %d bytes"
+            "the %s index of %s has more than %s bytes"
                 .formatted(type, segment.remoteLogSegmentId(), BYTES_MAX));
       }
       byte[] all = Arrays.copyOf(begin, begin.length + rest.length);

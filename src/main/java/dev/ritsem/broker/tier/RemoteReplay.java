@@ -149,7 +149,7 @@ final class RemoteReplay {
       }
     }
     throw new IOException(
-        "the remote segment %s is damaged at offset %d, so its transaction index cannot be rebuilt"
+        "the remote segment %s is damaged at offset %s, so its transaction index cannot be rebuilt"
             .formatted(segment.remoteLogSegmentId(), offset));
   }
 }

@@ -74,7 +74,7 @@ final class RemoteTimeSearches {
               if (search.completeExceptionally(
                   new WireException(
                       ErrorCode.REQUEST_TIMED_OUT,
-                      "The offset lookup in remote storage timed out after %d ms"
+                      "The offset lookup in remote storage timed out after %s ms"
                           .formatted(limit)))) {
                 reader.searchWasLate();
               }

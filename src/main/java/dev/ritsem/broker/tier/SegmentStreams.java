@@ -111,7 +111,7 @@ final class SegmentStreams implements Closeable {
       int read = records.read(buffer, 0, Math.min(buffer.length, to.remaining()));
       if (read < 0) {
         throw new EOFException(
-            "the remote storage returned only %d of %d bytes of %s at position %d"
+            "the remote storage returned only %s of %s bytes of %s at position %s"
                 .formatted(to.position(), to.limit(), segment.remoteLogSegmentId(), position));
       }
       to.put(buffer, 0, read);

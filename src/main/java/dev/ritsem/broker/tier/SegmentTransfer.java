@@ -148,7 +148,7 @@ final class SegmentTransfer {
     }
     if (!scans.hasIndexes(uploaded, indexes)) {
       throw new DamagedUploadException(
-          "an index of the segment at offset %d of %s is damaged when the upload is read back"
+          "an index of the segment at offset %s of %s is damaged when the upload is read back"
               .formatted(uploaded.startOffset(), uploaded.topicIdPartition().topicPartition()));
     }
     scans.scanned(uploaded);
@@ -210,7 +210,7 @@ final class SegmentTransfer {
     int bytes = custom.map(CustomMetadata::value).map(value -> value.length).orElse(0);
     if (bytes > customMetadataBytesMax) {
       throw new CustomMetadataException(
-          "The storage backend added %d bytes of custom metadata to a segment of %s-%d, but %s allows %d"
+          "The storage backend added %s bytes of custom metadata to a segment of %s-%s, but %s allows %s"
               .formatted(
                   bytes,
                   partition.topic(),

@@ -61,7 +61,7 @@ final class StorageCalls {
     }
     if (interrupted) {
       throw new InterruptedIOException(
-          "the remote storage did not respond in %d s, or the node is stopping".formatted(limitS));
+          "the remote storage did not respond in %s s, or the node is stopping".formatted(limitS));
     }
     return result;
   }

@@ -321,7 +321,7 @@ final class TieredPartition {
 
   /** Objects are deleted only below an offset that the next leader has, too. */
   private void commitLogStartOffset(long offset) throws IOException, InterruptedException {
-    String problem = "the log start offset %d was not confirmed".formatted(offset);
+    String problem = "the log start offset %s was not confirmed".formatted(offset);
     DeleteRecordsResult result =
         waits.await(partition.deleteRecords(offset), DELETE_RECORDS_LIMIT, problem);
     if (result.error() != ErrorCode.NONE) {

@@ -169,7 +169,7 @@ public final class ClientConfig {
     long longest = get(ConnectionKeys.RETRY_BACKOFF_MAX_MS);
     if (first > longest) {
       throw new SettingsException(
-          "retry.backoff.ms (%d) must not exceed retry.backoff.max.ms (%d)"
+          "retry.backoff.ms (%s) must not exceed retry.backoff.max.ms (%s)"
               .formatted(first, longest));
     }
   }

@@ -121,7 +121,7 @@ public final class SchemaSerde<T> implements Serde<T> {
       return reader.read(topic, Arrays.copyOfRange(bytes, SchemaPrefix.BYTES, bytes.length));
     } catch (IOException | RuntimeException e) {
       throw new SerializationException(
-          "cannot read a record with schema %d from %s: %s".formatted(id, topic, e.getMessage()),
+          "cannot read a record with schema %s from %s: %s".formatted(id, topic, e.getMessage()),
           e);
     }
   }

@@ -109,7 +109,7 @@ public final class PartitionSharding<M> {
         if (partition.partition() >= partitions) {
           return CompletableFuture.failedFuture(
               new IllegalStateException(
-                  "Partition %s has no shard: entity type %s is configured for %d partitions. Stop all nodes, then start them with the topic's partition count."
+                  "Partition %s has no shard: entity type %s is configured for %s partitions. Stop all nodes, then start them with the topic's partition count."
                       .formatted(partition, typeKey.name(), partitions)));
         }
         locations.put(Integer.toString(partition.partition()), self);

@@ -24,7 +24,7 @@ final class StateArguments {
     if (value.compareTo(Duration.ofMillis(minMs)) < 0
         || value.compareTo(Duration.ofMillis(maxMs)) > 0) {
       throw new IllegalArgumentException(
-          "The %s must be between %d and %d ms, but is %s".formatted(what, minMs, maxMs, value));
+          "The %s must be between %s and %s ms, but is %s".formatted(what, minMs, maxMs, value));
     }
   }
 }

@@ -105,7 +105,7 @@ public final class TopologyDriver {
       }
     }
     throw new IllegalStateException(
-        "The application is still busy after %d transactions"
+        "The application is still busy after %s transactions"
             .formatted(TRANSACTIONS_PER_COMMIT_MAX));
   }
 

@@ -45,7 +45,7 @@ public final class NodeIdentity {
     Optional<Integer> brokerId = settings.optional(BROKER_ID).filter(id -> id >= 0);
     if (nodeId.isPresent() && brokerId.isPresent() && !nodeId.equals(brokerId)) {
       throw new SettingsException(
-          ("node.id is %d (%s) but broker.id is %d (%s): set only one, or set both to the"
+          ("node.id is %s (%s) but broker.id is %s (%s): set only one, or set both to the"
                   + " same value")
               .formatted(
                   nodeId.get(),

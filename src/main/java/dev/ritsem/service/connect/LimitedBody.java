@@ -5,6 +5,7 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
@@ -43,7 +44,8 @@ final class LimitedBody implements BodySubscriber<byte[]> {
     bytes += parts.stream().mapToInt(ByteBuffer::remaining).sum();
     if (bytes > bytesMax) {
       subscription.cancel();
-      body.onError(new IOException("the response exceeds %,d bytes".formatted(bytesMax)));
+      body.onError(
+          new IOException(String.format(Locale.ROOT, "the response exceeds %,d bytes", bytesMax)));
     } else {
       body.onNext(parts);
     }

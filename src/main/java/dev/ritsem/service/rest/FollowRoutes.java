@@ -245,11 +245,11 @@ final class FollowRoutes {
             .orElseGet(() -> IntStream.range(0, count).boxed().toList());
     if (wanted.stream().anyMatch(partition -> partition < 0 || partition >= count)) {
       throw HttpException.badRequest(
-          "topic %s has only partitions 0 to %d".formatted(topic.name(), count - 1));
+          "topic %s has only partitions 0 to %s".formatted(topic.name(), count - 1));
     }
     if (wanted.size() > StreamPosition.PARTITIONS_MAX) {
       throw HttpException.badRequest(
-          "a stream can read at most %d partitions; select some of the %d with partition=0,1,2"
+          "a stream can read at most %s partitions; select some of the %s with partition=0,1,2"
               .formatted(StreamPosition.PARTITIONS_MAX, wanted.size()));
     }
     return wanted;

@@ -22,6 +22,7 @@ import dev.ritsem.wire.schema.SchemaType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -212,8 +213,10 @@ record ProduceRoutes(
     if (stored > BODY_BYTES_MAX) {
       throw new HttpException(
           TOO_LONG,
-          "The keys and values exceed %,d bytes in total: send fewer records per request"
-              .formatted(BODY_BYTES_MAX));
+          String.format(
+              Locale.ROOT,
+              "The keys and values exceed %,d bytes in total: send fewer records per request",
+              BODY_BYTES_MAX));
     }
     return (int) Math.max(sentBytes, stored);
   }

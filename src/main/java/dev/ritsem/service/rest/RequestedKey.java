@@ -27,7 +27,7 @@ record RequestedKey(String topic, int partition, byte[] bytes) {
     byte[] key = decode(call.part("key"), call.parameter("key_format").orElse("text"));
     if (key.length > KeySequences.KEY_BYTES_MAX) {
       throw HttpException.badRequest(
-          "the key must not be longer than %d bytes".formatted(KeySequences.KEY_BYTES_MAX));
+          "the key must not be longer than %s bytes".formatted(KeySequences.KEY_BYTES_MAX));
     }
     int byHash = KeyPartitioner.partitionOf(key, topic.partitions());
     return new RequestedKey(

@@ -77,7 +77,7 @@ final class HealthWatch {
       connection
           .err()
           .printf(
-              "%s; retrying for up to %d s (--timeout)%n",
+              "%s; retrying for up to %s s (--timeout)%n",
               reason, connection.timeout().toSeconds());
       connection.err().flush();
     }

@@ -37,7 +37,7 @@ public final class WorkerSettings {
     // Records with their schemas, which sinks for databases need.
     settings.put("key.converter", "org.apache.kafka.connect.json.JsonConverter");
     settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
-    settings.put("listeners", "http://%s:%d".formatted(host, port));
+    settings.put("listeners", "http://%s:%s".formatted(host, port));
     settings.put("rest.advertised.host.name", host);
     settings.put("rest.advertised.port", Integer.toString(port));
     settings.put("plugin.path", directory.plugins().toString());

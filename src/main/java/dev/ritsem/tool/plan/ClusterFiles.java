@@ -104,7 +104,7 @@ public final class ClusterFiles {
     List<String> notices = new ArrayList<>();
     files.skipped.forEach(
         (kind, count) ->
-            notices.add("Not compared: %d documents of kind %s".formatted(count, kind)));
+            notices.add("Not compared: %s documents of kind %s".formatted(count, kind)));
     return new WantedCluster(files.topics, files.users, files.schemas, files.connectors, notices);
   }
 

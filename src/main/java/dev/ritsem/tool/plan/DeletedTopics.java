@@ -8,6 +8,7 @@ import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.tool.plan.Change.Step;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -59,14 +60,15 @@ public final class DeletedTopics {
             .orElse(-1);
     Set<String> groups = groups(partitions);
     LogDirsDescription disks = get(admin.describeLogDirs());
-    return "up to %,d records and %s bytes will be lost%s%s"
-        .formatted(
-            records,
-            disks.missing().isEmpty()
-                ? "%,d".formatted(partitions.stream().mapToLong(disks::bytesOf).sum())
-                : "an unknown number of",
-            last < 0 ? "" : ", last written at " + Instant.ofEpochMilli(last),
-            groups.isEmpty() ? "" : "; groups with offsets: " + String.join(", ", groups));
+    return String.format(
+        Locale.ROOT,
+        "up to %,d records and %s bytes will be lost%s%s",
+        records,
+        disks.missing().isEmpty()
+            ? String.format(Locale.ROOT, "%,d", partitions.stream().mapToLong(disks::bytesOf).sum())
+            : "an unknown number of",
+        last < 0 ? "" : ", last written at " + Instant.ofEpochMilli(last),
+        groups.isEmpty() ? "" : "; groups with offsets: " + String.join(", ", groups));
   }
 
   private List<OffsetAndTimestamp> offsets(List<TopicPartition> partitions, OffsetQuery spec) {

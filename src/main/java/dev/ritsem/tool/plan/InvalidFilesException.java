@@ -19,7 +19,7 @@ public final class InvalidFilesException extends RuntimeException {
         .formatted(
             shown,
             problems.size() > SHOWN_MAX
-                ? "%nand %d more".formatted(problems.size() - SHOWN_MAX)
+                ? "%nand %s more".formatted(problems.size() - SHOWN_MAX)
                 : "");
   }
 }

@@ -152,7 +152,7 @@ final class TopicComparison {
     if (wanted < found.partitions()) {
       planner.problem(
           topic.place(),
-          "topic %s has %d partitions, but the file specifies %d: partitions cannot be removed. Specify %2$d, or use a new topic"
+          "topic %s has %s partitions, but the file specifies %s: partitions cannot be removed. Specify %2$s, or use a new topic"
               .formatted(topic.name(), found.partitions(), wanted));
       return;
     }

@@ -147,7 +147,7 @@ final class YamlObject {
       }
     }
     throw problem(
-        field, "is '%s', but must be an integer from %d to %d".formatted(text, least, most));
+        field, "is '%s', but must be an integer from %s to %s".formatted(text, least, most));
   }
 
   /** A number that is not negative. */

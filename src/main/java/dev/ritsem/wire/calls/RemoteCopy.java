@@ -34,7 +34,7 @@ public record RemoteCopy(
         0,
         0,
         WITHOUT_STORAGE,
-        "node %d has no remote storage".formatted(node.value()),
+        "node %s has no remote storage".formatted(node.value()),
         "Restart it with the same tiered storage settings as the other nodes, such as ritsem.tier",
         List.of());
   }

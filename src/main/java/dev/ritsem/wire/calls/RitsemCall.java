@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -108,7 +109,7 @@ public record RitsemCall<Q, R>(
   public Q arguments(Received request) {
     if (request.json().remaining() > requestBytesMax) {
       throw WireException.invalidRequest(
-          "A call must not exceed %,d bytes.".formatted(requestBytesMax));
+          String.format(Locale.ROOT, "A call must not exceed %,d bytes.", requestBytesMax));
     }
     Q arguments;
     try {

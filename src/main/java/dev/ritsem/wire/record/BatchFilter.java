@@ -206,6 +206,6 @@ public final class BatchFilter {
   private WireException corrupt(@Nullable String reason) {
     return new WireException(
         ErrorCode.CORRUPT_MESSAGE,
-        "The batch at offset %d cannot be read: %s".formatted(batch.baseOffset(), reason));
+        "The batch at offset %s cannot be read: %s".formatted(batch.baseOffset(), reason));
   }
 }

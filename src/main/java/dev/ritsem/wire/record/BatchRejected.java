@@ -49,7 +49,7 @@ public final class BatchRejected extends RuntimeException {
     return new BatchRejected(
         ErrorCode.INVALID_RECORD,
         fault,
-        "One or more records have been rejected due to %d record errors in total, and only showing the first three errors at most: %s"
+        "One or more records have been rejected due to %s record errors in total, and only showing the first three errors at most: %s"
             .formatted(count, errors.subList(0, Math.min(errors.size(), ERRORS_IN_MESSAGE_MAX))),
         errors);
   }

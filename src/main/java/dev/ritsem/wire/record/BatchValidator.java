@@ -52,7 +52,7 @@ public final class BatchValidator {
         && batch.compressionId() == Compression.ZSTD.id()) {
       throw new BatchRejected(
           ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-          "Produce requests with version %d are not allowed to use ZStandard compression"
+          "Produce requests with version %s are not allowed to use ZStandard compression"
               .formatted(produceVersion));
     }
     requireNoOther(records, batch);
@@ -172,7 +172,7 @@ public final class BatchValidator {
     if (first < RecordBatch.HEADER_BYTES) {
       throw new BatchRejected(
           ErrorCode.CORRUPT_MESSAGE,
-          "Record batch is corrupt (the size %d is smaller than the minimum allowed overhead %d)"
+          "Record batch is corrupt (the size %s is smaller than the minimum allowed overhead %s)"
               .formatted(first, RecordBatch.HEADER_BYTES));
     }
     return batch;
@@ -196,7 +196,7 @@ public final class BatchValidator {
     if (length < LENGTH_MIN) {
       throw new BatchRejected(
           ErrorCode.CORRUPT_MESSAGE,
-          "Record size %d is less than the minimum record overhead (%d)"
+          "Record size %s is less than the minimum record overhead (%s)"
               .formatted(length, LENGTH_MIN));
     }
     if (available < BYTES_UP_TO_MAGIC) {
@@ -223,7 +223,7 @@ public final class BatchValidator {
       throw new BatchRejected(
           ErrorCode.CORRUPT_MESSAGE,
           BatchRejected.Fault.CHECKSUM,
-          "Record is corrupt (stored crc = %d, computed crc = %d)"
+          "Record is corrupt (stored crc = %s, computed crc = %s)"
               .formatted(batch.storedCrc(), computedCrc),
           List.of());
     }
@@ -243,7 +243,7 @@ public final class BatchValidator {
     }
     if (batch.lastOffsetDelta() != count - 1) {
       throw outOfOrder(
-          "Inconsistent batch offset range (last delta %d) and count of records %d"
+          "Inconsistent batch offset range (last delta %s) and count of records %s"
               .formatted(batch.lastOffsetDelta(), count));
     }
   }
@@ -253,16 +253,16 @@ public final class BatchValidator {
       throw invalid("Clients are not allowed to write control records");
     }
     if (batch.isDelivered()) {
-      throw invalid("Producer epoch %d is reserved for brokers".formatted(batch.producerEpoch()));
+      throw invalid("Producer epoch %s is reserved for brokers".formatted(batch.producerEpoch()));
     }
     if (batch.hasProducerId() && batch.baseSequence() < 0) {
       throw outOfOrder(
-          "Invalid sequence number %d in record batch with producerId %d"
+          "Invalid sequence number %s in record batch with producerId %s"
               .formatted(batch.baseSequence(), batch.producerId()));
     }
     if (batch.hasProducerId() && batch.producerEpoch() < 0) {
       throw invalid(
-          "Invalid epoch %d in record batch with producerId %d"
+          "Invalid epoch %s in record batch with producerId %s"
               .formatted(batch.producerEpoch(), batch.producerId()));
     }
     if (batch.isTransactional() && !batch.hasProducerId()) {
@@ -282,7 +282,7 @@ public final class BatchValidator {
   static BatchRejected tooLarge(long sizeInBytes, BatchRules rules) {
     return new BatchRejected(
         ErrorCode.MESSAGE_TOO_LARGE,
-        "The record batch size is %d bytes which exceeds the maximum configured value of %d"
+        "The record batch size is %s bytes which exceeds the maximum configured value of %s"
             .formatted(sizeInBytes, rules.maxMessageBytes()));
   }
 

@@ -29,7 +29,7 @@ public final class IntactBatches {
       if (intact.isEmpty() && !batch.hasValidCrc()) {
         throw new WireException(
             ErrorCode.KAFKA_STORAGE_ERROR,
-            "The batch at offset %d is corrupt".formatted(batch.baseOffset()));
+            "The batch at offset %s is corrupt".formatted(batch.baseOffset()));
       }
       intact.add(batch);
     }

@@ -291,7 +291,7 @@ public final class RecordBatch {
 
   @Override
   public String toString() {
-    return "RecordBatch(baseOffset=%d, lastOffset=%d, leaderEpoch=%d, bytes=%d, records=%d, producerId=%d, producerEpoch=%d, baseSequence=%d)"
+    return "RecordBatch(baseOffset=%s, lastOffset=%s, leaderEpoch=%s, bytes=%s, records=%s, producerId=%s, producerEpoch=%s, baseSequence=%s)"
         .formatted(
             baseOffset(),
             lastOffset(),

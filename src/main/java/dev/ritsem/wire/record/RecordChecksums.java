@@ -80,6 +80,6 @@ public final class RecordChecksums {
   private static WireException corrupt(RecordBatch batch, @Nullable String reason) {
     return new WireException(
         ErrorCode.CORRUPT_MESSAGE,
-        "The batch at offset %d cannot be read: %s".formatted(batch.baseOffset(), reason));
+        "The batch at offset %s cannot be read: %s".formatted(batch.baseOffset(), reason));
   }
 }

@@ -197,7 +197,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     List<RecordHeader> headers = readHeaders(headerCount);
     if (records.consumed() != end) {
       throw new MalformedRecordsException(
-          "record %d does not match its declared length".formatted(index));
+          "record %s does not match its declared length".formatted(index));
     }
     return new LogRecord(offset, timestamp, key, value, headers);
   }
@@ -262,6 +262,6 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   private static WireException corrupt(RecordBatch batch, @Nullable String reason) {
     return new WireException(
         ErrorCode.CORRUPT_MESSAGE,
-        "The batch at offset %d cannot be read: %s".formatted(batch.baseOffset(), reason));
+        "The batch at offset %s cannot be read: %s".formatted(batch.baseOffset(), reason));
   }
 }

@@ -88,7 +88,7 @@ final class RecordsCheck {
       int length = records.readVarint();
       if (length > recordBytesMax) {
         throw new MalformedRecordsException(
-            "record %d has %d bytes, more than the maximum of %d for decompressed records"
+            "record %s has %s bytes, more than the maximum of %s for decompressed records"
                 .formatted(index, length, recordBytesMax));
       }
       long end = records.consumed() + length;
@@ -102,7 +102,7 @@ final class RecordsCheck {
       }
       if (records.consumed() != end) {
         throw new MalformedRecordsException(
-            "record %d declares %d bytes but has %d"
+            "record %s declares %s bytes but has %s"
                 .formatted(index, length, length + records.consumed() - end));
       }
       apply(index, timestampDelta, hasKey);
@@ -129,7 +129,7 @@ final class RecordsCheck {
     }
     if (count > rules.headersMax()) {
       throw new MalformedRecordsException(
-          "a record has %d headers, more than the maximum of %d"
+          "a record has %s headers, more than the maximum of %s"
               .formatted(count, rules.headersMax()));
     }
     headerCount += count;
@@ -158,7 +158,7 @@ final class RecordsCheck {
         timestampError = true;
         reject(
             index,
-            "Timestamp %d of message with offset delta %d is out of range. The timestamp should be within [%d, %d]"
+            "Timestamp %s of message with offset delta %s is out of range. The timestamp should be within [%s, %s]"
                 .formatted(timestamp, index, oldestMs, newestMs));
       }
     } else if (batchHasLogAppendTime) {

@@ -2,6 +2,7 @@ package dev.ritsem.wire.registryclient;
 
 import java.io.IOException;
 import java.io.Writer;
+import java.util.Locale;
 
 /** The text of a decoded value, which fails when it gets longer than a limit. */
 final class LimitedText extends Writer {
@@ -10,7 +11,7 @@ final class LimitedText extends Writer {
     private static final long serialVersionUID = 1L;
 
     private TooLongException(long lengthMax) {
-      super("its JSON form exceeds %,d characters".formatted(lengthMax));
+      super(String.format(Locale.ROOT, "its JSON form exceeds %,d characters", lengthMax));
     }
   }
 

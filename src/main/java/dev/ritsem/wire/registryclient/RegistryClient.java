@@ -186,7 +186,7 @@ public final class RegistryClient implements SchemaLookup {
           http.send(request.build(), headers -> new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE));
     } catch (IOException e) {
       throw new IOException(
-          "the schema registry at %s:%d does not respond".formatted(url.getHost(), url.getPort()),
+          "the schema registry at %s:%s does not respond".formatted(url.getHost(), url.getPort()),
           e);
     }
     int status = response.statusCode();

@@ -52,7 +52,7 @@ public final class RegistryException extends RuntimeException {
 
   public static RegistryException noVersion(String subject, int version) {
     return new RegistryException(
-        NOT_FOUND, 40402, "Version %d of subject '%s' not found.".formatted(version, subject));
+        NOT_FOUND, 40402, "Version %s of subject '%s' not found.".formatted(version, subject));
   }
 
   public static RegistryException noSchema(String what) {
@@ -79,7 +79,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40406,
-        "Version %d of subject '%s' was soft deleted. To delete it permanently, repeat the request with permanent=true."
+        "Version %s of subject '%s' was soft deleted. To delete it permanently, repeat the request with permanent=true."
             .formatted(version, subject));
   }
 
@@ -87,7 +87,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40407,
-        "Version %d of subject '%s' must be soft deleted first: delete it without permanent=true."
+        "Version %s of subject '%s' must be soft deleted first: delete it without permanent=true."
             .formatted(version, subject));
   }
 
@@ -155,13 +155,13 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         UNUSABLE,
         42206,
-        "Version %d of subject '%s' is referenced by the schema with id %d."
+        "Version %s of subject '%s' is referenced by the schema with id %s."
             .formatted(version, subject, userId));
   }
 
   public static RegistryException idInUse(int id) {
     return new RegistryException(
-        UNUSABLE, 42207, "The id %d belongs to another schema.".formatted(id));
+        UNUSABLE, 42207, "The id %s belongs to another schema.".formatted(id));
   }
 
   public static RegistryException badSubject(String name) {

@@ -205,7 +205,7 @@ public final class SchemaDecoder {
         schema.writeJson(value, json);
       }
       if (value.hasRemaining()) {
-        throw new IOException("%d trailing bytes".formatted(value.remaining()));
+        throw new IOException("%s trailing bytes".formatted(value.remaining()));
       }
     } catch (LimitedText.TooLongException e) {
       return new Decoded(id, format, null, "it is too large: " + e.getMessage());

@@ -85,7 +85,7 @@ public interface SchemaLookup {
       if (begun.add(name)) {
         if (begun.size() > SchemaType.REFERENCES_MAX) {
           throw new IOException(
-              "the schema references more than %d schemas".formatted(SchemaType.REFERENCES_MAX));
+              "the schema references more than %s schemas".formatted(SchemaType.REFERENCES_MAX));
         }
         JsonNode used =
             version(reference.path("subject").asText(), reference.path("version").asInt());

@@ -95,7 +95,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
       throw new InvalidRequestException("The value is not JSON: " + e.getOriginalMessage(), e);
     } catch (IOException e) {
       throw new InvalidRequestException(
-          "The value does not match schema %d: %s".formatted(id, e.getMessage()), e);
+          "The value does not match schema %s: %s".formatted(id, e.getMessage()), e);
     }
   }
 }

@@ -101,7 +101,7 @@ public final class ClusterClient {
             metadata -> {
               if (metadata.brokers().find(broker) == null) {
                 throw new BrokerNotAvailableException(
-                    "Node %d is down or is not part of this cluster".formatted(broker));
+                    "Node %s is down or is not part of this cluster".formatted(broker));
               }
               return at(new BrokerId(broker), api, request, response);
             });
@@ -220,11 +220,11 @@ public final class ClusterClient {
             .orElseThrow(
                 () ->
                     new UnknownTopicOrPartitionException(
-                        "Topic %s has no partition %d"
+                        "Topic %s has no partition %s"
                             .formatted(partition.topic(), partition.partition())));
     if (metadata.brokers().find(found.leaderId()) == null) {
       throw new LeaderNotAvailableException(
-          "Partition %d of topic %s has no leader"
+          "Partition %s of topic %s has no leader"
               .formatted(partition.partition(), partition.topic()));
     }
     return new BrokerId(found.leaderId());

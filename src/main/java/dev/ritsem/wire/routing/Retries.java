@@ -84,7 +84,7 @@ public final class Retries implements AutoCloseable {
           } else if (passedMs(beganAt) + pauseMs > timeoutMs) {
             result.completeExceptionally(
                 new TimeoutException(
-                    "%s failed for %d ms; last error: %s"
+                    "%s failed for %s ms; last error: %s"
                         .formatted(what, timeoutMs, cause.getMessage()),
                     cause));
           } else {

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.apache.avro.Schema;
@@ -76,7 +77,11 @@ final class AvroComparison {
   private boolean canRead(Schema reader, Schema writer, ValuePlace place) {
     if (++steps > STEPS_MAX || depth >= DEPTH_MAX) {
       throw new SchemaLimitException(
-          "the comparison exceeds %,d steps or %,d nesting levels".formatted(STEPS_MAX, DEPTH_MAX));
+          String.format(
+              Locale.ROOT,
+              "the comparison exceeds %,d steps or %,d nesting levels",
+              STEPS_MAX,
+              DEPTH_MAX));
     }
     depth++;
     try {
@@ -172,8 +177,11 @@ final class AvroComparison {
           reader.getFixedSize() == writer.getFixedSize()
               || problem(
                   place,
-                  "size changed from %,d to %,d bytes"
-                      .formatted(writer.getFixedSize(), reader.getFixedSize()));
+                  String.format(
+                      Locale.ROOT,
+                      "size changed from %,d to %,d bytes",
+                      writer.getFixedSize(),
+                      reader.getFixedSize()));
       case ENUM -> canReadSymbols(reader, writer, place);
       default -> canReadRecord(reader, writer, place);
     };

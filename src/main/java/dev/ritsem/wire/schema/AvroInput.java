@@ -16,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
@@ -62,7 +63,8 @@ final class AvroInput {
     long fixedBytes = schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 0;
     if (++parts > PARTS_MAX || out.size() + fixedBytes > BYTES_MAX) {
       throw new IOException(
-          "the value exceeds %,d elements or %,d bytes".formatted(PARTS_MAX, BYTES_MAX));
+          String.format(
+              Locale.ROOT, "the value exceeds %,d elements or %,d bytes", PARTS_MAX, BYTES_MAX));
     }
     boolean isExplainedLater =
         schema.getType() == Schema.Type.UNION
@@ -182,7 +184,7 @@ final class AvroInput {
     byte[] bytes = bytes(schema, value);
     int missing = schema.getFixedSize() - bytes.length;
     if (missing < 0 || (missing > 0 && !value.isNumber())) {
-      throw new IOException("%s must be %d bytes long".formatted(place, schema.getFixedSize()));
+      throw new IOException("%s must be %s bytes long".formatted(place, schema.getFixedSize()));
     }
     for (int i = 0; i < missing; i++) {
       // The sign goes on in front of a number.
@@ -208,7 +210,7 @@ final class AvroInput {
     if (!value.isEmpty()) {
       ZigZag.writeLong(value.size(), out);
       for (int i = 0; i < value.size(); i++) {
-        write(element, value.get(i), "%s[%d]".formatted(place, i));
+        write(element, value.get(i), "%s[%s]".formatted(place, i));
       }
     }
     ZigZag.writeLong(0, out);
@@ -233,7 +235,7 @@ final class AvroInput {
       }
     }
     if (++depth > DEPTH_MAX) {
-      throw new IOException("the value is nested more than %d levels deep".formatted(DEPTH_MAX));
+      throw new IOException("the value is nested more than %s levels deep".formatted(DEPTH_MAX));
     }
     for (Schema.Field field : schema.getFields()) {
       JsonNode given = value.get(field.name());

@@ -98,7 +98,7 @@ final class AvroOutline {
   private static int above(int height) throws InvalidSchemaException {
     if (height >= HEIGHT_MAX) {
       throw new InvalidSchemaException(
-          "it is nested more than %d levels deep".formatted(HEIGHT_MAX));
+          "it is nested more than %s levels deep".formatted(HEIGHT_MAX));
     }
     return height + 1;
   }

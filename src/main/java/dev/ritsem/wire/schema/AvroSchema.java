@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -179,7 +180,8 @@ final class AvroSchema implements ParsedSchema {
   private void checkGrammar() throws IOException {
     if (isTooLargeForJson) {
       throw new IOException(
-          "its expanded schema has more than %,d types".formatted(AvroGrammar.TYPES_MAX));
+          String.format(
+              Locale.ROOT, "its expanded schema has more than %,d types", AvroGrammar.TYPES_MAX));
     }
   }
 
@@ -188,8 +190,11 @@ final class AvroSchema implements ParsedSchema {
     // Avro's reader allocates this size before it looks at the value.
     if (fixedBytesMax > AvroInput.BYTES_MAX) {
       throw new IOException(
-          "it has a fixed type of %,d bytes; the limit is %,d"
-              .formatted(fixedBytesMax, AvroInput.BYTES_MAX));
+          String.format(
+              Locale.ROOT,
+              "it has a fixed type of %,d bytes; the limit is %,d",
+              fixedBytesMax,
+              AvroInput.BYTES_MAX));
     }
     checkGrammar();
     Object value = reader().read(null, DecoderFactory.get().jsonDecoder(schema, json));

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -37,7 +38,8 @@ final class AvroValue {
   /** Writes the next value. */
   void write(Schema schema) throws IOException {
     if (++parts > PARTS_MAX) {
-      throw new IOException("the value has more than %,d elements".formatted(PARTS_MAX));
+      throw new IOException(
+          String.format(Locale.ROOT, "the value has more than %,d elements", PARTS_MAX));
     }
     switch (schema.getType()) {
       case NULL -> out.writeNull();

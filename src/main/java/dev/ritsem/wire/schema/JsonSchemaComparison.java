@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,7 @@ final class JsonSchemaComparison {
   boolean accepts(JsonNode now, List<JsonNode> before, ValuePlace place) {
     if (depth >= DEPTH_MAX) {
       throw new SchemaLimitException(
-          "they are nested more than %,d levels deep".formatted(DEPTH_MAX));
+          String.format(Locale.ROOT, "they are nested more than %,d levels deep", DEPTH_MAX));
     }
     step();
     depth++;
@@ -99,7 +100,8 @@ final class JsonSchemaComparison {
   /** Counts a piece of work. */
   void step() {
     if (++steps > STEPS_MAX) {
-      throw new SchemaLimitException("the comparison exceeds %,d steps".formatted(STEPS_MAX));
+      throw new SchemaLimitException(
+          String.format(Locale.ROOT, "the comparison exceeds %,d steps", STEPS_MAX));
     }
   }
 

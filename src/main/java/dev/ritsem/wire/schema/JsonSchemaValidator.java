@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -195,7 +196,7 @@ final class JsonSchemaValidator {
 
   private String array(JsonNode part, JsonNode value) {
     if (isOutside(part, "minItems", "maxItems", value.size())) {
-      return "has %,d items".formatted(value.size());
+      return String.format(Locale.ROOT, "has %,d items", value.size());
     }
     Set<String> unique = new HashSet<>();
     boolean isUnique = part.path("uniqueItems").booleanValue();
@@ -216,13 +217,13 @@ final class JsonSchemaValidator {
     int minimum = part.path("minContains").asInt(1);
     return part.has("contains")
             && (matching < minimum || isOutside(part, "", "maxContains", matching))
-        ? "has %,d items that match 'contains'".formatted(matching)
+        ? String.format(Locale.ROOT, "has %,d items that match 'contains'", matching)
         : "";
   }
 
   private String object(JsonNode part, JsonNode value) {
     if (isOutside(part, "minProperties", "maxProperties", value.size())) {
-      return "has %,d properties".formatted(value.size());
+      return String.format(Locale.ROOT, "has %,d properties", value.size());
     }
     String missing = missing(part.path("required"), value);
     if (!missing.isEmpty()) {

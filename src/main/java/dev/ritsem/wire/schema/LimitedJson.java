@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /** The JSON that a library writes for a value. Names come from the schema, so it can be huge. */
 final class LimitedJson extends ByteArrayOutputStream {
@@ -23,7 +24,8 @@ final class LimitedJson extends ByteArrayOutputStream {
 
   private void checkRoom(int more) {
     if (more > BYTES_MAX - size()) {
-      throw new SchemaLimitException("its JSON form exceeds %,d bytes".formatted(BYTES_MAX));
+      throw new SchemaLimitException(
+          String.format(Locale.ROOT, "its JSON form exceeds %,d bytes", BYTES_MAX));
     }
   }
 

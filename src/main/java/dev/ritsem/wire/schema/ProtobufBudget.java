@@ -10,6 +10,7 @@ import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +76,7 @@ final class ProtobufBudget {
   private void addMessage(Descriptor type, CodedInputStream in, int depth) throws IOException {
     if (depth > DEPTH_MAX) {
       throw new SchemaLimitException(
-          "the value is nested more than %d levels deep".formatted(DEPTH_MAX));
+          "the value is nested more than %s levels deep".formatted(DEPTH_MAX));
     }
     add(sizeOf(type));
     if (type.equals(Any.getDescriptor())) {
@@ -124,7 +125,8 @@ final class ProtobufBudget {
     bytes += more;
     if (bytes > BYTES_MAX) {
       throw new SchemaLimitException(
-          "the value would take more than %,d bytes of memory".formatted(BYTES_MAX));
+          String.format(
+              Locale.ROOT, "the value would take more than %,d bytes of memory", BYTES_MAX));
     }
   }
 }

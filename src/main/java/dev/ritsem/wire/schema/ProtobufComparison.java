@@ -231,7 +231,7 @@ final class ProtobufComparison {
 
   private void problem(MessageType message, Field field, String what) {
     problems.add(
-        "message %s: field %d (%s) %s"
+        "message %s: field %s (%s) %s"
             .formatted(message.getType(), field.getTag(), field.getName(), what));
   }
 }

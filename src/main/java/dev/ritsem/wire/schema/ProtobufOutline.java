@@ -7,6 +7,7 @@ import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -51,7 +52,10 @@ final class ProtobufOutline {
         depth++;
       } else if (c == '(' && ++options > OPTIONS_MAX) {
         throw new InvalidSchemaException(
-            "it has more than %,d custom options and RPC message types".formatted(OPTIONS_MAX));
+            String.format(
+                Locale.ROOT,
+                "it has more than %,d custom options and RPC message types",
+                OPTIONS_MAX));
       } else if (c == '}' || c == ']' || c == '>') {
         depth--;
       } else if (c == '"' || c == '\'') {
@@ -64,8 +68,11 @@ final class ProtobufOutline {
       }
       if (depth > DEPTH_MAX || blocks > BLOCKS_MAX) {
         throw new InvalidSchemaException(
-            "it has more than %,d blocks or more than %,d nesting levels"
-                .formatted(BLOCKS_MAX, DEPTH_MAX));
+            String.format(
+                Locale.ROOT,
+                "it has more than %,d blocks or more than %,d nesting levels",
+                BLOCKS_MAX,
+                DEPTH_MAX));
       }
     }
   }
@@ -124,7 +131,11 @@ final class ProtobufOutline {
       if (type instanceof EnumElement constants
           && constants.getConstants().size() > CONSTANTS_MAX) {
         throw new InvalidSchemaException(
-            "the enum %s has more than %,d constants".formatted(type.getName(), CONSTANTS_MAX));
+            String.format(
+                Locale.ROOT,
+                "the enum %s has more than %,d constants",
+                type.getName(),
+                CONSTANTS_MAX));
       }
       if (type instanceof MessageElement message) {
         long reserved =

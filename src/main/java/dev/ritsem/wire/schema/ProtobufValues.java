@@ -94,7 +94,7 @@ final class ProtobufValues {
 
   private static Descriptor at(List<Descriptor> messages, int index) throws IOException {
     if (index < 0 || index >= messages.size()) {
-      throw new IOException("the schema has no message %d".formatted(index));
+      throw new IOException("the schema has no message %s".formatted(index));
     }
     return messages.get(index);
   }

@@ -1,5 +1,7 @@
 package dev.ritsem.wire.schema;
 
+import java.util.Locale;
+
 /**
  * The limit of the full names in a schema. Each is a copy of its namespace or base, so a text with
  * one long prefix and many names would need gigabytes.
@@ -20,7 +22,8 @@ final class SchemaNames {
     characters += moreCharacters;
     if (characters > TOTAL_MAX) {
       throw new InvalidSchemaException(
-          "its fully qualified names exceed %,d characters in total".formatted(TOTAL_MAX));
+          String.format(
+              Locale.ROOT, "its fully qualified names exceed %,d characters in total", TOTAL_MAX));
     }
   }
 
@@ -32,7 +35,7 @@ final class SchemaNames {
   String checked(String name) throws InvalidSchemaException {
     if (name.length() > CHARACTERS_MAX) {
       throw new InvalidSchemaException(
-          "it has a name longer than %,d characters".formatted(CHARACTERS_MAX));
+          String.format(Locale.ROOT, "it has a name longer than %,d characters", CHARACTERS_MAX));
     }
     count(name.length());
     return name;

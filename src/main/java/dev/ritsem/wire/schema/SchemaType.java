@@ -1,6 +1,7 @@
 package dev.ritsem.wire.schema;
 
 import java.util.List;
+import java.util.Locale;
 
 /** A kind of schema, with the name that it has in the API of registries. */
 public enum SchemaType {
@@ -79,20 +80,23 @@ public enum SchemaType {
         || length > TOTAL_LENGTH_MAX
         || references.size() > REFERENCES_MAX) {
       throw new InvalidSchemaException(
-          ("The schema has %,d characters, or %,d including its %,d references. The"
-                  + " limits are %,d, %,d and %,d")
-              .formatted(
-                  text.length(),
-                  length,
-                  references.size(),
-                  LENGTH_MAX,
-                  TOTAL_LENGTH_MAX,
-                  REFERENCES_MAX));
+          String.format(
+              Locale.ROOT,
+              "The schema has %,d characters, or %,d including its %,d references. The"
+                  + " limits are %,d, %,d and %,d",
+              text.length(),
+              length,
+              references.size(),
+              LENGTH_MAX,
+              TOTAL_LENGTH_MAX,
+              REFERENCES_MAX));
     }
     if (weight(text, references) > WEIGHT_MAX) {
       throw new InvalidSchemaException(
-          "The schema and its references would take more than %,d bytes of memory"
-              .formatted(WEIGHT_MAX * SchemaCache.BYTES_PER_CHARACTER));
+          String.format(
+              Locale.ROOT,
+              "The schema and its references would take more than %,d bytes of memory",
+              WEIGHT_MAX * SchemaCache.BYTES_PER_CHARACTER));
     }
     // The libraries of a type are loaded with its first schema.
     return switch (this) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -52,7 +53,8 @@ final class UnevaluatedKeywords {
   private void step() {
     if (++steps > STEPS_MAX) {
       throw new SchemaLimitException(
-          "finding its unevaluated members takes more than %,d steps".formatted(STEPS_MAX));
+          String.format(
+              Locale.ROOT, "finding its unevaluated members takes more than %,d steps", STEPS_MAX));
     }
   }
 

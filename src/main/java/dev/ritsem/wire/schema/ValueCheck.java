@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /** Finds out whether bytes have the format of a schema: by writing them as JSON to nowhere. */
 final class ValueCheck {
@@ -35,6 +36,8 @@ final class ValueCheck {
     } catch (IOException | RuntimeException e) {
       return e.getMessage() == null ? "the value is truncated" : e.getMessage();
     }
-    return left.hasRemaining() ? "%,d trailing bytes".formatted(left.remaining()) : "";
+    return left.hasRemaining()
+        ? String.format(Locale.ROOT, "%,d trailing bytes", left.remaining())
+        : "";
   }
 }

@@ -32,7 +32,7 @@ final class AgreedVersions {
     short highest = (short) Math.min(range.highest(), allowed);
     if (highest < range.lowest() || highest < api.oldestVersion()) {
       throw new UnsupportedVersionException(
-          "The broker supports %s versions %d to %d, but this client supports %d to %d"
+          "The broker supports %s versions %s to %s, but this client supports %s to %s"
               .formatted(api, range.lowest(), range.highest(), api.oldestVersion(), allowed));
     }
     return highest;

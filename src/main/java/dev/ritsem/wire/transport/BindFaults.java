@@ -20,7 +20,7 @@ public final class BindFaults {
       return "the host name %s does not resolve on this machine".formatted(host);
     }
     if (text.contains("Address already in use")) {
-      return "port %d is in use%s; stop that program, or choose another port"
+      return "port %s is in use%s; stop that program, or choose another port"
           .formatted(port, PortHolder.find(port).map(holder -> " by " + holder).orElse(""));
     }
     if (text.contains("Cannot assign requested address")) {
@@ -29,7 +29,7 @@ public final class BindFaults {
           .formatted(host);
     }
     if (text.contains("Permission denied")) {
-      return "user %s is not permitted to listen on port %d%s"
+      return "user %s is not permitted to listen on port %s%s"
           .formatted(
               System.getProperty("user.name"),
               port,

@@ -166,7 +166,7 @@ public final class BlockingBrokerConnection {
 
   private String reason(Exception failure) {
     return failure instanceof SocketTimeoutException
-        ? "no response within %d ms".formatted(limits.requestTimeoutMs())
+        ? "no response within %s ms".formatted(limits.requestTimeoutMs())
         : String.valueOf(failure.getMessage());
   }
 

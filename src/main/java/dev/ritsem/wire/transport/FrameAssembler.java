@@ -218,7 +218,7 @@ public final class FrameAssembler {
         throw new FrameLengthException(NOT_KAFKA);
       }
       throw new FrameLengthException(
-          "invalid frame size of %d bytes; the maximum is %d".formatted(length, frameBytesMax));
+          "invalid frame size of %s bytes; the maximum is %s".formatted(length, frameBytesMax));
     }
     return length;
   }

@@ -84,7 +84,7 @@ public final class ShareStateMachine
     if (before != null && request.stateEpoch() < before.state().stateEpoch()) {
       throw new WireException(
           ErrorCode.FENCED_STATE_EPOCH,
-          "The current state epoch is %d.".formatted(before.state().stateEpoch()));
+          "The current state epoch is %s.".formatted(before.state().stateEpoch()));
     }
     // A repeated request must not undo what a leader has written since.
     boolean repeated =
@@ -128,7 +128,7 @@ public final class ShareStateMachine
     if (request.stateEpoch() < state.stateEpoch()) {
       throw new WireException(
           ErrorCode.FENCED_STATE_EPOCH,
-          "The current state epoch is %d.".formatted(state.stateEpoch()));
+          "The current state epoch is %s.".formatted(state.stateEpoch()));
     }
     change(
         request.leaderEpoch(),
@@ -150,7 +150,7 @@ public final class ShareStateMachine
     if (epoch < state.leaderEpoch()) {
       throw new WireException(
           ErrorCode.FENCED_LEADER_EPOCH,
-          "The current leader epoch is %d.".formatted(state.leaderEpoch()));
+          "The current leader epoch is %s.".formatted(state.leaderEpoch()));
     }
   }
 

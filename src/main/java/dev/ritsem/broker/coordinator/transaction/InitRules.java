@@ -32,7 +32,7 @@ final class InitRules {
         && (request.timeoutMs() <= 0 || request.timeoutMs() > settings.maxTimeoutMs())) {
       throw new WireException(
           ErrorCode.INVALID_TRANSACTION_TIMEOUT,
-          "The transaction timeout must be between 1 and %d ms, not %d ms"
+          "The transaction timeout must be between 1 and %s ms, not %s ms"
               .formatted(settings.maxTimeoutMs(), request.timeoutMs()));
     }
   }

@@ -33,7 +33,7 @@ final class ProducerFencing {
   static WireException fenced(String transactionalId, ProducerIdAndEpoch producer) {
     return new WireException(
         ErrorCode.PRODUCER_FENCED,
-        "Producer epoch %d of transactional id %s is not the current epoch"
+        "Producer epoch %s of transactional id %s is not the current epoch"
             .formatted(producer.producerEpoch(), transactionalId));
   }
 

@@ -90,7 +90,7 @@ final class MarkerScan {
     if (!hasDecided(upToOffset)) {
       throw new WireException(
           ErrorCode.CORRUPT_MESSAGE,
-          "The transaction at offset %d of partition %s has no committed marker"
+          "The transaction at offset %s of partition %s has no committed marker"
               .formatted(firstOpen(nextOffset), view.source().name()));
     }
   }

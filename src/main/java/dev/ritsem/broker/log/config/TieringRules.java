@@ -53,12 +53,12 @@ public final class TieringRules {
     }
     if (local == NO_LIMIT) {
       throw refused(
-          "Invalid value -1 for configuration %s: Value must not be -1 as %s value is set as %d."
+          "Invalid value -1 for configuration %s: Value must not be -1 as %s value is set as %s."
               .formatted(localName, totalName, total));
     }
     if (local > total) {
       throw refused(
-          "Invalid value %d for configuration %s: Value must not be more than %s property value: %d"
+          "Invalid value %s for configuration %s: Value must not be more than %s property value: %s"
               .formatted(local, localName, totalName, total));
     }
   }

@@ -322,7 +322,7 @@ public final class TopicSettings {
     if (minLagMs > maxLagMs) {
       throw new WireException(
           ErrorCode.INVALID_CONFIG,
-          "conflict topic config setting min.compaction.lag.ms (%d) > max.compaction.lag.ms (%d)"
+          "conflict topic config setting min.compaction.lag.ms (%s) > max.compaction.lag.ms (%s)"
               .formatted(minLagMs, maxLagMs));
     }
   }

@@ -162,7 +162,7 @@ public final class CheckpointFile {
     long count = number(file, lines.get(1));
     if (count != lines.size() - 2) {
       throw new CorruptFileException(
-          file, "expected %d lines but found %d".formatted(count, lines.size() - 2));
+          file, "expected %s lines but found %s".formatted(count, lines.size() - 2));
     }
     return lines.subList(2, lines.size());
   }

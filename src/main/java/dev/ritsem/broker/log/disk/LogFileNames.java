@@ -96,7 +96,7 @@ public final class LogFileNames {
 
   private static String directory(TopicIdPartition id, String distinction, String ending) {
     String suffix =
-        "-%d.%016x%016x%s%s"
+        "-%s.%016x%016x%s%s"
             .formatted(
                 id.partition(),
                 id.topicId().mostSignificantBits(),

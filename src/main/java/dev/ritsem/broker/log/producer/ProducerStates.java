@@ -385,7 +385,7 @@ public final class ProducerStates {
     if (known == null && producers.size() >= PRODUCERS_MAX) {
       throw new WireException(
           ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-          "Partition %s has reached the limit of %d recent producers: reuse producers instead of creating new ones"
+          "Partition %s has reached the limit of %s recent producers: reuse producers instead of creating new ones"
               .formatted(partition, PRODUCERS_MAX));
     }
     if (known == null || known.epoch() == ProducerState.NO_EPOCH) {
@@ -393,7 +393,7 @@ public final class ProducerStates {
       if (hasSequence(batch) && !unknownProducers.accepts(batch)) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
-            "Producer %d is new to partition %s but starts at sequence %d: retry, because an earlier batch may still be in flight"
+            "Producer %s is new to partition %s but starts at sequence %s: retry, because an earlier batch may still be in flight"
                 .formatted(batch.producerId(), partition, batch.baseSequence()));
       }
       if (begins) {
@@ -409,7 +409,7 @@ public final class ProducerStates {
     if (known.hasOpenTransaction() && !batch.isTransactional()) {
       throw new WireException(
           ErrorCode.INVALID_TXN_STATE,
-          "Expected transactional write from producer %d at offset %d in partition %s"
+          "Expected transactional write from producer %s at offset %s in partition %s"
               .formatted(batch.producerId(), batch.baseOffset(), partition));
     }
   }
@@ -430,7 +430,7 @@ public final class ProducerStates {
     if (batch.baseSequence() > terms.lowestSequence()) {
       throw new WireException(
           ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-          "Out of order sequence number for producer %d at offset %d in partition %s: %d (incoming seq. number), %d (earliest seen sequence)"
+          "Out of order sequence number for producer %s at offset %s in partition %s: %s (incoming seq. number), %s (earliest seen sequence)"
               .formatted(
                   batch.producerId(),
                   batch.baseOffset(),
@@ -441,7 +441,7 @@ public final class ProducerStates {
     if (terms.beginsAtZero() && isNew && batch.baseSequence() != 0) {
       throw new WireException(
           ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-          "Invalid sequence number for producer %d at offset %d in partition %s: %d (incoming seq. number). Expected sequence 0 for a producer with no existing state"
+          "Invalid sequence number for producer %s at offset %s in partition %s: %s (incoming seq. number). Expected sequence 0 for a producer with no existing state"
               .formatted(batch.producerId(), batch.baseOffset(), partition, batch.baseSequence()));
     }
   }
@@ -458,7 +458,7 @@ public final class ProducerStates {
         && batch.producerEpoch() == known.epoch()) {
       throw new WireException(
           ErrorCode.INVALID_PRODUCER_EPOCH,
-          "Epoch of producer %d at offset %d in %s is %d, the same as that of the open transaction, but a marker of transaction version %d requires a higher epoch"
+          "Epoch of producer %s at offset %s in %s is %s, the same as that of the open transaction, but a marker of transaction version %s requires a higher epoch"
               .formatted(
                   batch.producerId(),
                   batch.baseOffset(),
@@ -470,7 +470,7 @@ public final class ProducerStates {
     if (marker != null && marker.coordinatorEpoch() < known.coordinatorEpoch()) {
       throw new WireException(
           ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-          "Invalid coordinator epoch for producer %d at offset %d in partition %s: %d (zombie), %d (current)"
+          "Invalid coordinator epoch for producer %s at offset %s in partition %s: %s (zombie), %s (current)"
               .formatted(
                   batch.producerId(),
                   batch.baseOffset(),
@@ -496,7 +496,7 @@ public final class ProducerStates {
     if (batch.producerEpoch() < known.epoch()) {
       throw new WireException(
           ErrorCode.INVALID_PRODUCER_EPOCH,
-          "Epoch of producer %d at offset %d in %s is %d, which is smaller than the last seen epoch %d"
+          "Epoch of producer %s at offset %s in %s is %s, which is smaller than the last seen epoch %s"
               .formatted(
                   batch.producerId(),
                   batch.baseOffset(),
@@ -523,7 +523,7 @@ public final class ProducerStates {
       if (firstSequence != 0) {
         throw new WireException(
             ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-            "Invalid sequence number for new epoch of producer %d at offset %d in partition %s: %d (request epoch), %d (seq. number), %d (current producer epoch)"
+            "Invalid sequence number for new epoch of producer %s at offset %s in partition %s: %s (request epoch), %s (seq. number), %s (current producer epoch)"
                 .formatted(
                     batch.producerId(),
                     batch.baseOffset(),
@@ -540,13 +540,13 @@ public final class ProducerStates {
       // copy or repair it, so its offset is unknown.
       throw new WireException(
           ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
-          "Sequence %d of producer %d repeats a batch that was deleted from partition %s"
+          "Sequence %s of producer %s repeats a batch that was deleted from partition %s"
               .formatted(firstSequence, batch.producerId(), partition));
     }
     if (!known.isNext(firstSequence)) {
       throw new WireException(
           ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-          "Out of order sequence number for producer %d at offset %d in partition %s: %d (incoming seq. number), %d (current end sequence number)"
+          "Out of order sequence number for producer %s at offset %s in partition %s: %s (incoming seq. number), %s (current end sequence number)"
               .formatted(
                   batch.producerId(),
                   batch.baseOffset(),

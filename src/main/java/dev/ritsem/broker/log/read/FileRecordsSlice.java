@@ -48,7 +48,7 @@ final class FileRecordsSlice implements RecordsSlice {
     long sent = open.transferTo(at, remaining, channel);
     if (sent == 0 && open.size() <= at) {
       throw new EOFException(
-          "%s ends at position %d; expected data starting at position %d"
+          "%s ends at position %s; expected data starting at position %s"
               .formatted(file.path(), open.size(), at));
     }
     return sent;
@@ -68,7 +68,7 @@ final class FileRecordsSlice implements RecordsSlice {
     int read = open.read(bytes, position + from);
     if (read < wanted) {
       throw new EOFException(
-          "%s contains only %d of the %d bytes expected at position %d"
+          "%s contains only %s of the %s bytes expected at position %s"
               .formatted(file.path(), read, wanted, position + from));
     }
     requireUncut();

@@ -489,7 +489,7 @@ public record PublishedView(
   private WireException outOfRange(long offset) {
     return new WireException(
         ErrorCode.OFFSET_OUT_OF_RANGE,
-        "Received request for offset %d for partition %s, but we only have log segments from offset %d up to %d."
+        "Received request for offset %s for partition %s, but we only have log segments from offset %s up to %s."
             .formatted(offset, source.name(), logStartOffset, logEndOffset));
   }
 }

@@ -169,7 +169,7 @@ public final class BatchScanner {
     bufferedFrom = from;
     if (read < count) {
       throw new IOException(
-          "unexpected end of file at position %d; expected data up to position %d"
+          "unexpected end of file at position %s; expected data up to position %s"
               .formatted(from + read, end));
     }
     return 0;

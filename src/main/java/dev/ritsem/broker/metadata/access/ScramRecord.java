@@ -17,7 +17,7 @@ public record ScramRecord(
     int iterations) {
   @Override
   public String toString() {
-    return "ScramRecord[user=%s, mechanism=%s, iterations=%d]"
+    return "ScramRecord[user=%s, mechanism=%s, iterations=%s]"
         .formatted(user, mechanism, iterations);
   }
 }

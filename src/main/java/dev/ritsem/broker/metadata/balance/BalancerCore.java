@@ -111,7 +111,7 @@ public final class BalancerCore {
     int moving = state.moving().size();
     return new BalancerStatus(
         Phase.MOVING,
-        "%d %s being copied, %d queued"
+        "%s %s being copied, %s queued"
             .formatted(moving, moving == 1 ? "partition is" : "partitions are", waiting));
   }
 
@@ -201,7 +201,7 @@ public final class BalancerCore {
       return Optional.of(
           new BalancerStatus(
               Phase.WAITING,
-              "node %s is down; if it is not back in %d s, its replicas will be reassigned"
+              "node %s is down; if it is not back in %s s, its replicas will be reassigned"
                   .formatted(first, Math.max(0, left.toSeconds()))));
     }
     return BrokersImage.of(image).byId().keySet().stream()

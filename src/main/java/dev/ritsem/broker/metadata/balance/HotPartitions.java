@@ -128,12 +128,12 @@ public final class HotPartitions {
       double halves = 2 * work * Math.max(2, nodes) / all;
       int times = Math.max(2, (int) Math.ceil(halves / topic.size()));
       remedy =
-          "Add partitions: 'ritsem topics --alter --topic %s --partitions %d'"
+          "Add partitions: 'ritsem topics --alter --topic %s --partitions %s'"
               .formatted(name, times * topic.size());
     }
     return new Obstacle(
         hot.id().toString(),
-        "its leader has %d %% of the cluster's traffic, because %s"
+        "its leader has %s %% of the cluster's traffic, because %s"
             .formatted(Math.round(PERCENT * ofLeader(hot) / all), cause),
         remedy);
   }

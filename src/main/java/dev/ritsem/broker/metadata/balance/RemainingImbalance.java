@@ -50,7 +50,7 @@ final class RemainingImbalance {
 
   private Obstacle tooLittle(PlacedBroker broker, Resource resource, double deviation) {
     String little =
-        "it has %d %% less %s than its fair share"
+        "it has %s %% less %s than its fair share"
             .formatted(Math.round(deviation * PERCENT), resource.text());
     return draft.placement().partitions().stream()
         .filter(one -> !draft.isMovable(one) && one.position(broker) != 0)
@@ -91,7 +91,7 @@ final class RemainingImbalance {
       }
     }
     String much =
-        "it has %d %% more %s than its fair share"
+        "it has %s %% more %s than its fair share"
             .formatted(Math.round(deviation * PERCENT), resource.text());
 
     if (why != null) {
@@ -100,7 +100,7 @@ final class RemainingImbalance {
     if (largest != null && most > deviation * shares.share(resource, broker) / 2) {
       return new Obstacle(
           name(broker),
-          "%s; %s alone is %d %% of a fair share"
+          "%s; %s alone is %s %% of a fair share"
               .formatted(
                   much, largest, Math.round(most / shares.share(resource, broker) * PERCENT)),
           remedyFor(largest.topic()));

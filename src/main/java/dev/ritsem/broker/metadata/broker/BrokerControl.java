@@ -289,7 +289,7 @@ public final class BrokerControl implements SubjectControl {
     if (broker.epoch() != epoch) {
       throw new WireException(
           ErrorCode.STALE_BROKER_EPOCH,
-          "Expected broker epoch %d, but got broker epoch %d".formatted(broker.epoch(), epoch));
+          "Expected broker epoch %s, but got broker epoch %s".formatted(broker.epoch(), epoch));
     }
     return broker;
   }

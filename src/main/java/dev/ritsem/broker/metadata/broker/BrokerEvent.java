@@ -33,7 +33,7 @@ public interface BrokerEvent extends MetadataEvent {
       BrokerRegistration before = brokers.find(broker.id());
       if (before != null && before.epoch() >= broker.epoch()) {
         throw new IllegalStateException(
-            "broker %s is already registered with epoch %d or higher"
+            "broker %s is already registered with epoch %s or higher"
                 .formatted(broker.id(), broker.epoch()));
       }
       return brokers.with(broker);

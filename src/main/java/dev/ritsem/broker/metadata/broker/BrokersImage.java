@@ -98,7 +98,7 @@ public record BrokersImage(SortedMap<BrokerId, BrokerRegistration> byId) {
     BrokerRegistration broker = byId.get(id);
     if (broker == null || broker.epoch() != epoch) {
       throw new IllegalStateException(
-          "broker %s with epoch %d is not registered".formatted(id, epoch));
+          "broker %s with epoch %s is not registered".formatted(id, epoch));
     }
     return broker;
   }

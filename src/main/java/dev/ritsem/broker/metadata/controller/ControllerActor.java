@@ -244,7 +244,7 @@ public final class ControllerActor
     long persisted = lastSequenceNumber(context);
     if (persisted != image.version()) {
       throw new IllegalStateException(
-          "the journal ends at event %d, but the recovered image has version %d"
+          "the journal ends at event %s, but the recovered image has version %s"
               .formatted(persisted, image.version()));
     }
     // This is the same object as before a failure of the journal. Requests wait for the new epoch,

@@ -113,7 +113,7 @@ public final class ControllerProxy implements Controller {
       answered.completeExceptionally(
           new WireException(
               ErrorCode.REQUEST_TIMED_OUT,
-              "The controller did not respond within %d ms.".formatted(timeout.toMillis())));
+              "The controller did not respond within %s ms.".formatted(timeout.toMillis())));
       return;
     }
     R value = reply.value();

@@ -40,7 +40,7 @@ public final class MetadataMemoryLimit {
     if (bytes + bytesAfter - bytesBefore > BYTES_MAX) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
-          "The %s would exceed the metadata limit of %d MB. Remove some first."
+          "The %s would exceed the metadata limit of %s MB. Remove some first."
               .formatted(kind, BYTES_MAX >> 20));
     }
     bytes += bytesAfter - bytesBefore;

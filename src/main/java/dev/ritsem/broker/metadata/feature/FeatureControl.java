@@ -39,13 +39,13 @@ public final class FeatureControl implements SubjectControl {
           .ifPresent(
               reason -> {
                 throw refused(
-                    "Invalid update version %d for feature %s. %s"
+                    "Invalid update version %s for feature %s. %s"
                         .formatted(update.level(), update.feature(), reason));
               });
       if (update.feature().equals(SupportedFeatures.METADATA_VERSION)
           && SupportedFeatures.losesMetadata(present, update.level())) {
         throw refused(
-            "Unsupported metadata.version downgrade from %d to %d. Refusing to perform the requested downgrade because it might delete metadata information."
+            "Unsupported metadata.version downgrade from %s to %s. Refusing to perform the requested downgrade because it might delete metadata information."
                 .formatted(present, update.level()));
       }
       if (update.level() != present) {
@@ -72,7 +72,7 @@ public final class FeatureControl implements SubjectControl {
     }
     if (update.level() < feature.lowest() || update.level() > feature.highest()) {
       return Optional.of(
-          "This cluster only supports versions %d-%d."
+          "This cluster only supports versions %s-%s."
               .formatted(feature.lowest(), feature.highest()));
     }
     if (update.level() < present && update.direction() == Direction.UPGRADE) {

@@ -240,7 +240,7 @@ public final class ImageChanges {
           topic.name(),
           topic.partitions().size() == 1
               ? "created with 1 partition"
-              : "created with %d partitions".formatted(topic.partitions().size()));
+              : "created with %s partitions".formatted(topic.partitions().size()));
     } else {
       changed(old, topic, moved);
     }
@@ -252,7 +252,7 @@ public final class ImageChanges {
       add(
           "topic",
           topic.name(),
-          "grew from %d to %d partitions".formatted(old.partitions().size(), count));
+          "grew from %s to %s partitions".formatted(old.partitions().size(), count));
     }
     differences(old.configs(), topic.configs(), name -> false)
         .forEach(text -> add("config", topic.name(), text));

@@ -34,7 +34,7 @@ public interface ClusterEvent extends MetadataEvent {
     public ClusterImage applyTo(ClusterImage image) {
       if (controllerEpoch <= image.controllerEpoch()) {
         throw new IllegalStateException(
-            "controller epoch %d is not greater than %d"
+            "controller epoch %s is not greater than %s"
                 .formatted(controllerEpoch, image.controllerEpoch()));
       }
       return image.withController(controllerId, controllerEpoch);

@@ -92,7 +92,7 @@ public final class ImageFormat {
       return reader.read(in);
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException(
-          "invalid metadata entry of %d bytes, type '%s': %s"
+          "invalid metadata entry of %s bytes, type '%s': %s"
               .formatted(bytes.length, manifest, e.getMessage()),
           e);
     }

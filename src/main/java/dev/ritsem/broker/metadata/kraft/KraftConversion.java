@@ -92,7 +92,7 @@ final class KraftConversion {
       if (level > feature.highest()) {
         prevent(
             "feature " + feature.name(),
-            "it has level %d, but the highest supported level is %d"
+            "it has level %s, but the highest supported level is %s"
                 .formatted(level, feature.highest()));
       }
       events.add(new FeatureLevelSet(feature.name(), (short) Math.max(level, feature.lowest())));
@@ -247,7 +247,7 @@ final class KraftConversion {
             (number, partition) -> {
               if (number != partitions.size()) {
                 throw new KraftFormatException(
-                    "%s has partition %d, but the preceding partition is missing"
+                    "%s has partition %s, but the preceding partition is missing"
                         .formatted(subject, number));
               }
               partitions.add(partition(subject, partition));
@@ -280,7 +280,7 @@ final class KraftConversion {
   }
 
   private List<Integer> lastLeaders(String subject, KraftRecord.Partition partition) {
-    String name = "%s, partition %d".formatted(subject, partition.partition());
+    String name = "%s, partition %s".formatted(subject, partition.partition());
     List<Integer> last =
         partition.lastKnownLeaders().stream().filter(partition.replicas()::contains).toList();
     if (partition.replicas().size() == 1) {

@@ -156,7 +156,7 @@ final class KraftLog {
   private void read(Segment segment) throws IOException {
     if (segment.baseOffset() > endOffset) {
       throw new KraftFormatException(
-          "%s: the records starting at offset %d are missing".formatted(segment.path(), endOffset));
+          "%s: the records starting at offset %s are missing".formatted(segment.path(), endOffset));
     }
     ByteBuffer content = disk.map(segment.path());
     long nextOffset = segment.baseOffset();
@@ -200,7 +200,7 @@ final class KraftLog {
 
   private static KraftFormatException corrupt(Segment segment, long offset) {
     return new KraftFormatException(
-        "%s: the batch at offset %d is corrupt. Repair the metadata with Apache Kafka first"
+        "%s: the batch at offset %s is corrupt. Repair the metadata with Apache Kafka first"
             .formatted(segment.path(), offset));
   }
 
@@ -220,7 +220,7 @@ final class KraftLog {
       records.forEachRemaining(change);
     } catch (KraftFormatException e) {
       throw new KraftFormatException(
-          "%s, offset %d: %s".formatted(file, batch.baseOffset(), e.getMessage()), e);
+          "%s, offset %s: %s".formatted(file, batch.baseOffset(), e.getMessage()), e);
     }
   }
 }

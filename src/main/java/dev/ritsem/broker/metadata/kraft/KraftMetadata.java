@@ -87,7 +87,7 @@ final class KraftMetadata {
       Partition partition = topic.partitions().get(change.partition());
       if (partition == null) {
         throw new KraftFormatException(
-            "found a change to unknown partition %s-%d"
+            "found a change to unknown partition %s-%s"
                 .formatted(topic.name(), change.partition()));
       }
       topic.partitions().put(change.partition(), changed(partition, change));

@@ -131,7 +131,7 @@ final class KraftRecordReader {
       name = type.name();
       if (version > type.versionMax()) {
         throw new KraftFormatException(
-            "a %s has version %d, but the latest supported version is %d"
+            "a %s has version %s, but the latest supported version is %s"
                 .formatted(name, version, type.versionMax()));
       }
       KraftRecordReader reader = new KraftRecordReader(in, version);
@@ -141,7 +141,7 @@ final class KraftRecordReader {
       }
       if (rest.hasRemaining()) {
         throw new KraftFormatException(
-            "a %s has %d bytes after its last field".formatted(name, rest.remaining()));
+            "a %s has %s bytes after its last field".formatted(name, rest.remaining()));
       }
       return record;
     } catch (BufferUnderflowException | IllegalArgumentException e) {

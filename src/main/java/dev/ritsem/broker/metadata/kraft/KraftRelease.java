@@ -143,7 +143,7 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
       for (int partition = 0; partition < topic.partitions().size(); partition++) {
         PartitionRegistration registration = topic.partitions().get(partition);
         records.add(partition(topic.id(), partition, registration));
-        checkLogs("partition %s-%d".formatted(topic.name(), partition), registration.recovery());
+        checkLogs("partition %s-%s".formatted(topic.name(), partition), registration.recovery());
       }
       configs(KraftMetadata.TOPIC, topic.name(), "topic " + topic.name(), topic.configs());
     }
@@ -217,7 +217,7 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
     /** An ACL has an id in Kafka, by which each controller must be able to remove it. */
     private static TopicId id(AclRecord acl) {
       String fields =
-          "%d %s %d %s %s %d %d"
+          "%s %s %s %s %s %s %s"
               .formatted(
                   acl.resourceType(),
                   acl.resourceName(),

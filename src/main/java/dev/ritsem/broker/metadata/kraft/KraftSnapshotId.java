@@ -1,6 +1,7 @@
 package dev.ritsem.broker.metadata.kraft;
 
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public record KraftSnapshotId(long endOffset, int epoch) implements Comparable<K
 
   /** The name of the snapshot's file. */
   public String fileName() {
-    return "%020d-%010d.checkpoint".formatted(endOffset, epoch);
+    return String.format(Locale.ROOT, "%020d-%010d.checkpoint", endOffset, epoch);
   }
 
   @Override

@@ -18,7 +18,7 @@ public record ProducerIdsReserved(long firstProducerId, int size) implements Met
   public ClusterImage applyTo(ClusterImage image) {
     if (firstProducerId < ProducerIdsImage.of(image).next()) {
       throw new IllegalStateException(
-          "producer ids from %d are already allocated".formatted(firstProducerId));
+          "producer ids from %s are already allocated".formatted(firstProducerId));
     }
     return image.with(ProducerIdsImage.PART, new ProducerIdsImage(firstProducerId + size));
   }

@@ -53,7 +53,7 @@ final class ImageFeedCore {
   void committed(List<MetadataEvent> added, ClusterImage after) {
     if (after.version() != image.version() + added.size()) {
       throw new IllegalStateException(
-          "%d events cannot advance the metadata from version %d to %d"
+          "%s events cannot advance the metadata from version %s to %s"
               .formatted(added.size(), image.version(), after.version()));
     }
     long version = image.version();

@@ -95,7 +95,7 @@ public final class ImageFile {
       int length = bytes.getInt();
       if (length != bytes.remaining()) {
         throw new IOException(
-            "%d bytes of content instead of %d".formatted(bytes.remaining(), length));
+            "%s bytes of content instead of %s".formatted(bytes.remaining(), length));
       }
       byte[] content = new byte[length];
       bytes.get(content);

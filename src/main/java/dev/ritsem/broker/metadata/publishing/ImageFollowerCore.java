@@ -101,12 +101,12 @@ final class ImageFollowerCore {
             && part.total() == before.bytes().capacity();
     if (!continues && part.offset() != 0) {
       throw unusable(
-          "a part at offset %d does not continue a transfer".formatted(part.offset()), null);
+          "a part at offset %s does not continue a transfer".formatted(part.offset()), null);
     }
     int length = part.bytes().remaining();
     if (length == 0 || part.total() > TOTAL_MAX || (long) part.offset() + length > part.total()) {
       throw unusable(
-          "a part of %d bytes at offset %d exceeds a transfer of %d bytes"
+          "a part of %s bytes at offset %s exceeds a transfer of %s bytes"
               .formatted(length, part.offset(), part.total()),
           null);
     }
@@ -127,7 +127,7 @@ final class ImageFollowerCore {
         next = image.applyAll(ImageTransfer.readEvents(transfer.bytes().array()));
       } else {
         throw new IOException(
-            "cannot apply the events after version %d to an image of version %d"
+            "cannot apply the events after version %s to an image of version %s"
                 .formatted(transfer.from(), image.version()));
       }
     } catch (IOException | IllegalStateException | IllegalArgumentException e) {
@@ -135,7 +135,7 @@ final class ImageFollowerCore {
     }
     if (next.version() != transfer.to()) {
       throw unusable(
-          "a transfer of version %d produced version %d".formatted(transfer.to(), next.version()),
+          "a transfer of version %s produced version %s".formatted(transfer.to(), next.version()),
           null);
     }
     return next;

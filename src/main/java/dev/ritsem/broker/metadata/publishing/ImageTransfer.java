@@ -53,7 +53,7 @@ final class ImageTransfer {
         int length = in.readInt();
         if (length < 0 || length > in.available()) {
           throw new IOException(
-              "invalid event size of %d bytes with %d remaining".formatted(length, in.available()));
+              "invalid event size of %s bytes with %s remaining".formatted(length, in.available()));
         }
         Object event = FORMAT.fromBinary(in.readNBytes(length), manifest);
         if (!(event instanceof MetadataEvent metadata)) {

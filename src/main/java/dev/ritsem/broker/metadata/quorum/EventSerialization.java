@@ -71,7 +71,7 @@ public final class EventSerialization {
       return (PersistentRepr) events.fromBinary(bytes, PersistentRepr.class);
     } catch (Exception e) {
       // Serializers also throw undeclared exceptions.
-      throw new IllegalStateException("event %d cannot be deserialized".formatted(sequenceNr), e);
+      throw new IllegalStateException("event %s cannot be deserialized".formatted(sequenceNr), e);
     }
   }
 }

@@ -117,7 +117,7 @@ final class JournalContents {
   void apply(QuorumEntry entry) {
     if (entry.index() != applied + 1) {
       throw new IllegalStateException(
-          "entry %d follows entry %d".formatted(entry.index(), applied));
+          "entry %s follows entry %s".formatted(entry.index(), applied));
     }
     applied = entry.index();
     switch (entry.kind()) {
@@ -148,7 +148,7 @@ final class JournalContents {
     }
     if (parts.isEmpty()) {
       throw new IllegalStateException(
-          "entry %d continues a command that has no first part".formatted(entry.index()));
+          "entry %s continues a command that has no first part".formatted(entry.index()));
     }
     parts.add(entry.payload());
     if (entry.kind() == Kind.LAST) {

@@ -167,7 +167,7 @@ public final class QuorumJournal extends AsyncWriteJournal {
             taken -> {
               if (sequenceNr <= taken.highest()) {
                 throw new IllegalStateException(
-                    "event %d of %s already exists".formatted(sequenceNr, id));
+                    "event %s of %s already exists".formatted(sequenceNr, id));
               }
               return quorum.append(taken.epoch(), command);
             });
@@ -215,7 +215,7 @@ public final class QuorumJournal extends AsyncWriteJournal {
     }
     if (bytes > WRITE_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a write of %2$s has %1$d bytes of events; the limit is %3$d"
+          "a write of %2$s has %1$s bytes of events; the limit is %3$s"
               .formatted(bytes, write.persistenceId(), WRITE_BYTES_MAX));
     }
     return new WriteEvents(write.persistenceId(), events);

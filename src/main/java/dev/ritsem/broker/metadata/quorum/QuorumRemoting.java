@@ -12,7 +12,7 @@ public interface QuorumRemoting {
       (system, to, path, message) ->
           Adapter.toClassic(system)
               .actorSelection(
-                  "akka://%s@%s:%d%s"
+                  "akka://%s@%s:%s%s"
                       .formatted(system.name(), AkkaHosts.escape(to.host()), to.port(), path))
               .tell(message, akka.actor.ActorRef.noSender());
 

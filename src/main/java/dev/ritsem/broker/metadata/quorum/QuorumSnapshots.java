@@ -82,7 +82,7 @@ public final class QuorumSnapshots extends SnapshotStore {
       return FutureConverters.asScala(
           CompletableFuture.failedFuture(
               new IllegalArgumentException(
-                  "a snapshot has %d bytes; the limit is %d"
+                  "a snapshot has %s bytes; the limit is %s"
                       .formatted(bytes.length, SNAPSHOT_BYTES_MAX))));
     }
     SnapshotKey key = new SnapshotKey(metadata.sequenceNr(), metadata.timestamp());

@@ -363,7 +363,7 @@ final class VoterCore {
       long index = missing.get(0).index();
       if (index <= committed) {
         throw new IllegalStateException(
-            "entry %d of epoch %d would replace a committed one"
+            "entry %s of epoch %s would replace a committed one"
                 .formatted(index, missing.get(0).epoch()));
       }
       log.truncateFrom(index);

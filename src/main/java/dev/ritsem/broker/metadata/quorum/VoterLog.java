@@ -335,7 +335,7 @@ final class VoterLog implements AutoCloseable {
     for (QuorumEntry entry : entries) {
       if (entry.index() != ++index || entry.epoch() < previousEpoch) {
         throw new IllegalArgumentException(
-            "entry %d of epoch %d cannot follow entry %d of epoch %d"
+            "entry %s of epoch %s cannot follow entry %s of epoch %s"
                 .formatted(entry.index(), entry.epoch(), index - 1, previousEpoch));
       }
       VoterSegment.encode(entry, previousEpoch, committed, encoded);

@@ -397,7 +397,7 @@ final class WriterCore {
     long committed = reading.outcome.committed();
     if (newest.lastIndex() < committed) {
       throw new IllegalStateException(
-          "entry %d is committed, but the newest log of a majority lacks it: %s"
+          "entry %s is committed, but the newest log of a majority lacks it: %s"
               .formatted(committed, newest));
     }
     if (newest.lastIndex() == committed) {

@@ -250,7 +250,7 @@ final class WriterEpoch {
     if (reachable < next.majority()) {
       throw new WireException(
           ErrorCode.REQUEST_TIMED_OUT,
-          "Only %d of the remaining voters %s are responding".formatted(reachable, next.ids()));
+          "Only %s of the remaining voters %s are responding".formatted(reachable, next.ids()));
     }
     return next;
   }

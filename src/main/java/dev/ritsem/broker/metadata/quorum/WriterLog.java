@@ -53,7 +53,7 @@ final class WriterLog {
   void add(QuorumEntry entry) {
     if (entry.index() != lastIndex() + 1) {
       throw new IllegalArgumentException(
-          "entry %d follows entry %d".formatted(entry.index(), lastIndex()));
+          "entry %s follows entry %s".formatted(entry.index(), lastIndex()));
     }
     entries.add(entry);
     bytes += entry.payloadBytes();

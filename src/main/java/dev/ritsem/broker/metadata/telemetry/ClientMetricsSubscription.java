@@ -113,7 +113,7 @@ public record ClientMetricsSubscription(String name, Map<String, String> configs
     }
     if (interval < INTERVAL_MS_MIN || interval > INTERVAL_MS_MAX) {
       throw WireException.invalidRequest(
-          "Invalid value %d for %s, interval must be between 100 and 3600000 (1 hour)"
+          "Invalid value %s for %s, interval must be between 100 and 3600000 (1 hour)"
               .formatted(interval, INTERVAL_MS));
     }
     var unused = match();

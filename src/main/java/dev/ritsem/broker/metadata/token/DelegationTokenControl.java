@@ -52,7 +52,7 @@ public final class DelegationTokenControl implements SubjectControl {
         || characters > CHARACTERS_MAX) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
-          "%s is limited to %d valid tokens, each with at most %d renewers and %d characters in its principal names"
+          "%s is limited to %s valid tokens, each with at most %s renewers and %s characters in its principal names"
               .formatted(token.requester(), OF_REQUESTER_MAX, RENEWERS_MAX, CHARACTERS_MAX));
     }
     // Otherwise tokens that expire at once would have no limit.

@@ -77,12 +77,12 @@ final class PartitionCreation {
     int present = topic.partitions().size();
     if (request.totalCount() == present) {
       throw new WireException(
-          ErrorCode.INVALID_PARTITIONS, "Topic already has %d partition(s).".formatted(present));
+          ErrorCode.INVALID_PARTITIONS, "Topic already has %s partition(s).".formatted(present));
     }
     if (request.totalCount() < present) {
       throw new WireException(
           ErrorCode.INVALID_PARTITIONS,
-          "The topic %s currently has %d partition(s); %d would not be an increase."
+          "The topic %s currently has %s partition(s); %s would not be an increase."
               .formatted(topic.name(), present, request.totalCount()));
     }
     if (topic.name().equals(SystemTopics.REMOTE_LOG_METADATA)) {
@@ -110,7 +110,7 @@ final class PartitionCreation {
     if (assignments.size() != additional) {
       throw new WireException(
           ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-          "Attempted to add %d additional partition(s), but only %d assignment(s) were specified."
+          "Attempted to add %s additional partition(s), but only %s assignment(s) were specified."
               .formatted(additional, assignments.size()));
     }
     List<PartitionRegistration> added = new ArrayList<>();

@@ -48,7 +48,7 @@ final class PartitionPlanner {
     checkNotCordoned(image, replicas);
     if (replicas.stream().noneMatch(BrokersImage.of(image)::mayLead)) {
       throw invalid(
-          ("All brokers specified in the manual partition assignment for partition %d are fenced or"
+          ("All brokers specified in the manual partition assignment for partition %s are fenced or"
                   + " in controlled shutdown.")
               .formatted(partition));
     }
@@ -69,18 +69,18 @@ final class PartitionPlanner {
     for (int id : brokerIds.stream().sorted().toList()) {
       if (id < 0 || BrokersImage.of(image).find(new BrokerId(id)) == null) {
         throw invalid(
-            "The manual partition assignment includes broker %d, but no such broker is registered."
+            "The manual partition assignment includes broker %s, but no such broker is registered."
                 .formatted(id));
       }
       if (!seen.add(id)) {
         throw invalid(
-            "The manual partition assignment includes the broker %d more than once.".formatted(id));
+            "The manual partition assignment includes the broker %s more than once.".formatted(id));
       }
     }
     if (replicationFactor > 0 && brokerIds.size() != replicationFactor) {
       throw invalid(
-          ("The manual partition assignment includes a partition with %d replica(s), but this is"
-                  + " not consistent with previous partitions, which have %d replica(s).")
+          ("The manual partition assignment includes a partition with %s replica(s), but this is"
+                  + " not consistent with previous partitions, which have %s replica(s).")
               .formatted(brokerIds.size(), replicationFactor));
     }
   }

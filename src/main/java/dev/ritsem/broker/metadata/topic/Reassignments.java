@@ -66,7 +66,7 @@ final class Reassignments {
     PartitionRegistration partition = topic.partition(wanted.partition());
     if (partition == null) {
       throw unknown(
-          "Unable to find partition %s:%d.".formatted(wanted.topic(), wanted.partition()));
+          "Unable to find partition %s:%s.".formatted(wanted.topic(), wanted.partition()));
     }
     return partition;
   }
@@ -117,13 +117,13 @@ final class Reassignments {
     if (!election.uncleanAllowed(image, topic) && Collections.disjoint(before.isr(), replicas)) {
       throw new WireException(
           ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-          "Unable to revert partition assignment for %s:%d because it would require an unclean leader election."
+          "Unable to revert partition assignment for %s:%s because it would require an unclean leader election."
               .formatted(wanted.partition().topic(), wanted.partition().partition()));
     }
     if (!election.uncleanAllowed(image, topic) && dropsLastGoodCopy(before, replicas)) {
       throw new WireException(
           ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-          "Unable to revert partition assignment for %s:%d because an added replica may have the last good copy of some records."
+          "Unable to revert partition assignment for %s:%s because an added replica may have the last good copy of some records."
               .formatted(wanted.partition().topic(), wanted.partition().partition()));
     }
     return election.next(image, topic, before).withReplicas(replicas, adding, removing);
@@ -151,7 +151,7 @@ final class Reassignments {
     if (!factorMayChange && factor != present) {
       throw new WireException(
           ErrorCode.INVALID_REPLICATION_FACTOR,
-          "The replication factor is changed from %d to %d".formatted(present, factor));
+          "The replication factor is changed from %s to %s".formatted(present, factor));
     }
   }
 

@@ -60,7 +60,7 @@ final class ReplicaPlacement {
     if (replicationFactor > brokers.size()) {
       throw impossible(
           replicationFactor,
-          ("The target replication factor of %d cannot be reached because only %d broker(s) are"
+          ("The target replication factor of %s cannot be reached because only %s broker(s) are"
                   + " registered or some brokers have all their log directories cordoned.")
               .formatted(replicationFactor, brokers.size()));
     }
@@ -69,6 +69,6 @@ final class ReplicaPlacement {
   private static WireException impossible(int replicationFactor, String why) {
     return new WireException(
         ErrorCode.INVALID_REPLICATION_FACTOR,
-        "Unable to replicate the partition %d time(s): %s".formatted(replicationFactor, why));
+        "Unable to replicate the partition %s time(s): %s".formatted(replicationFactor, why));
   }
 }

@@ -82,7 +82,7 @@ public interface TopicEvent extends MetadataEvent {
       TopicImage topic = topics.require(topicId);
       if (topic.partitions().size() != firstPartition) {
         throw new IllegalStateException(
-            "topic %s has %d partitions, so the next partition cannot be %d"
+            "topic %s has %s partitions, so the next partition cannot be %s"
                 .formatted(topic.name(), topic.partitions().size(), firstPartition));
       }
       return topics.put(Map.of(topicId, topic.plusPartitions(partitions)));

@@ -66,7 +66,7 @@ public record FollowerFetchRequest(
   public FollowerFetchRequest {
     if (partition < 0 || leaderEpoch < 0 || fetchOffset < 0 || maxBytes <= 0) {
       throw new IllegalArgumentException(
-          "out of range: partition %d, leader epoch %d, fetch offset %d, %d bytes"
+          "out of range: partition %s, leader epoch %s, fetch offset %s, %s bytes"
               .formatted(partition, leaderEpoch, fetchOffset, maxBytes));
     }
     if ((purpose == Purpose.DIGEST) != (digest != null)) {
@@ -78,7 +78,7 @@ public record FollowerFetchRequest(
     }
     if (lastFetchedEpoch < NO_EPOCH || seenHighWatermark < NO_OFFSET) {
       throw new IllegalArgumentException(
-          "out of range: last fetched epoch %d, high watermark %d"
+          "out of range: last fetched epoch %s, high watermark %s"
               .formatted(lastFetchedEpoch, seenHighWatermark));
     }
   }

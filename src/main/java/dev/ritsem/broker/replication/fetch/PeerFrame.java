@@ -504,7 +504,7 @@ public sealed interface PeerFrame {
 
   private static PeerProtocolException wrongLength(ByteBuffer frame) {
     return new PeerProtocolException(
-        "a frame of type %d has an invalid size of %d bytes"
+        "a frame of type %s has an invalid size of %s bytes"
             .formatted(frame.get(frame.position() - 1), frame.remaining() + 1));
   }
 

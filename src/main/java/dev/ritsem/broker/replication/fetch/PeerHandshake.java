@@ -102,7 +102,7 @@ public final class PeerHandshake {
     short version = frame.getShort();
     if (apiKey != API_KEY || version != REQUEST_VERSION) {
       throw new PeerProtocolException(
-          "unexpected API key %d, version %d in a handshake".formatted(apiKey, version));
+          "unexpected API key %s, version %s in a handshake".formatted(apiKey, version));
     }
     int correlationId = frame.getInt();
     String unusedClientId = text(frame);
@@ -166,7 +166,7 @@ public final class PeerHandshake {
     if (response.error() == ErrorCode.NONE
         && (response.version() < LOWEST_VERSION || response.version() > HIGHEST_VERSION)) {
       throw new PeerProtocolException(
-          "the peer chose version %d, which was not offered".formatted(response.version()));
+          "the peer chose version %s, which was not offered".formatted(response.version()));
     }
     return response;
   }

@@ -305,7 +305,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     int stalls = verified > due.verifiedUpTo() ? 0 : due.stalls() + 1;
     if (stalls > STALLS_MAX) {
       return finish(
-          Result.failed("offset %d has no verified copy in remote storage".formatted(verified)));
+          Result.failed("offset %s has no verified copy in remote storage".formatted(verified)));
     }
     timers.startSingleTimer(
         ObjectsDue.class,

@@ -335,7 +335,7 @@ public class LocalJournal extends AsyncWriteJournal {
     if (bytes > JournalStore.WRITE_BYTES_MAX) {
       return Optional.of(
           new IllegalArgumentException(
-              "%d bytes of events in one write of %s exceed the journal's limit of %d"
+              "%s bytes of events in one write of %s exceed the journal's limit of %s"
                   .formatted(bytes, write.persistenceId(), JournalStore.WRITE_BYTES_MAX)));
     }
     store.get().write(events);

@@ -55,7 +55,7 @@ final class ReplicaCore {
     }
     if (!Objects.equals(leader(state.role()), assignment.leader())) {
       throw new IllegalStateException(
-          "leader epoch %s was recorded as %s at partition epoch %d, which conflicts with %s"
+          "leader epoch %s was recorded as %s at partition epoch %s, which conflicts with %s"
               .formatted(state.leaderEpoch(), state.role(), state.partitionEpoch(), assignment));
     }
     return Optional.empty();

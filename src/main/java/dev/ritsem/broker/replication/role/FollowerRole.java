@@ -323,7 +323,7 @@ public final class FollowerRole implements ReplicaRole {
       if (batch.partitionLeaderEpoch() > newest.value()) {
         throw new WireException(
             ErrorCode.CORRUPT_MESSAGE,
-            "The batch at offset %d has leader epoch %d"
+            "The batch at offset %s has leader epoch %s"
                 .formatted(batch.baseOffset(), batch.partitionLeaderEpoch()));
       }
       at += batch.sizeInBytes();

@@ -112,7 +112,7 @@ final class LeaderCore<T> {
       long nowMs) {
     if (highWatermark > localEnd || localEnd > logEnd) {
       throw new IllegalStateException(
-          "inconsistent offsets: high watermark %d, flushed offset %d, log end offset %d"
+          "inconsistent offsets: high watermark %s, flushed offset %s, log end offset %s"
               .formatted(highWatermark, localEnd, logEnd));
     }
     this.self = self;
@@ -250,7 +250,7 @@ final class LeaderCore<T> {
   void appended(long end, long nowMs) {
     if (end < logEnd) {
       throw new IllegalStateException(
-          "the leader's log end offset decreased from %d to %d".formatted(logEnd, end));
+          "the leader's log end offset decreased from %s to %s".formatted(logEnd, end));
     }
     for (FollowerProgress follower : counted) {
       follower.leaderAppends(logEnd, nowMs);
@@ -267,7 +267,7 @@ final class LeaderCore<T> {
   void localEnd(long end) {
     if (end < localEnd) {
       throw new IllegalStateException(
-          "the leader's flushed offset decreased from %d to %d".formatted(localEnd, end));
+          "the leader's flushed offset decreased from %s to %s".formatted(localEnd, end));
     }
     localEnd = end;
     logEnd = Math.max(logEnd, end);

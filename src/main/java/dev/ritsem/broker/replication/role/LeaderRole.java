@@ -357,7 +357,7 @@ public final class LeaderRole implements ReplicaRole {
           core.lacksReplicas()
               ? "The in-sync replicas are %s, min.insync.replicas is %s"
                   .formatted(core.isr(), required)
-              : "More than %d appends to this partition are pending"
+              : "More than %s appends to this partition are pending"
                   .formatted(LeaderCore.WAITING_MAX);
       case NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
           "The records were stored, but the in-sync replicas are %s and min.insync.replicas is %s"

@@ -64,7 +64,7 @@ public final class VerificationGuards {
       if (count >= GUARDS_MAX) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
-            "More than %d transactions are waiting to start in this partition"
+            "More than %s transactions are waiting to start in this partition"
                 .formatted(GUARDS_MAX));
       }
       VerificationGuard guard = new VerificationGuard(baseSequence, adds);

@@ -102,7 +102,7 @@ final class AclChanges {
                 .toList())
         : new AclDeleteResult(
             new InvalidRequestException(
-                "Cannot remove more than %d acls in a single delete operation."
+                "Cannot remove more than %s acls in a single delete operation."
                     .formatted(RequestLimits.EVENTS_MAX)));
   }
 

@@ -101,7 +101,7 @@ final class MetadataAuthorizerPlugin {
    * imitate.
    */
   private static Uuid idOf(AclRecord acl) {
-    String text = "%d:%d:%s".formatted(acl.resourceName().length(), acl.principal().length(), acl);
+    String text = "%s:%s:%s".formatted(acl.resourceName().length(), acl.principal().length(), acl);
     UUID id = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
     return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }

@@ -47,7 +47,7 @@ public final class GroupLimits {
   public static void checkCount(Collection<?> things, int most, String name) {
     if (things.size() > most) {
       throw new WireException(
-          ErrorCode.INVALID_REQUEST, "More than %d %s in one request.".formatted(most, name));
+          ErrorCode.INVALID_REQUEST, "More than %s %s in one request.".formatted(most, name));
     }
   }
 }

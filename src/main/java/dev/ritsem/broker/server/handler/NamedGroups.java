@@ -52,7 +52,7 @@ public final class NamedGroups {
     if (seen.size() >= GroupLimits.GROUPS_MAX) {
       return new Refusal(
           ErrorCode.INVALID_REQUEST,
-          "More than %d groups in one request.".formatted(GroupLimits.GROUPS_MAX));
+          "More than %s groups in one request.".formatted(GroupLimits.GROUPS_MAX));
     }
     return seen.add(id)
         ? null

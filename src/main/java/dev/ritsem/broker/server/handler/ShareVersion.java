@@ -41,7 +41,7 @@ public final class ShareVersion {
     if (id != null && id.length() > MEMBER_ID_SIZE_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
-          "MemberId is longer than %d characters.".formatted(MEMBER_ID_SIZE_MAX));
+          "MemberId is longer than %s characters.".formatted(MEMBER_ID_SIZE_MAX));
     }
   }
 

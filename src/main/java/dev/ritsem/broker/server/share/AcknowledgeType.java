@@ -30,7 +30,7 @@ public enum AcknowledgeType {
       case 4 -> RENEW;
       default ->
           throw new WireException(
-              ErrorCode.INVALID_REQUEST, "Unknown acknowledgement type %d.".formatted(number));
+              ErrorCode.INVALID_REQUEST, "Unknown acknowledgement type %s.".formatted(number));
     };
   }
 }

@@ -132,7 +132,7 @@ public final class DeadLetterQueue {
               if (isMissing) {
                 throw new WireException(
                     ErrorCode.KAFKA_STORAGE_ERROR,
-                    "Remote storage did not return offset %d of %s".formatted(offset, source.id()));
+                    "Remote storage did not return offset %s of %s".formatted(offset, source.id()));
               }
               return 0;
             });

@@ -85,7 +85,7 @@ public final class ShareSession {
         || size + keys.stream().filter(key -> !partitions.contains(key)).count() > PARTITIONS_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
-          "More than %d partitions in a share session.".formatted(PARTITIONS_MAX));
+          "More than %s partitions in a share session.".formatted(PARTITIONS_MAX));
     }
     partitions.addAll(keys);
     size = partitions.size();
@@ -118,7 +118,7 @@ public final class ShareSession {
     if (epoch != nextEpoch) {
       throw new WireException(
           ErrorCode.INVALID_SHARE_SESSION_EPOCH,
-          "Expected share session epoch %d, but got %d.".formatted(nextEpoch, epoch));
+          "Expected share session epoch %s, but got %s.".formatted(nextEpoch, epoch));
     }
     nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
   }

@@ -50,7 +50,7 @@ public final class LeftSegments {
         // Gaps are accepted: a segment that this search misses is not deleted.
         if (!MetadataBatches.isIntact(batch, offset, /* compacted= */ true)) {
           throw new IOException(
-              "%s-%d has a damaged batch at offset %d"
+              "%s-%s has a damaged batch at offset %s"
                   .formatted(MetadataTopic.NAME, partition, offset));
         }
         batches.decode(partition, batch).forEach(one -> segments.apply(one.metadata()));

@@ -317,14 +317,14 @@ final class MetadataProgress {
           return problem == null
               ? Optional.empty()
               : Optional.of(
-                  "partition %s-%d %s%s"
+                  "partition %s-%s %s%s"
                       .formatted(
                           MetadataTopic.NAME,
                           cursor.partition,
                           problem,
                           cursor.end < 0 || cursor.next >= cursor.end
                               ? ""
-                              : ": offset %d of %d".formatted(cursor.next, cursor.end)));
+                              : ": offset %s of %s".formatted(cursor.next, cursor.end)));
         }
       }
     }

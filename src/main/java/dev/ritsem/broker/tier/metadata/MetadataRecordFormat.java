@@ -138,7 +138,7 @@ final class MetadataRecordFormat {
     int version = in.unsignedVarint();
     if (frameVersion != FRAME_VERSION || version != VERSION) {
       throw new IllegalArgumentException(
-          "unsupported frame version %d or version %d of record type %d"
+          "unsupported frame version %s or version %s of record type %s"
               .formatted(frameVersion, version, type));
     }
     if (type == SEGMENT_SNAPSHOT) {

@@ -42,7 +42,7 @@ public record MetadataTopicSettings(
     Long number = parse(text.toString().trim());
     if (number == null || number < lowest || (number > Integer.MAX_VALUE && !name.endsWith("ms"))) {
       throw new SettingsException(
-          "rlmm.config.%s=%s is not valid: it must be a number of at least %d"
+          "rlmm.config.%s=%s is not valid: it must be a number of at least %s"
               .formatted(name, text, lowest));
     }
     return number;

@@ -124,7 +124,7 @@ final class MetadataWriter {
           new RetriableRemoteStorageException(
               closed
                   ? "This node is stopping"
-                  : "%d records for %s are already pending; retry later"
+                  : "%s records for %s are already pending; retry later"
                       .formatted(OPEN_MAX, MetadataTopic.NAME)));
     }
     Write write =
@@ -251,7 +251,7 @@ final class MetadataWriter {
       } else {
         done.completeExceptionally(
             new RemoteStorageException(
-                "%s-%d rejected remote segment metadata: %s %s"
+                "%s-%s rejected remote segment metadata: %s %s"
                     .formatted(MetadataTopic.NAME, partition, error, result.errorMessage())));
       }
     }
@@ -289,7 +289,7 @@ final class MetadataWriter {
     for (Write write : expired) {
       write.done.completeExceptionally(
           new TimeoutException(
-              "Remote segment metadata of %s was not written and read back within %d ms; the"
+              "Remote segment metadata of %s was not written and read back within %s ms; the"
                       .formatted(write.id, limitMs)
                   + " outcome is unknown"));
     }

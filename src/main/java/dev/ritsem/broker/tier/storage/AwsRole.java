@@ -191,7 +191,7 @@ final class AwsRole {
     }
     if (response.statusCode() != OK) {
       throw new IOException(
-          "%s rejected the request for IAM role credentials with status %d: %s"
+          "%s rejected the request for IAM role credentials with status %s: %s"
               .formatted(response.uri().getHost(), response.statusCode(), response.body()));
     }
     return response.body();

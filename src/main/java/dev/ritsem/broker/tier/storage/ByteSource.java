@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -168,7 +169,8 @@ final class ByteSource {
       }
       int read = current.read(target, offset, (int) Math.min(count, remaining));
       if (read < 0) {
-        throw new EOFException("the file is %,d bytes shorter than expected".formatted(remaining));
+        throw new EOFException(
+            String.format(Locale.ROOT, "the file is %,d bytes shorter than expected", remaining));
       }
       remaining -= read;
       return read;

@@ -12,6 +12,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -119,7 +120,8 @@ final class DirectoryStore implements ObjectStore {
 
   private static ByteSource part(ByteSource all, long position, long length) throws EOFException {
     if (position < 0 || position + length > all.length()) {
-      throw new EOFException("the file has only %,d bytes".formatted(all.length()));
+      throw new EOFException(
+          String.format(Locale.ROOT, "the file has only %,d bytes", all.length()));
     }
     return all.slice(position, length);
   }

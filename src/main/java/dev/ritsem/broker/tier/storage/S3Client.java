@@ -20,6 +20,7 @@ import java.net.http.HttpTimeoutException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -202,8 +203,12 @@ final class S3Client implements AutoCloseable {
         : length != range.responseBytes() && !endsObject(connection)) {
       connection.disconnect();
       throw new IOException(
-          "status %d with %,d bytes instead of %,d"
-              .formatted(status, length, range.responseBytes()));
+          String.format(
+              Locale.ROOT,
+              "status %s with %,d bytes instead of %,d",
+              status,
+              length,
+              range.responseBytes()));
     }
     return connection.getInputStream();
   }
@@ -285,7 +290,8 @@ final class S3Client implements AutoCloseable {
         }
         if (clock.nanoTime() - deadlineNanos >= 0) {
           throw new HttpTimeoutException(
-              "too slow: only %,d bytes transferred before the deadline".formatted(now));
+              String.format(
+                  Locale.ROOT, "too slow: only %,d bytes transferred before the deadline", now));
         }
         before = now;
       } catch (ExecutionException e) {
@@ -305,7 +311,8 @@ final class S3Client implements AutoCloseable {
     }
     if (request.responseBytes() != S3Request.ANY && request.responseBytes() != body.length) {
       throw new IOException(
-          "%,d bytes instead of %,d".formatted(body.length, request.responseBytes()));
+          String.format(
+              Locale.ROOT, "%,d bytes instead of %,d", body.length, request.responseBytes()));
     }
     return response;
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
+import java.util.Locale;
 import java.util.Objects;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -91,7 +92,13 @@ final class S3Download extends InputStream {
       } catch (IOException e) {
         if (e instanceof SocketTimeoutException || ++breaks > BREAKS_MAX) {
           throw new IOException(
-              "the download of %s from S3 failed at byte %,d: %s".formatted(name, position, e), e);
+              String.format(
+                  Locale.ROOT,
+                  "the download of %s from S3 failed at byte %,d: %s",
+                  name,
+                  position,
+                  e),
+              e);
         }
         pieceEnd = position;
       }
@@ -105,7 +112,8 @@ final class S3Download extends InputStream {
       requestPiece();
     } catch (RemoteResourceNotFoundException e) {
       throw new EOFException(
-          "%s has no data at position %,d: %s".formatted(name, position, e.getMessage()));
+          String.format(
+              Locale.ROOT, "%s has no data at position %,d: %s", name, position, e.getMessage()));
     } catch (RemoteStorageException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -115,7 +123,7 @@ final class S3Download extends InputStream {
     int read = piece.read(target, offset, (int) Math.min(count, pieceEnd - position));
     if (read < 0) {
       throw new EOFException(
-          "the S3 response ended %,d bytes early".formatted(pieceEnd - position));
+          String.format(Locale.ROOT, "the S3 response ended %,d bytes early", pieceEnd - position));
     }
     position += read;
     return read;

@@ -61,7 +61,7 @@ record S3Error(int status, String code, String message) {
 
   RemoteStorageException toException(S3Request request, S3Bucket bucket) {
     String text =
-        "S3 refused %s: status %d %s %s%s"
+        "S3 refused %s: status %s %s %s%s"
             .formatted(request, status, code, message, advice(bucket).map("; "::concat).orElse(""));
     if (isPassing()) {
       return new RetriableRemoteStorageException(text);

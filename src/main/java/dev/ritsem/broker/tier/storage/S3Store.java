@@ -75,11 +75,11 @@ final class S3Store implements ObjectStore {
     int number = 1;
     for (long position = 0; position < content.length(); position += partBytes) {
       ByteSource part = content.slice(position, Math.min(partBytes, content.length() - position));
-      String parameters = "partNumber=%d&%s".formatted(number, uploadId(upload));
+      String parameters = "partNumber=%s&%s".formatted(number, uploadId(upload));
       HttpResponse<byte[]> response =
           client.send(S3Request.of("PUT", bucket.object(name, parameters), part), deadline);
       list.append(
-          "<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>"
+          "<Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part>"
               .formatted(
                   number,
                   response

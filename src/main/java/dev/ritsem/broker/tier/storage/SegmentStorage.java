@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
@@ -125,7 +126,7 @@ public final class SegmentStorage implements RemoteStorageManager {
   public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start, int end)
       throws RemoteStorageException {
     if (start < 0 || end < start) {
-      throw new IllegalArgumentException("invalid range: %d to %d".formatted(start, end));
+      throw new IllegalArgumentException("invalid range: %s to %s".formatted(start, end));
     }
     long afterEnd = Math.min(end + 1L, layout(segment).log());
     return objects.read(name(segment), start, Math.max(0, afterEnd - start));
@@ -177,12 +178,13 @@ public final class SegmentStorage implements RemoteStorageManager {
    */
   static String name(RemoteLogSegmentMetadata segment) {
     TopicIdPartition partition = segment.remoteLogSegmentId().topicIdPartition();
-    return "%s/%s/%d/%020d-%s.segment"
-        .formatted(
-            partition.topic().replaceAll("[^A-Za-z0-9._-]", "_").replaceAll("^\\.+$", "_"),
-            partition.topicId(),
-            partition.partition(),
-            segment.startOffset(),
-            segment.remoteLogSegmentId().id());
+    return String.format(
+        Locale.ROOT,
+        "%s/%s/%s/%020d-%s.segment",
+        partition.topic().replaceAll("[^A-Za-z0-9._-]", "_").replaceAll("^\\.+$", "_"),
+        partition.topicId(),
+        partition.partition(),
+        segment.startOffset(),
+        segment.remoteLogSegmentId().id());
   }
 }

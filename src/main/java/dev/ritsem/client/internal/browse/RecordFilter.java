@@ -31,7 +31,7 @@ public final class RecordFilter {
 
   /** The warning for a rejected record of which the filter saw only the beginning. */
   public static String tooLarge(FoundRecord record) {
-    return "the record at offset %d of %s-%d is too large to search in full, so the filter may have missed it and other large records"
+    return "the record at offset %s of %s-%s is too large to search in full, so the filter may have missed it and other large records"
         .formatted(record.offset(), record.topic(), record.partition());
   }
 

@@ -88,7 +88,7 @@ final class RecordFilterParser {
       throw error(position, "a condition is missing");
     }
     if (++depth > DEPTH_MAX) {
-      throw error(position, "at most %d nested brackets".formatted(DEPTH_MAX));
+      throw error(position, "at most %s nested brackets".formatted(DEPTH_MAX));
     }
     try {
       return negatedOrSingle();
@@ -123,7 +123,7 @@ final class RecordFilterParser {
       return found;
     }
     if (++conditions > CONDITIONS_MAX) {
-      throw error(begin, "a search has at most %d conditions".formatted(CONDITIONS_MAX));
+      throw error(begin, "a search has at most %s conditions".formatted(CONDITIONS_MAX));
     }
     Matcher comparison = skip(COMPARISON);
     if (comparison == null) {
@@ -277,6 +277,6 @@ final class RecordFilterParser {
   }
 
   private static String message(int position, String problem) {
-    return "Conditions, position %d: %s".formatted(position + 1, problem);
+    return "Conditions, position %s: %s".formatted(position + 1, problem);
   }
 }

@@ -126,7 +126,7 @@ public final class RecordPager {
     }
     if (query.partition() != null && query.partition() >= found.partitions().size()) {
       throw new UnknownTopicOrPartitionException(
-          "Topic %s has no partition %d".formatted(query.topic(), query.partition()));
+          "Topic %s has no partition %s".formatted(query.topic(), query.partition()));
     }
     this.reader = reader;
     this.state = state;

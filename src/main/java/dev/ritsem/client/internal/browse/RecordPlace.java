@@ -11,6 +11,6 @@ public record RecordPlace(String topic, int partition, long offset) {
   /** For example {@code partition 2 of orders, offset 17}. */
   @Override
   public String toString() {
-    return "partition %d of %s, offset %d".formatted(partition, topic, offset);
+    return "partition %s of %s, offset %s".formatted(partition, topic, offset);
   }
 }

@@ -145,7 +145,7 @@ public final class MetadataCore implements ClientCore {
     List<String> tried = new ArrayList<>();
     failures.forEach((address, reason) -> tried.add(address + " (" + reason + ")"));
     return new BrokersUnavailableException(
-        "no broker could be reached for %d ms; tried %s"
+        "no broker could be reached for %s ms; tried %s"
             .formatted(silentMs, String.join(", ", tried)));
   }
 

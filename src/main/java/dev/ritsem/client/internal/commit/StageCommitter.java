@@ -57,7 +57,7 @@ public final class StageCommitter implements OffsetCommitter {
     } else {
       settled.completeExceptionally(
           new LateCommitException(
-              "%d records, the first from %s, were committed after their partition had been revoked"
+              "%s records, the first from %s, were committed after their partition had been revoked"
                   .formatted(records.size(), records.get(0).from().partition())));
     }
   }

@@ -229,7 +229,7 @@ public final class ConnectRest {
       throw new ConnectRestException(
           response.statusCode(),
           message.isBlank()
-              ? "%s responds %d".formatted(url, response.statusCode())
+              ? "%s responds %s".formatted(url, response.statusCode())
               : ConnectorStatus.reason(message));
     }
     if (result == null) {

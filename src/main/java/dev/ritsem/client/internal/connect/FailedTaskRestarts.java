@@ -33,7 +33,7 @@ public final class FailedTaskRestarts {
   public record Place(String connector, @Nullable Integer task) {
     @Override
     public String toString() {
-      return task == null ? "Connector " + connector : "Task %d of %s".formatted(task, connector);
+      return task == null ? "Connector " + connector : "Task %s of %s".formatted(task, connector);
     }
   }
 

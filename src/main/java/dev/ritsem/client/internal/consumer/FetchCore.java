@@ -281,7 +281,7 @@ public final class FetchCore implements ClientCore {
     } else if (!everResolved && nowMs >= resolveBeforeMs && !isResolved()) {
       failure =
           new TimeoutException(
-              "Topics and starting offsets were not found within %d ms; requested %s"
+              "Topics and starting offsets were not found within %s ms; requested %s"
                   .formatted(limits.apiTimeoutMs(), readers.unresolved()));
     }
     everResolved = everResolved || isResolved();

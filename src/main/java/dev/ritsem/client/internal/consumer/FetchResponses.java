@@ -213,7 +213,7 @@ final class FetchResponses {
       tryLater(reader, nowMs);
     } else {
       failure =
-          exception(error, "%s at offset %d".formatted(reader.partition, reader.fetchPosition()));
+          exception(error, "%s at offset %s".formatted(reader.partition, reader.fetchPosition()));
     }
   }
 
@@ -233,7 +233,7 @@ final class FetchResponses {
     if (fetched.nextOffset() <= reader.fetchPosition()) {
       failure =
           new RecordTooLargeException(
-              "%s at offset %d: received %d bytes without a complete batch"
+              "%s at offset %s: received %s bytes without a complete batch"
                   .formatted(reader.partition, reader.fetchPosition(), bytes.remaining()));
       return;
     }
@@ -248,7 +248,7 @@ final class FetchResponses {
     if (limits.reset().isEmpty()) {
       failure =
           new OffsetOutOfRangeException(
-              "Fetch position %d is out of range for partition %s, and auto.offset.reset is none"
+              "Fetch position %s is out of range for partition %s, and auto.offset.reset is none"
                   .formatted(reader.fetchPosition(), reader.partition),
               Map.of(reader.partition, reader.fetchPosition()));
       return;

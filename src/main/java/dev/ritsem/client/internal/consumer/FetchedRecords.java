@@ -119,7 +119,7 @@ public final class FetchedRecords {
   private void open(RecordBatch next) {
     if (checkCrcs && !next.hasValidCrc()) {
       throw new KafkaException(
-          "Record batch for partition %s at offset %d is invalid, cause: its checksum does not match"
+          "Record batch for partition %s at offset %s is invalid, cause: its checksum does not match"
               .formatted(reader.partition, next.baseOffset()));
     }
     batch = next;

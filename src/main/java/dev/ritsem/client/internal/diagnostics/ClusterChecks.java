@@ -98,7 +98,7 @@ public final class ClusterChecks {
                 checks.add(
                     Level.WARNING,
                     "disks",
-                    "the disk status of node %d is unknown: %s".formatted(node, reason)));
+                    "the disk status of node %s is unknown: %s".formatted(node, reason)));
     List<Integer> silent =
         state.brokers().keySet().stream()
             .filter(id -> !nodes.containsKey(id) || nodes.get(id).answerMs() == null)
@@ -122,12 +122,12 @@ public final class ClusterChecks {
       add(
           Level.OK,
           "ports",
-          "node %d responds at %s in %d ms".formatted(broker.id(), address, facts.answerMs()));
+          "node %s responds at %s in %s ms".formatted(broker.id(), address, facts.answerMs()));
     } else {
       add(
           Level.ERROR,
           "ports",
-          "node %d does not respond at %s%s"
+          "node %s does not respond at %s%s"
               .formatted(
                   broker.id(),
                   address,
@@ -138,7 +138,7 @@ public final class ClusterChecks {
   }
 
   private void disk(LogDirectory directory) {
-    String name = "%s on node %d".formatted(directory.path(), directory.broker());
+    String name = "%s on node %s".formatted(directory.path(), directory.broker());
     if (directory.failed()) {
       add(Level.ERROR, "disks", "%s has failed".formatted(name));
       return;

@@ -172,7 +172,7 @@ public final class ClusterVerification {
   public synchronized Result result(ClusterState state, Set<TopicPartition> suspects) {
     List<Damage> damage = new ArrayList<>();
     List<String> unverified = new ArrayList<>();
-    failed.forEach((node, reason) -> unverified.add("node %d: %s".formatted(node, reason)));
+    failed.forEach((node, reason) -> unverified.add("node %s: %s".formatted(node, reason)));
     statuses.forEach((node, status) -> collect(node, status, damage, unverified));
     // A broker has no replica for a log in a directory that was unusable at its start.
     partitions(state)
@@ -183,7 +183,7 @@ public final class ClusterVerification {
                     .forEach(
                         node ->
                             unverified.add(
-                                "%s on node %d: the replica is offline"
+                                "%s on node %s: the replica is offline"
                                     .formatted(one.name(), node))));
     damage.sort(Comparator.comparing(Damage::partition));
     return new Result(
@@ -230,7 +230,7 @@ public final class ClusterVerification {
     }
     if (status.omitted() > 0) {
       unverified.add(
-          "node %d: the results for %s did not fit in the response; verify one topic at a time"
+          "node %s: the results for %s did not fit in the response; verify one topic at a time"
               .formatted(node, HealthRules.count(status.omitted(), "more log")));
     }
   }

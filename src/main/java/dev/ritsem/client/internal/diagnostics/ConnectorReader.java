@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -111,7 +112,9 @@ public final class ConnectorReader {
                     new ConnectorStatus(
                         connector.getKey(), "", List.copyOf(connector.getValue().values())))
             .toList(),
-        size < PARTS_MAX ? missing : "more than %,d connectors and tasks".formatted(PARTS_MAX));
+        size < PARTS_MAX
+            ? missing
+            : String.format(Locale.ROOT, "more than %,d connectors and tasks", PARTS_MAX));
   }
 
   private CompletionStage<Void> read(

@@ -173,7 +173,7 @@ final class DamageProblems {
     return all.filter(one -> state.topics().containsKey(one.topic()))
         .map(
             one ->
-                "%s-%d: %s"
+                "%s-%s: %s"
                     .formatted(
                         one.topic(), one.partition(), SuspectLogs.offsets(List.of(one.offsets()))))
         .toList();
@@ -232,7 +232,7 @@ final class DamageProblems {
           HealthRules.problem(
               Status.HEALTHY,
               "recent-repairs",
-              "Node %d has repaired damaged records in the last %d hours"
+              "Node %s has repaired damaged records in the last %s hours"
                   .formatted(directory.broker(), IntegrityReport.RECENT.toHours()),
               repairs,
               "Check its disks: one has lost a file or returned corrupt data. Run 'ritsem"

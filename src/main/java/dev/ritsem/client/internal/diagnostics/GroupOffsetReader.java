@@ -116,7 +116,7 @@ final class GroupOffsetReader {
   private static GroupOffsets unknown(int coordinator, Throwable failure) {
     return new GroupOffsets(
         Map.of(),
-        "its coordinator, node %d: %s".formatted(coordinator, ClusterReader.reason(failure)));
+        "its coordinator, node %s: %s".formatted(coordinator, ClusterReader.reason(failure)));
   }
 
   private static Map<String, GroupOffsets> unknown(

@@ -200,7 +200,7 @@ public final class GroupReader {
     int leader = state.leaderOf(partition);
     return leader == ClusterState.NONE
         ? partition + " has no leader"
-        : "node %d, which leads %s, does not respond".formatted(leader, partition);
+        : "node %s, which leads %s, does not respond".formatted(leader, partition);
   }
 
   /** Looks up the next record of the groups: its age, and whether there is one at all. */

@@ -108,7 +108,7 @@ public final class HealthRules {
         status == Status.HEALTHY
             ? (state.brokers().size() == 1
                     ? "The node is up"
-                    : "All %d nodes are up".formatted(state.brokers().size()))
+                    : "All %s nodes are up".formatted(state.brokers().size()))
                 + ", and all replicas are in sync"
             : problems.get(0).text(),
         List.copyOf(problems),
@@ -241,7 +241,7 @@ public final class HealthRules {
             .filter(one -> one.details().files().areMany())
             .map(
                 one ->
-                    "node %d:%d of %d"
+                    "node %s:%s of %s"
                         .formatted(
                             one.broker(),
                             one.details().files().open(),
@@ -266,7 +266,7 @@ public final class HealthRules {
                     one.strays().stream()
                         .map(
                             stray ->
-                                "node %d:%s/%s".formatted(one.broker(), one.path(), stray.name())))
+                                "node %s:%s/%s".formatted(one.broker(), one.path(), stray.name())))
             .toList();
     if (!strays.isEmpty()) {
       problems.add(
@@ -296,7 +296,7 @@ public final class HealthRules {
       List<LogDirectory> directories, Predicate<LogDirectory> affected) {
     return directories.stream()
         .filter(affected)
-        .map(one -> "node %d:%s".formatted(one.broker(), one.path()))
+        .map(one -> "node %s:%s".formatted(one.broker(), one.path()))
         .toList();
   }
 
@@ -351,7 +351,7 @@ public final class HealthRules {
                   + " with no more replicas than min.insync.replicas: writes with acks=all will"
                   + " fail during the next restart",
               stopped.stream().map(Located::name).toList(),
-              "Add a replica with 'ritsem topics --alter --replication-factor', or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%d'"
+              "Add a replica with 'ritsem topics --alter --replication-factor', or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%s'"
                   .formatted(first.topic().name(), first.partition().replicas().size() - 1)));
     }
   }
@@ -415,7 +415,7 @@ public final class HealthRules {
     List<String> unknown = new ArrayList<>(state.unknown());
     directories
         .missing()
-        .forEach((node, reason) -> unknown.add("the disks of node %d: %s".formatted(node, reason)));
+        .forEach((node, reason) -> unknown.add("the disks of node %s: %s".formatted(node, reason)));
     groups.missing().forEach(reason -> unknown.add("groups on " + reason));
     groups.groups().stream()
         .filter(group -> group.lag() == null)

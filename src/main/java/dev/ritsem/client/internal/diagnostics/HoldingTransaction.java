@@ -30,7 +30,7 @@ public record HoldingTransaction(
   public String describe() {
     String name =
         transactionalId == null
-            ? "an open transaction of producer %d in %s-%d".formatted(producerId, topic, partition)
+            ? "an open transaction of producer %s in %s-%s".formatted(producerId, topic, partition)
             : "the open transaction " + transactionalId;
     return seconds == null ? name : name + " for " + Quantities.duration(seconds);
   }

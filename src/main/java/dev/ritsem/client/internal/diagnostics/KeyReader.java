@@ -26,7 +26,7 @@ public record KeyReader(BrokerClient brokers, Executor threads) {
     if (leader == null) {
       return CompletableFuture.failedFuture(
           new LeaderNotAvailableException(
-              "partition %d has no leader".formatted(read.partition())));
+              "partition %s has no leader".formatted(read.partition())));
     }
     return brokers
         .send(leader, ApiKeys.ENVELOPE, RitsemCalls.READ_KEY.request(read))

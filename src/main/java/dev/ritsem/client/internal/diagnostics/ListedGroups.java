@@ -49,7 +49,7 @@ final class ListedGroups {
                         new Listing(
                             Map.of(),
                             List.of(
-                                "node %d, which coordinates some groups: %s"
+                                "node %s, which coordinates some groups: %s"
                                     .formatted(broker.id(), ClusterReader.reason(failure)))));
         all =
             all.thenCombine(

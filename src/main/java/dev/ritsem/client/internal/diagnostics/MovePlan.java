@@ -72,7 +72,7 @@ public final class MovePlan {
   private static void requireRunning(ClusterState state, List<Integer> nodes) {
     for (int node : nodes) {
       if (!state.isUp(node)) {
-        throw new IllegalArgumentException("node %d is not running".formatted(node));
+        throw new IllegalArgumentException("node %s is not running".formatted(node));
       }
     }
   }
@@ -90,7 +90,7 @@ public final class MovePlan {
   private void add(TopicPartition id, List<Integer> before) {
     if (before.size() > nodes.size()) {
       throw new IllegalArgumentException(
-          "%s has %d replicas: specify at least that many nodes".formatted(id, before.size()));
+          "%s has %s replicas: specify at least that many nodes".formatted(id, before.size()));
     }
     PlacedPartition partition = placement.add(before.stream().filter(nodes::contains).toList());
     placement.grow(partition, before.size());

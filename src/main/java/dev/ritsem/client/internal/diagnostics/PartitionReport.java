@@ -196,7 +196,7 @@ public record PartitionReport(
     }
     Long leaders = bytes.get(partition.leader());
     if (leaders != null && own < leaders) {
-      return "is catching up: it has %d%% of the leader's %s"
+      return "is catching up: it has %s%% of the leader's %s"
           .formatted(own * 100 / leaders, Quantities.bytes(leaders));
     }
     return "has caught up and is about to join the in-sync replicas";
@@ -222,7 +222,7 @@ public record PartitionReport(
                     !one.inSync()
                         || !partition.hasLeader()
                         || (suspect != null && !suspect.defectsOf(one.broker()).isEmpty()))
-            .map(one -> "node %d %s".formatted(one.broker(), one.state()))
+            .map(one -> "node %s %s".formatted(one.broker(), one.state()))
             .toList();
     String why = causes.isEmpty() ? "" : ": " + String.join("; ", causes);
     if (!partition.hasLeader()) {
@@ -234,11 +234,11 @@ public record PartitionReport(
     }
     int needed = topic.minIsr() == null ? 0 : Math.min(topic.minIsr(), replicas.size());
     if (partition.isr().size() < needed) {
-      return "Writes with acks=all fail: %d of %d required replicas are in sync%s"
+      return "Writes with acks=all fail: %s of %s required replicas are in sync%s"
           .formatted(partition.isr().size(), needed, why);
     }
     return causes.isEmpty()
         ? "All replicas are in sync"
-        : "%d of %d replicas are in sync%s".formatted(partition.isr().size(), replicas.size(), why);
+        : "%s of %s replicas are in sync%s".formatted(partition.isr().size(), replicas.size(), why);
   }
 }

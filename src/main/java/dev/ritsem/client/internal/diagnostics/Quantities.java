@@ -27,13 +27,13 @@ public final class Quantities {
   public static String duration(long seconds) {
     Duration time = Duration.ofSeconds(seconds);
     if (time.toDays() > 0) {
-      return "%d d %d h".formatted(time.toDays(), time.toHoursPart());
+      return "%s d %s h".formatted(time.toDays(), time.toHoursPart());
     }
     if (time.toHours() > 0) {
-      return "%d h %d min".formatted(time.toHours(), time.toMinutesPart());
+      return "%s h %s min".formatted(time.toHours(), time.toMinutesPart());
     }
     return time.toMinutes() > 0
-        ? "%d min".formatted(time.toMinutes())
-        : "%d s".formatted(time.toSeconds());
+        ? "%s min".formatted(time.toMinutes())
+        : "%s s".formatted(time.toSeconds());
   }
 }

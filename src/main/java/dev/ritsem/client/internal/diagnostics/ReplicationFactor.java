@@ -58,7 +58,7 @@ public final class ReplicationFactor {
             int leader = Objects.requireNonNullElse(partition.leader(), Node.noNode()).id();
             if (!placement.resize(planned, ids(partition.isr()), leader, replicas)) {
               throw new InvalidReplicationFactorException(
-                  "%d replicas require as many brokers; running brokers: %d"
+                  "%s replicas require as many brokers; running brokers: %s"
                       .formatted(replicas, nodes.size()));
             }
             after.add(

@@ -39,7 +39,7 @@ final class ResourceProblems {
         "The metadata quorum is lost: voters %s have returned without their data"
             .formatted(String.join(", ", ids)),
         ids,
-        ("If their disks are only not mounted, mount them. Otherwise stop node %d, and run 'ritsem"
+        ("If their disks are only not mounted, mount them. Otherwise stop node %s, and run 'ritsem"
                 + " rebuild-quorum' there")
             .formatted(survivor));
   }
@@ -51,7 +51,7 @@ final class ResourceProblems {
           HealthRules.problem(
               Status.FAILING,
               "disk-reserve-reached",
-              "A disk of node %d is full: it refuses new records".formatted(node),
+              "A disk of node %s is full: it refuses new records".formatted(node),
               resources.fullDirectories(),
               "Lower retention.ms or retention.bytes of the largest topics, delete topics, or add"
                   + " space. Writes then resume by themselves"));
@@ -61,7 +61,7 @@ final class ResourceProblems {
           HealthRules.problem(
               Status.DEGRADED,
               "demoted-nodes",
-              "Node %d has lost its leaderships: %s"
+              "Node %s has lost its leaderships: %s"
                   .formatted(demotion.broker(), demotion.reason()),
               List.of(Integer.toString(demotion.broker())),
               "Check the node's disks, load and network. It returns by itself when it is well"));
@@ -72,7 +72,7 @@ final class ResourceProblems {
           HealthRules.problem(
               Status.DEGRADED,
               MEMORY,
-              "Node %d is short of memory: %s".formatted(node, memory.effect()),
+              "Node %s is short of memory: %s".formatted(node, memory.effect()),
               memory.heaviest(),
               "Stop the heaviest user and delete its unused groups or topics, or increase the heap"
                   + " with RITSEM_HEAP_OPTS"));

@@ -32,8 +32,8 @@ final class RestartProblems {
             isRepeated ? Status.DEGRADED : Status.HEALTHY,
             isRepeated ? REPEATED : "recent-restarts",
             isRepeated
-                ? "An actor of node %d keeps failing".formatted(node)
-                : "Node %d has recovered from failed actors in the last %d hours"
+                ? "An actor of node %s keeps failing".formatted(node)
+                : "Node %s has recovered from failed actors in the last %s hours"
                     .formatted(node, Restart.RECENT.toHours()),
             counts(restarts).entrySet().stream()
                 .map(one -> one.getKey() + " " + HealthRules.count(one.getValue(), "time"))

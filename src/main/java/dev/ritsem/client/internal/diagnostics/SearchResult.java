@@ -23,7 +23,7 @@ public record SearchResult(String kind, String name) {
                 .map(
                     one ->
                         new SearchResult(
-                            "node", "%d %s:%d".formatted(one.id(), one.host(), one.port()))))
+                            "node", "%s %s:%s".formatted(one.id(), one.host(), one.port()))))
         .flatMap(hits -> hits)
         .filter(hit -> hit.lower().contains(wanted))
         .sorted(

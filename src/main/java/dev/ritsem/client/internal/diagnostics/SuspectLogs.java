@@ -85,7 +85,7 @@ public final class SuspectLogs {
         : difference.differing().stream()
             .map(
                 node ->
-                    "node %d differs within %s"
+                    "node %s differs within %s"
                         .formatted(node, offsets(List.of(difference.offsets()))))
             .toList();
   }
@@ -187,7 +187,7 @@ public final class SuspectLogs {
     for (ReplicaLog log : logs()) {
       if (log.diverged() != null) {
         losses.add(
-            "the leader is missing committed %s, which node %d still has"
+            "the leader is missing committed %s, which node %s still has"
                 .formatted(offsets(List.of(log.diverged())), log.broker()));
       }
     }

@@ -53,7 +53,7 @@ public final class ArrivalOrder<E> {
     Line<E> line = lines.computeIfAbsent(place.from(), from -> new Line<>());
     if (place.ordinal() < line.nextOrdinal || line.waiting.containsKey(place.ordinal())) {
       throw new IllegalStateException(
-          "offset %d of %s arrived twice or out of order; put all records derived from one input record in a single message"
+          "offset %s of %s arrived twice or out of order; put all records derived from one input record in a single message"
               .formatted(place.offset(), place.from().partition()));
     }
     if (gapsAllowed || place.ordinal() == line.nextOrdinal) {
@@ -123,7 +123,7 @@ public final class ArrivalOrder<E> {
   private static <E> UncommittedRecordException missing(Line<E> line) {
     DeliveredRecord first = line.waiting.firstEntry().getValue().place();
     return new UncommittedRecordException(
-        "a record of %s before offset %d was delivered but never reached the transaction, and is blocking %d records"
+        "a record of %s before offset %s was delivered but never reached the transaction, and is blocking %s records"
             .formatted(first.from().partition(), first.offset(), line.waiting.size()));
   }
 }

@@ -30,7 +30,7 @@ final class CommitWindow {
   void delivered(long offset) {
     if (size > 0 && offset <= at(size - 1)) {
       throw new IllegalStateException(
-          "offset %d was delivered after %d".formatted(offset, at(size - 1)));
+          "offset %s was delivered after %s".formatted(offset, at(size - 1)));
     }
     if (size == offsets.length) {
       grow();
@@ -62,7 +62,7 @@ final class CommitWindow {
   void takenBack(long fromOffset) {
     while (size > 0 && at(size - 1) >= fromOffset) {
       if (done[slot(size - 1)]) {
-        throw new IllegalStateException("offset %d was already processed".formatted(at(size - 1)));
+        throw new IllegalStateException("offset %s was already processed".formatted(at(size - 1)));
       }
       size--;
     }

@@ -145,7 +145,7 @@ final class OwnedPartitions {
       boolean tooLong = partition.blockedForMs(nowMs) > limits.blockedMaxMs();
       if (tooMany || tooLong) {
         return new UncommittedRecordException(
-            "offset %d of %s was delivered but not committed, and is blocking %d records"
+            "offset %s of %s was delivered but not committed, and is blocking %s records"
                 .formatted(
                     partition.window.firstOutstanding(),
                     partition.partition(),
@@ -159,7 +159,7 @@ final class OwnedPartitions {
     return unanswered.isEmpty()
         ? null
         : new TimeoutException(
-            "The assignment handler returned no start positions within %d ms for %s"
+            "The assignment handler returned no start positions within %s ms for %s"
                 .formatted(limits.assignmentTimeoutMs(), unanswered));
   }
 

@@ -99,7 +99,7 @@ public final class KeyedClient {
     }
     if (entries.isEmpty() || entries.size() > KeySequences.BATCH_RECORDS_MAX) {
       throw new IllegalArgumentException(
-          "an append must have 1 to %d records, but has %d"
+          "an append must have 1 to %s records, but has %s"
               .formatted(KeySequences.BATCH_RECORDS_MAX, entries.size()));
     }
     EncodedAppend append = EncodedAppend.of(key, expected, appendIds.getAndIncrement(), entries);
@@ -123,7 +123,7 @@ public final class KeyedClient {
     if (bytesInUse.getAndUpdate(used -> used < bytesMax ? used + bytes : used) >= bytesMax) {
       return failedFuture(
           new BufferExhaustedException(
-              "open calls occupy all %d bytes of buffer.memory".formatted(bytesMax)));
+              "open calls occupy all %s bytes of buffer.memory".formatted(bytesMax)));
     }
     // Not a dependent stage, because cancelling that would skip the release of the bytes.
     CompletableFuture<R> outcome = new CompletableFuture<>();

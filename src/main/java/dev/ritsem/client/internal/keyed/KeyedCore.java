@@ -108,7 +108,7 @@ final class KeyedCore implements ClientCore {
     if (append.sizeInBytes() > limits.maxRequestBytes()) {
       append.fail(
           new RecordTooLargeException(
-              "the append has %d bytes, but max.request.size is %d"
+              "the append has %s bytes, but max.request.size is %s"
                   .formatted(append.sizeInBytes(), limits.maxRequestBytes())));
     } else if (indexed) {
       accept(append);
@@ -167,7 +167,7 @@ final class KeyedCore implements ClientCore {
     int chosen =
         partitioner == null ? Partitioner.BUILT_IN : partitioner.partition(name, key, null, count);
     if (chosen < Partitioner.BUILT_IN || chosen >= count) {
-      throw new IllegalArgumentException("topic %s has no partition %d".formatted(name, chosen));
+      throw new IllegalArgumentException("topic %s has no partition %s".formatted(name, chosen));
     }
     return chosen == Partitioner.BUILT_IN ? KeyPartitioner.partitionOf(key, count) : chosen;
   }
@@ -194,14 +194,14 @@ final class KeyedCore implements ClientCore {
     while (placeByMs() <= nowMs) {
       unplaced
           .remove()
-          .fail(timeout("topic %s was not found within %d ms".formatted(name, maxBlockMs)));
+          .fail(timeout("topic %s was not found within %s ms".formatted(name, maxBlockMs)));
     }
     for (KeyedPartition partition : partitions.values()) {
       if (partition.expireAtMs() <= nowMs) {
         partition.failWaiting(
             nowMs - limits.deliveryTimeoutMs(),
             timeout(
-                "partition %s was unavailable for %d ms"
+                "partition %s was unavailable for %s ms"
                     .formatted(partition.id(), limits.deliveryTimeoutMs())));
       }
     }

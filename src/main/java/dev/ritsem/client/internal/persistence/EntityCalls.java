@@ -35,7 +35,7 @@ final class EntityCalls {
     if (before != null && before.count() >= OPEN_PER_ENTITY_MAX) {
       return Futures.failed(
           new IllegalStateException(
-              "%s already has %d open calls".formatted(persistenceId, OPEN_PER_ENTITY_MAX)));
+              "%s already has %s open calls".formatted(persistenceId, OPEN_PER_ENTITY_MAX)));
     }
     CompletableFuture<Done> ended = new CompletableFuture<>();
     entities.merge(

@@ -133,7 +133,7 @@ final class JournalConnection {
               if (catalog.snapshots().stream()
                   .anyMatch(snapshot -> snapshot.sequenceNr() >= from)) {
                 throw new IllegalStateException(
-                    "Cannot recover %s: events %d to %d are deleted, and the recovery did not start from the latest snapshot. Restart the entity, and let it load that snapshot"
+                    "Cannot recover %s: events %s to %s are deleted, and the recovery did not start from the latest snapshot. Restart the entity, and let it load that snapshot"
                         .formatted(persistenceId, from, firstRetained - 1));
               }
             });

@@ -37,7 +37,7 @@ final class SliceOffset extends Offset {
           known.nextOffsets.subList(first - known.firstPartition, last - known.firstPartition + 1));
     }
     throw new IllegalArgumentException(
-        "%s is not an offset of these slices, which are in the partitions %d to %d"
+        "%s is not an offset of these slices, which are in the partitions %s to %s"
             .formatted(after, first, last));
   }
 

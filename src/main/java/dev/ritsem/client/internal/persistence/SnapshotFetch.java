@@ -69,7 +69,7 @@ record SnapshotFetch(String recordKey, long offset) implements LeaderQuery<LogRe
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "snapshot %s is missing at offset %d of partition %d"
+                    "snapshot %s is missing at offset %s of partition %s"
                         .formatted(recordKey, offset, partition)));
   }
 }

@@ -98,7 +98,7 @@ final class TopicReadJournal implements RitsemReadJournal {
     Selection {
       if (minSlice < 0 || minSlice > maxSlice || maxSlice >= Slices.COUNT) {
         throw new IllegalArgumentException(
-            "%d to %d is not a range within the slices 0 to %d"
+            "%s to %s is not a range within the slices 0 to %s"
                 .formatted(minSlice, maxSlice, Slices.COUNT - 1));
       }
     }

@@ -182,7 +182,7 @@ final class ProduceResponses {
             .findFirst()
             .map(
                 record ->
-                    "the batch was rejected because of its record at index %d: %s"
+                    "the batch was rejected because of its record at index %s: %s"
                         .formatted(record.batchIndex(), record.batchIndexErrorMessage()))
             .orElse(message);
     return kafka.exception(batch.partition() + ": " + reason);

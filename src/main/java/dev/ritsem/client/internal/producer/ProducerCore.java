@@ -169,7 +169,7 @@ public final class ProducerCore implements ClientCore {
     long size = BatchBuilder.sizeInBytesMax(keyBytes, valueBytes, headers);
     if (size > limits.maxRequestBytes()) {
       throw new RecordTooLargeException(
-          "The message is %d bytes when serialized which is larger than %d, which is the value of the max.request.size configuration."
+          "The message is %s bytes when serialized which is larger than %s, which is the value of the max.request.size configuration."
               .formatted(size, limits.maxRequestBytes()));
     }
     TopicMetadata known = metadata.current().usable(topic);
@@ -271,7 +271,7 @@ public final class ProducerCore implements ClientCore {
             last != null
                 ? last
                 : new TimeoutException(
-                    "Expiring %d record(s) for %s:%d ms has passed since batch creation"
+                    "Expiring %s record(s) for %s:%s ms has passed since batch creation"
                         .formatted(
                             oldest.recordCount(), queue.partition, nowMs - oldest.createdMs()));
         return;

@@ -35,7 +35,7 @@ final class RecordPlacement {
       }
       if (chosen != Partitioner.BUILT_IN) {
         throw new IllegalArgumentException(
-            "Invalid partition given with record: %d is not in the range [0...%d)"
+            "Invalid partition given with record: %s is not in the range [0...%s)"
                 .formatted(chosen, count));
       }
     }

@@ -55,7 +55,7 @@ final class AcquiredBatches {
       TopicPartition partition, RecordBatch batch, boolean checkCrcs) {
     if (checkCrcs && !batch.hasValidCrc()) {
       throw new KafkaException(
-          "Record batch for partition %s at offset %d is invalid, cause: its checksum does not match"
+          "Record batch for partition %s at offset %s is invalid, cause: its checksum does not match"
               .formatted(partition, batch.baseOffset()));
     }
     try {

@@ -109,7 +109,7 @@ final class LeaderSession {
     if (ofPartition.get(record.offset) != record || nowMs >= record.lockedUntilMs) {
       listener.onOutcome(
           new InvalidRecordStateException(
-              "%s at offset %d is no longer acquired: it was already acknowledged, its lock expired, or its leader changed"
+              "%s at offset %s is no longer acquired: it was already acknowledged, its lock expired, or its leader changed"
                   .formatted(record.partition.topicPartition(), record.offset)));
       return;
     }

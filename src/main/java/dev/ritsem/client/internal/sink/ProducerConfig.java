@@ -105,7 +105,7 @@ public record ProducerConfig<K, V>(
     long timeoutMs = client.get(ProducerKeys.DELIVERY_TIMEOUT_MS);
     if (client.isGiven(ProducerKeys.DELIVERY_TIMEOUT_MS) && timeoutMs < oneTryMs(client)) {
       throw new SettingsException(
-          "delivery.timeout.ms (%d) must be at least linger.ms (%d) + request.timeout.ms (%d)"
+          "delivery.timeout.ms (%s) must be at least linger.ms (%s) + request.timeout.ms (%s)"
               .formatted(
                   timeoutMs,
                   client.get(ProducerKeys.LINGER_MS),
@@ -123,7 +123,7 @@ public record ProducerConfig<K, V>(
     }
     if (client.get(ProducerKeys.MAX_IN_FLIGHT) > MAX_IN_FLIGHT_FOR_IDEMPOTENCE) {
       return Optional.of(
-          "max.in.flight.requests.per.connection must be at most %d for an idempotent producer"
+          "max.in.flight.requests.per.connection must be at most %s for an idempotent producer"
               .formatted(MAX_IN_FLIGHT_FOR_IDEMPOTENCE));
     }
     return Optional.empty();

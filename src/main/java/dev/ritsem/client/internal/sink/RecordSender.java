@@ -164,8 +164,8 @@ final class RecordSender<K, V> {
     if (config.client().nowMs() - waitingSinceMs >= maxBlockMs) {
       throw new TimeoutException(
           held.partition == null
-              ? "Topic %s not present in metadata after %d ms.".formatted(held.topic, maxBlockMs)
-              : "Partition %d of topic %s is not present in metadata after %d ms."
+              ? "Topic %s not present in metadata after %s ms.".formatted(held.topic, maxBlockMs)
+              : "Partition %s of topic %s is not present in metadata after %s ms."
                   .formatted(held.partition, held.topic, maxBlockMs));
     }
     waiting = held;

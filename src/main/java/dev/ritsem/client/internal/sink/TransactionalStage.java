@@ -78,7 +78,7 @@ public final class TransactionalStage<K, V>
     long timeoutMs = config.client().get(ProducerKeys.TRANSACTION_TIMEOUT_MS);
     if (transactions.maxInterval().toMillis() >= timeoutMs) {
       throw new IllegalArgumentException(
-          "a transaction stays open for %d ms, but the coordinator aborts it after transaction.timeout.ms = %d"
+          "a transaction stays open for %s ms, but the coordinator aborts it after transaction.timeout.ms = %s"
               .formatted(transactions.maxInterval().toMillis(), timeoutMs));
     }
     this.config = config;

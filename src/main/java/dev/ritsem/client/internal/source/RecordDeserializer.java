@@ -101,7 +101,7 @@ final class RecordDeserializer<K, V> {
   private static RecordDeserializationException failure(
       Part part, RecordOrigin from, LogRecord record, Headers headers, RuntimeException cause) {
     String message =
-        "Error deserializing %s for partition %s at offset %d. If needed, please seek past the record to continue consumption."
+        "Error deserializing %s for partition %s at offset %s. If needed, please seek past the record to continue consumption."
             .formatted(part, from.partition(), record.offset());
     if (!KafkaClients.ERRORS_CARRY_RECORDS) {
       return new RecordDeserializationException(from.partition(), record.offset(), message, cause);

@@ -339,7 +339,7 @@ public final class ShareStage<K, V>
 
     @Override
     public String toString() {
-      return "%s of %s at offset %d".formatted(type, partition(), offset());
+      return "%s of %s at offset %s".formatted(type, partition(), offset());
     }
   }
 }

@@ -68,13 +68,13 @@ public final class KeyedState<K, S> {
     long timestampMs = record.timestampMs();
     if (key == null || timestampMs < 0 || timestampMs > TIME_MAX_MS) {
       throw new IllegalArgumentException(
-          "The operator '%s' received a record with the key %s and the timestamp %d. Filter or divert records without a key or a valid timestamp."
+          "The operator '%s' received a record with the key %s and the timestamp %s. Filter or divert records without a key or a valid timestamp."
               .formatted(declared.name(), record.key(), timestampMs));
     }
     int owner = KeyPartitioner.partitionOf(key, batch.partitions());
     if (owner != batch.partition()) {
       throw new IllegalStateException(
-          "The input of the operator '%s' is not co-partitioned with its state: the key %s arrived in partition %d, but belongs in partition %d of %d. Use Topology.repartition if the stream changes its keys, or if the topic has another partitioner, key format or partition count."
+          "The input of the operator '%s' is not co-partitioned with its state: the key %s arrived in partition %s, but belongs in partition %s of %s. Use Topology.repartition if the stream changes its keys, or if the topic has another partitioner, key format or partition count."
               .formatted(
                   declared.name(), record.key(), batch.partition(), owner, batch.partitions()));
     }

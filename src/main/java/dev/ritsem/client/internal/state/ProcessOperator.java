@@ -51,7 +51,7 @@ public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R>
       onTimer(first, atMs);
     }
     throw new IllegalStateException(
-        "The timer of the key %s in the state '%s' has fired %d times without reaching the stream time %d. Filter records with very old timestamps, or stop repeating the timer."
+        "The timer of the key %s in the state '%s' has fired %s times without reaching the stream time %s. Filter records with very old timestamps, or stop repeating the timer."
             .formatted(
                 state.keyOf(timer),
                 state.declared.name(),
@@ -127,7 +127,7 @@ public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R>
     public void setTimer(long atMs) {
       if (atMs < earliestTimerMs || atMs > KeyedState.TIME_MAX_MS) {
         throw new IllegalArgumentException(
-            "The timer of the key %s must be between %d and %d, but is %d"
+            "The timer of the key %s must be between %s and %s, but is %s"
                 .formatted(key, earliestTimerMs, KeyedState.TIME_MAX_MS, atMs));
       }
       state.timers.move(timerSlot(slot().key()), atMs);

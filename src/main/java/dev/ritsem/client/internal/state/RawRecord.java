@@ -23,7 +23,7 @@ public record RawRecord(
     String name = topic.name();
     if (record.timestampMs() < 0) {
       throw new IllegalArgumentException(
-          "A record for topic %s has the negative timestamp %d"
+          "A record for topic %s has the negative timestamp %s"
               .formatted(name, record.timestampMs()));
     }
     Headers headers = new RecordHeaders(record.headers());

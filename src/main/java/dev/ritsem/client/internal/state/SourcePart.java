@@ -59,7 +59,7 @@ public final class SourcePart<K, V> extends GraphPart<Void, Keyed<K, V>, Keyed<b
   private void onUnreadable(LogRecord record, RuntimeException cause) {
     if (!divertsUnreadable) {
       throw new SerializationException(
-          "Cannot deserialize the record at offset %d of %s-%d. To continue past such records, pass a sink for them to Topology.source. Cause: %s"
+          "Cannot deserialize the record at offset %s of %s-%s. To continue past such records, pass a sink for them to Topology.source. Cause: %s"
               .formatted(record.offset(), topic.name(), partition, cause.getMessage()),
           cause);
     }

@@ -52,7 +52,7 @@ public record StateQuery(String state, byte[] key) {
   static <S> List<Windowed<S>> read(byte[] answer, Topic<?, S> format) {
     if (Arrays.equals(answer, TOO_LARGE)) {
       throw new RecordTooLargeException(
-          "The state of this key exceeds the %d bytes that a query can return"
+          "The state of this key exceeds the %s bytes that a query can return"
               .formatted(ANSWER_BYTES_MAX));
     }
     List<Windowed<S>> values = new ArrayList<>();

@@ -22,7 +22,7 @@ public final class StoreChanges {
   public void put(TopicPartition origin, LogRecord record) {
     if (record.key() == null) {
       throw new IllegalStateException(
-          "The record at offset %d of %s has no key, but the topic is used as a table"
+          "The record at offset %s of %s has no key, but the topic is used as a table"
               .formatted(record.offset(), origin));
     }
     put(Utils.toArray(record.key()), Utils.toNullableArray(record.value()));

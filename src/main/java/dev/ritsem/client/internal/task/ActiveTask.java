@@ -110,7 +110,7 @@ final class ActiveTask extends CompositeCore {
       onCommitted(committing);
     } else if (isProcessing() && nowMs - lastBatchMs > batchTimeoutMs) {
       throw new TimeoutException(
-          "Task %d did not process a batch within %s (%d). Check for a call that never completes, or lower %s."
+          "Task %s did not process a batch within %s (%s). Check for a call that never completes, or lower %s."
               .formatted(
                   partition,
                   StateKeys.BATCH_TIMEOUT_MS.name(),

@@ -59,7 +59,7 @@ final class ChangelogFollower extends CompositeCore {
       apply(records);
     }
     if (fetch.failure() instanceof OffsetOutOfRangeException) {
-      startOver("its offset %d is outside of the log".formatted(store.position()), nowMs);
+      startOver("its offset %s is outside of the log".formatted(store.position()), nowMs);
     }
   }
 

@@ -114,6 +114,6 @@ final class GlobalTableCore extends CompositeCore {
     }
     return left == 0
         ? null
-        : "The global table %s has %d offsets left to load.".formatted(topic, left);
+        : "The global table %s has %s offsets left to load.".formatted(topic, left);
   }
 }

@@ -109,7 +109,7 @@ final class QueryCore extends CompositeCore {
   CompletionStage<byte[]> ask(StateQuery query, long nowMs) {
     if (pending.size() >= PENDING_MAX) {
       return CompletableFuture.failedFuture(
-          new RejectedExecutionException("%d queries are already waiting".formatted(PENDING_MAX)));
+          new RejectedExecutionException("%s queries are already waiting".formatted(PENDING_MAX)));
     }
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     String id = instanceId + "-" + queries++;

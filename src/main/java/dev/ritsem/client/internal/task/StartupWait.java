@@ -40,7 +40,7 @@ final class StartupWait {
     }
     if (nowMs - sinceMs > timeoutMs) {
       throw new TimeoutException(
-          "The application %s gave up after %d ms: %s".formatted(applicationId, timeoutMs, reason));
+          "The application %s gave up after %s ms: %s".formatted(applicationId, timeoutMs, reason));
     }
     if (reason != null && nowMs >= reportAtMs) {
       LOG.warn("The application {} is waiting: {}", applicationId, reason);

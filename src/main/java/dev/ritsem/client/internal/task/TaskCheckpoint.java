@@ -30,7 +30,7 @@ record TaskCheckpoint(
       int version = in.readByte();
       if (version != VERSION) {
         throw new IllegalStateException(
-            "The changelog has the format version %d, but this client reads version %d. Upgrade the client."
+            "The changelog has the format version %s, but this client reads version %s. Upgrade the client."
                 .formatted(version, VERSION));
       }
       Map<TopicIdPartition, Long> offsets = new HashMap<>();

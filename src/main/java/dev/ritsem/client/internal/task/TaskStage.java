@@ -64,7 +64,7 @@ final class TaskStage extends InstanceStage<TaskCore> {
             (topic, records) -> {
               if (!records.isEmpty()) {
                 input.add(
-                    "%s at offsets %d to %d"
+                    "%s at offsets %s to %s"
                         .formatted(
                             topic,
                             records.get(0).offset(),
@@ -72,7 +72,7 @@ final class TaskStage extends InstanceStage<TaskCore> {
               }
             });
     return new KafkaException(
-        "The graph of partition %d failed on %s: %s"
+        "The graph of partition %s failed on %s: %s"
             .formatted(
                 partition,
                 input.isEmpty() ? "a batch without input" : String.join(" and ", input),

@@ -95,7 +95,7 @@ final class TaskTakeover extends CompositeCore {
     }
     if (nowMs - progressMs > maxBlockMs) {
       writer.abort(
-          new TimeoutException("No progress for %d ms while %s".formatted(maxBlockMs, activity())),
+          new TimeoutException("No progress for %s ms while %s".formatted(maxBlockMs, activity())),
           nowMs);
     } else if (nowMs >= reportAtMs) {
       LOG.info("Task {} of {} is {}", follower.changelog().partition(), applicationId, activity());
@@ -105,7 +105,7 @@ final class TaskTakeover extends CompositeCore {
 
   private String activity() {
     return marked
-        ? "restoring %s: offset %d of at least %d"
+        ? "restoring %s: offset %s of at least %s"
             .formatted(
                 follower.changelog(),
                 store.position(),
@@ -124,7 +124,7 @@ final class TaskTakeover extends CompositeCore {
         store.checkpoint().orElse(new TaskCheckpoint(0, follower.partitions(), 0, Map.of()));
     if (last.partitions() != follower.partitions()) {
       throw unusable(
-          "it was written for %d partitions, but there are now %d, so keys have moved away from their state"
+          "it was written for %s partitions, but there are now %s, so keys have moved away from their state"
               .formatted(last.partitions(), follower.partitions()));
     } else if (last.checksum() == store.checksum()) {
       start =
@@ -165,7 +165,7 @@ final class TaskTakeover extends CompositeCore {
             offsets.put(input, offset.offset());
           } else if (offset.offset() > inState) {
             throw unusable(
-                "it includes %s up to offset %d, but the group has committed offset %d, so the changelog was deleted or truncated"
+                "it includes %s up to offset %s, but the group has committed offset %s, so the changelog was deleted or truncated"
                     .formatted(input.topicPartition(), inState, offset.offset()));
           }
         });

@@ -156,7 +156,7 @@ final class TaskWriter extends CompositeCore {
     if (batch == null) {
       if (nowMs >= blockedUntilMs) {
         throw new TimeoutException(
-            "The topic %s was not found within %d ms"
+            "The topic %s was not found within %s ms"
                 .formatted(record.topic(), cores.maxBlockMs()));
       }
       return false;

@@ -241,7 +241,7 @@ public final class TransactionalProducerCore implements ClientCore {
       return;
     }
     String what =
-        "Timeout expired after %d ms while transactional id %s was %s"
+        "Timeout expired after %s ms while transactional id %s was %s"
             .formatted(limits.maxBlockMs(), limits.transactionalId(), state);
     switch (state) {
       case INITIALIZING -> fatal(new TimeoutException(what));

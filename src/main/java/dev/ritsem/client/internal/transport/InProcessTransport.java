@@ -131,7 +131,7 @@ final class InProcessTransport implements Transport {
         fail(
             call,
             new TimeoutException(
-                "%s did not respond within %d ms"
+                "%s did not respond within %s ms"
                     .formatted(local.address(), options.requestTimeoutMs())));
       }
     }

@@ -45,7 +45,7 @@ public final class NodeAddresses {
     if (listener.port() == 0 || (LOOPBACK.contains(host) && !oneMachine)) {
       throw new SettingsException(
           ("%s must be set: %s does not list node %s, and the other nodes cannot reach it at its"
-                  + " listener %s://%s:%d")
+                  + " listener %s://%s:%s")
               .formatted(
                   ClusterSettings.ADDRESS,
                   ClusterSettings.VOTERS,

@@ -221,7 +221,7 @@ public final class RemotingTls implements SSLEngineProvider {
   private void report(String hostname, int port, SSLException failure) {
     if (failures != null) {
       failures.info(
-          "TLS connection to the node at %s:%d failed: %s. Check the certificates of both nodes"
+          "TLS connection to the node at %s:%s failed: %s. Check the certificates of both nodes"
               .formatted(hostname, port, failure.getMessage()));
     }
   }

@@ -104,7 +104,7 @@ public final class HealthFeature implements Feature {
   static CompletableFuture<List<String>> isStopped(Executor executor, int loop, long msMax) {
     return CompletableFuture.supplyAsync(List::<String>of, executor)
         .completeOnTimeout(
-            List.of("event loop %d has been unresponsive for %d ms".formatted(loop, msMax)),
+            List.of("event loop %s has been unresponsive for %s ms".formatted(loop, msMax)),
             msMax,
             TimeUnit.MILLISECONDS);
   }

@@ -210,7 +210,7 @@ public final class HttpFeature implements Feature {
 
   private static String withHost(String url, String host) {
     URI local = URI.create(url);
-    return "%s://%s:%d"
+    return "%s://%s:%s"
         .formatted(
             local.getScheme(), host.contains(":") ? "[" + host + "]" : host, local.getPort());
   }

@@ -117,7 +117,7 @@ public final class KafkaRelease {
       missing.add("controller.listener.names=" + own.listenerName());
       if (controls) {
         missing.add(
-            "in listeners: %s://%s:%d".formatted(own.listenerName(), own.host(), own.port()));
+            "in listeners: %s://%s:%s".formatted(own.listenerName(), own.host(), own.port()));
       }
     }
     if (!controls) {
@@ -127,7 +127,7 @@ public final class KafkaRelease {
                   missing.add("not in listeners and advertised.listeners: " + listener.name()));
     }
     if (settings.get(ClusterSettings.VOTERS).isEmpty() && voters.isEmpty()) {
-      missing.add("%s=%s@%s:%d".formatted(ClusterSettings.VOTERS, self, own.host(), own.port()));
+      missing.add("%s=%s@%s:%s".formatted(ClusterSettings.VOTERS, self, own.host(), own.port()));
     }
     missing.addAll(TierForKafka.missingSettings(settings));
     return missing;

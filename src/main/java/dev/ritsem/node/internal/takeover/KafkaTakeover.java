@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -149,9 +150,12 @@ public final class KafkaTakeover {
             new KraftTakeover.Finding(
                 true,
                 "the metadata",
-                ("its size of %,d bytes exceeds the takeover limit of %,d bytes. Delete unused"
-                        + " topics, or copy the topics to a new cluster with MirrorMaker 2")
-                    .formatted(bytes, QuorumJournal.WRITE_BYTES_MAX)));
+                String.format(
+                    Locale.ROOT,
+                    "its size of %,d bytes exceeds the takeover limit of %,d bytes. Delete unused"
+                        + " topics, or copy the topics to a new cluster with MirrorMaker 2",
+                    bytes,
+                    QuorumJournal.WRITE_BYTES_MAX)));
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -65,8 +66,11 @@ public final class MessageFormatCheck {
       bytes += segment.sizeInBytes();
       if (bytes / PROGRESS_STEP_BYTES > before / PROGRESS_STEP_BYTES) {
         progress.accept(
-            "Checked the message format of %,d of %,d GiB"
-                .formatted(bytes / GIB, totalBytes / GIB));
+            String.format(
+                Locale.ROOT,
+                "Checked the message format of %,d of %,d GiB",
+                bytes / GIB,
+                totalBytes / GIB));
       }
     }
     passed = found.isEmpty() ? Optional.of(fingerprint(segments)) : Optional.empty();

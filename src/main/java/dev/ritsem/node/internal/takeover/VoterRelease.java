@@ -98,7 +98,7 @@ final class VoterRelease {
     List<Finding> obstacles = findings.stream().filter(Finding::prevents).toList();
     if (!obstacles.isEmpty()) {
       throw new ReleaseRefusedException(
-          ("%s: %s (%d in total). Kafka would truncate the other replicas. Start Ritsem, wait"
+          ("%s: %s (%s in total). Kafka would truncate the other replicas. Start Ritsem, wait"
                   + " until 'ritsem health' shows that the partitions have recovered, stop it, and"
                   + " run this again")
               .formatted(obstacles.get(0).subject(), obstacles.get(0).text(), obstacles.size()));
@@ -170,7 +170,7 @@ final class VoterRelease {
     TopicId id = TopicId.ZERO;
     // Kafka uses no id that begins with a dash.
     for (int attempt = 0; id.equals(TopicId.ZERO) || id.toString().startsWith("-"); attempt++) {
-      String name = "%s %s %d".formatted(locked.clusterId().orElseThrow(), voter, attempt);
+      String name = "%s %s %s".formatted(locked.clusterId().orElseThrow(), voter, attempt);
       id = TopicId.of(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
     }
     return id;

@@ -8,6 +8,7 @@ import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.MemberDescription;
@@ -68,7 +69,9 @@ final class GroupActions {
       throw HttpException.badRequest("There is no offset to reset.");
     }
     String text =
-        offsets.size() == 1 ? "1 offset reset" : "%,d offsets reset".formatted(offsets.size());
+        offsets.size() == 1
+            ? "1 offset reset"
+            : String.format(Locale.ROOT, "%,d offsets reset", offsets.size());
     return cluster
         .admin()
         .alterConsumerGroupOffsets(group, offsets)

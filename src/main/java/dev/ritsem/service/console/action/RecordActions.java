@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -89,7 +90,7 @@ final class RecordActions {
                     "Written to %s.".formatted(place),
                     KIND,
                     topic,
-                    "1 record written to partition %d, offset %d"
+                    "1 record written to partition %s, offset %s"
                         .formatted(place.partition(), place.offset())));
   }
 
@@ -138,7 +139,8 @@ final class RecordActions {
           new RecordPlace(topic, one.path("partition").asInt(), one.path("offset").asLong()));
     }
     if (records.isEmpty() || records.size() > RESENT_MAX) {
-      throw HttpException.badRequest("Specify 1 to %,d records.".formatted(RESENT_MAX));
+      throw HttpException.badRequest(
+          String.format(Locale.ROOT, "Specify 1 to %,d records.", RESENT_MAX));
     }
     String to = body.optionalText("to").orElse(null);
     Set<String> origins = new HashSet<>();
@@ -174,11 +176,13 @@ final class RecordActions {
             .sorted()
             .collect(Collectors.joining(", "));
     String text =
-        "%s resent to %s".formatted(count == 1 ? "1 record" : "%,d records".formatted(count), to);
+        "%s resent to %s"
+            .formatted(
+                count == 1 ? "1 record" : String.format(Locale.ROOT, "%,d records", count), to);
     Outcome outcome = Outcome.recorded(text + ".", KIND, topic, text);
     return count == wanted
         ? outcome
         : outcome.butFailed(
-            "Only the first %d of %d records were resent: %s".formatted(count, wanted, problem));
+            "Only the first %s of %s records were resent: %s".formatted(count, wanted, problem));
   }
 }

@@ -62,12 +62,12 @@ final class SchemaActions {
         .thenApply(
             schema ->
                 Outcome.recorded(
-                    "Registered %s version %d with ID %d."
+                    "Registered %s version %s with ID %s."
                         .formatted(
                             subject, schema.path("version").asInt(), schema.path("id").asInt()),
                     "schema",
                     subject,
-                    "version %d registered".formatted(schema.path("version").asInt())));
+                    "version %s registered".formatted(schema.path("version").asInt())));
   }
 
   private static CompletionStage<Outcome> changeCompatibility(HttpCall call, UserCluster cluster) {
@@ -98,9 +98,9 @@ final class SchemaActions {
         .thenApply(
             versions ->
                 Outcome.recorded(
-                    "Deleted %s, versions: %d.".formatted(subject, versions),
+                    "Deleted %s, versions: %s.".formatted(subject, versions),
                     "schema",
                     subject,
-                    "deleted, versions: %d".formatted(versions)));
+                    "deleted, versions: %s".formatted(versions)));
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -115,7 +116,8 @@ final class TopicActions {
     return cluster
         .admin()
         .createPartitions(topic, count)
-        .thenApply(done -> Outcome.of("%s has %,d partitions.".formatted(topic, count)));
+        .thenApply(
+            done -> Outcome.of(String.format(Locale.ROOT, "%s has %,d partitions.", topic, count)));
   }
 
   private static CompletionStage<Outcome> empty(HttpCall call, UserCluster cluster) {
@@ -132,7 +134,8 @@ final class TopicActions {
                       failure -> CompletableFuture.failedStage(explainRefusal(failure, topic)))
                   .thenApply(
                       left -> {
-                        String text = "%,d records deleted".formatted(sum(before.values()));
+                        String text =
+                            String.format(Locale.ROOT, "%,d records deleted", sum(before.values()));
                         return Outcome.recorded(
                             "Emptied %s: %s.".formatted(topic, text), "records", topic, text);
                       });

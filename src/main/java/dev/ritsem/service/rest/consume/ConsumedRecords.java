@@ -98,7 +98,7 @@ final class ConsumedRecords {
     if (isEmpty()) {
       throw new HttpException(
           UNSUITABLE,
-          "The record at offset %d of partition %d of %s %s. Skip it with /positions, or use the binary format"
+          "The record at offset %s of partition %s of %s %s. Skip it with /positions, or use the binary format"
               .formatted(one.record().offset(), partition.partition(), partition.topic(), problem));
     }
     return false;

@@ -88,7 +88,12 @@ public record ConsumerBody(JsonNode json) {
     JsonNode items = json.path(name);
     if (items.size() > max) {
       throw HttpException.badRequest(
-          "a request can contain at most %,d %s, but has %,d".formatted(max, name, items.size()));
+          String.format(
+              Locale.ROOT,
+              "a request can contain at most %,d %s, but has %,d",
+              max,
+              name,
+              items.size()));
     }
     return items;
   }
@@ -106,8 +111,10 @@ public record ConsumerBody(JsonNode json) {
     String text = json.path("topic_pattern").asText();
     if (text.isEmpty() || text.length() > PATTERN_CHARACTERS_MAX) {
       throw HttpException.badRequest(
-          "a subscription requires either topics or a topic_pattern of at most %,d characters"
-              .formatted(PATTERN_CHARACTERS_MAX));
+          String.format(
+              Locale.ROOT,
+              "a subscription requires either topics or a topic_pattern of at most %,d characters",
+              PATTERN_CHARACTERS_MAX));
     }
     return text;
   }
@@ -134,7 +141,7 @@ public record ConsumerBody(JsonNode json) {
       JsonNode offset = one.path("offset");
       if (!offset.canConvertToLong() || offset.asLong() + added < 0) {
         throw HttpException.badRequest(
-            "an offset must be an integer of at least %d, not %s".formatted(-added, offset));
+            "an offset must be an integer of at least %s, not %s".formatted(-added, offset));
       }
       offsets.put(partition(one), offset.asLong() + added);
     }

@@ -70,7 +70,7 @@ final class HttpConsumerActor {
     if (operations.size() < WAITING_MAX) {
       return enqueue(request);
     }
-    String reason = "this consumer already has %d pending requests".formatted(WAITING_MAX);
+    String reason = "this consumer already has %s pending requests".formatted(WAITING_MAX);
     request.replyTo().tell(Reply.of(HttpException.tooManyRequests(reason, RETRY_S)));
     return Behaviors.same();
   }

@@ -23,6 +23,7 @@ import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -157,7 +158,10 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
   private void check(Key key, KafkaPrincipal owner) {
     if (key.group().length() + key.name().length() > NAME_CHARACTERS_MAX) {
       throw HttpException.badRequest(
-          "consumer and group names must not exceed %,d characters".formatted(NAME_CHARACTERS_MAX));
+          String.format(
+              Locale.ROOT,
+              "consumer and group names must not exceed %,d characters",
+              NAME_CHARACTERS_MAX));
     }
     limit.checkRoom(owner.toString());
     if (consumers.containsKey(key)) {

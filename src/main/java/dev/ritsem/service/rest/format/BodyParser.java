@@ -67,7 +67,7 @@ public final class BodyParser extends UTF8StreamJsonParser {
       return reading.read((BodyParser) json);
     } catch (JsonProcessingException e) {
       throw HttpException.badRequest(
-          "invalid request body: %s, at byte %d"
+          "invalid request body: %s, at byte %s"
               .formatted(
                   e.getOriginalMessage(),
                   e.getLocation() == null ? 0 : e.getLocation().getByteOffset()));
@@ -91,7 +91,7 @@ public final class BodyParser extends UTF8StreamJsonParser {
       finishToken();
       if (hasText
           && RecordText.utf8(ByteBuffer.wrap(_inputBuffer, start, _inputPtr - start)) == null) {
-        throw HttpException.badRequest("the key or value at byte %d is not UTF-8".formatted(start));
+        throw HttpException.badRequest("the key or value at byte %s is not UTF-8".formatted(start));
       }
     } else {
       _inputPtr = end;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ritsem.broker.http.HttpException;
 import java.io.ByteArrayOutputStream;
+import java.util.Locale;
 
 /**
  * Cuts JSON objects out of bytes that arrive in parts. It knows only braces and strings; whether
@@ -39,7 +40,8 @@ public final class ObjectStream {
       rest.writeBytes(part);
       if (rest.size() > OBJECT_BYTES_MAX) {
         throw HttpException.badRequest(
-            "a record must not exceed %,d bytes as JSON".formatted(OBJECT_BYTES_MAX));
+            String.format(
+                Locale.ROOT, "a record must not exceed %,d bytes as JSON", OBJECT_BYTES_MAX));
       }
       return new byte[0];
     }

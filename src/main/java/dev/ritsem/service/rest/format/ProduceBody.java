@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +68,8 @@ public final class ProduceBody {
   static void checkCount(int count) {
     if (count == RECORDS_MAX) {
       throw new HttpException(
-          TOO_MANY_PARTS, "a request can contain at most %,d records".formatted(RECORDS_MAX));
+          TOO_MANY_PARTS,
+          String.format(Locale.ROOT, "a request can contain at most %,d records", RECORDS_MAX));
     }
   }
 
@@ -161,7 +163,8 @@ public final class ProduceBody {
       if (headerCount++ == HEADERS_MAX) {
         throw new HttpException(
             TOO_MANY_PARTS,
-            "a request can contain at most %,d record headers".formatted(HEADERS_MAX));
+            String.format(
+                Locale.ROOT, "a request can contain at most %,d record headers", HEADERS_MAX));
       }
       headers.add(new RecordHeader(key, value));
     }

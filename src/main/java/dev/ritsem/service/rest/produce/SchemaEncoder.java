@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -228,7 +229,10 @@ public final class SchemaEncoder {
     if (json.remaining() > JSON_BYTES_MAX) {
       throw new HttpException(
           TOO_LONG,
-          "a value with a schema must not exceed %,d bytes as JSON".formatted(JSON_BYTES_MAX));
+          String.format(
+              Locale.ROOT,
+              "a value with a schema must not exceed %,d bytes as JSON",
+              JSON_BYTES_MAX));
     }
     try {
       byte[] value = schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString());
@@ -241,7 +245,7 @@ public final class SchemaEncoder {
       throw new HttpException(
           UNPROCESSABLE,
           BAD_VALUE,
-          "a value does not match schema %d: %s".formatted(known.id(), e.getMessage()));
+          "a value does not match schema %s: %s".formatted(known.id(), e.getMessage()));
     }
   }
 }

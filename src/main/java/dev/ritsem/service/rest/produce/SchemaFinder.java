@@ -74,7 +74,7 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
             found -> {
               if (!found.has("subject")) {
                 throw unusable(
-                    "schema %d is not registered under subject %s".formatted(id, subject));
+                    "schema %s is not registered under subject %s".formatted(id, subject));
               }
               return ((ObjectNode) found).put("id", id);
             });

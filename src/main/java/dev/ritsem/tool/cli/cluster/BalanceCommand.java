@@ -152,7 +152,7 @@ public final class BalanceCommand extends DiagnosticCommand {
     }
     out()
         .printf(
-            "%nPartitions that %s: %d, with %s to copy%n",
+            "%nPartitions that %s: %s, with %s to copy%n",
             plans ? "would move" : "will move",
             view.moveCount(),
             Quantities.bytes(view.copiedBytes()));
@@ -162,7 +162,7 @@ public final class BalanceCommand extends DiagnosticCommand {
     }
     moves.print(out());
     if (view.moveCount() > view.moves().size()) {
-      out().printf("... and %d more%n", view.moveCount() - view.moves().size());
+      out().printf("... and %s more%n", view.moveCount() - view.moves().size());
     }
   }
 }

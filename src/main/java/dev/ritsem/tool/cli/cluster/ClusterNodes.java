@@ -47,7 +47,7 @@ public record ClusterNodes(
             ExitCode.FAILED,
             ("that node is running standalone. Restart it with an inter-node address, and keep"
                     + " these settings for every later start: --set ritsem.cluster.address=%2$s:25521 "
-                    + "--set controller.quorum.voters=%1$d@%2$s:25521")
+                    + "--set controller.quorum.voters=%1$s@%2$s:25521")
                 .formatted(alone.id(), alone.host()));
       }
       Set<Integer> ids = new HashSet<>(state.brokers().keySet());

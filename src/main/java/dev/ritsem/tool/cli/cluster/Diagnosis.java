@@ -80,7 +80,7 @@ public final class Diagnosis {
       return;
     }
     for (PartitionReport report : reports) {
-      out.printf("%s-%d: %s.%n", report.topic(), report.partition(), report.verdict());
+      out.printf("%s-%s: %s.%n", report.topic(), report.partition(), report.verdict());
       if (report.remote() != null) {
         out.printf("  %s.%n", report.remote());
       }
@@ -89,7 +89,7 @@ public final class Diagnosis {
       }
       for (Replica replica : report.replicas()) {
         out.printf(
-            "  node %d  %s%s%n",
+            "  node %s  %s%s%n",
             replica.broker(),
             replica.state(),
             replica.bytes() == null ? "" : "  (" + Quantities.bytes(replica.bytes()) + ")");

@@ -96,7 +96,7 @@ public final class DisksCommand extends DiagnosticCommand {
     }
     if (printsTable()) {
       table(disks);
-      missing.forEach((node, reason) -> out().printf("Node %d: %s%n", node, reason));
+      missing.forEach((node, reason) -> out().printf("Node %s: %s%n", node, reason));
       out().flush();
     } else {
       print(disks);
@@ -128,7 +128,7 @@ public final class DisksCommand extends DiagnosticCommand {
       for (Stray stray : disk.strays()) {
         out()
             .printf(
-                "Node %d: %s/%s contains %s unknown to the cluster metadata.%n",
+                "Node %s: %s/%s contains %s unknown to the cluster metadata.%n",
                 disk.node(), disk.path(), stray.name(), Quantities.bytes(stray.sizeInBytes()));
       }
     }

@@ -67,7 +67,7 @@ public final class DrainCommand extends DiagnosticCommand {
     if (printsTable()) {
       out()
           .printf(
-              "Node %d has %s; moving %d to other nodes.%n",
+              "Node %s has %s; moving %s to other nodes.%n",
               node, Plural.of(result.replicas(), "replica"), result.moving());
     } else {
       print(result);
@@ -95,7 +95,7 @@ public final class DrainCommand extends DiagnosticCommand {
     if (printsTable()) {
       out()
           .printf(
-              "Moved %s %s node %d; it now leads %d. Safe to restart? %s: %s%n",
+              "Moved %s %s node %s; it now leads %s. Safe to restart? %s: %s%n",
               Plural.of(moved, "leadership"),
               undo ? "to" : "from",
               node,

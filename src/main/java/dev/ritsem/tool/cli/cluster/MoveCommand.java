@@ -278,7 +278,7 @@ public final class MoveCommand extends DiagnosticCommand {
         partitions.stream().filter(one -> replicas(state, one).contains(node)).toList();
     if (here.isEmpty()) {
       throw new ToolException(
-          ExitCode.FAILED, "node %d has no replica of these partitions".formatted(node));
+          ExitCode.FAILED, "node %s has no replica of these partitions".formatted(node));
     }
     limit(cluster, partitions);
     Map<TopicPartition, String> refused =
@@ -291,7 +291,7 @@ public final class MoveCommand extends DiagnosticCommand {
               out()
                   .println(
                       error.isEmpty()
-                          ? "%s %s to %s of node %d"
+                          ? "%s %s to %s of node %s"
                               .formatted(partition, dryRun ? "would move" : "is moving", path, node)
                           : "%s cannot be moved: %s".formatted(partition, error)));
       out().flush();

@@ -140,7 +140,7 @@ public final class SchemasCommand extends RitsemCommand {
       }
       if (before == 0) {
         throw new ToolException(
-            ExitCode.FAILED, "%s has no version before %d".formatted(subject(), version));
+            ExitCode.FAILED, "%s has no version before %s".formatted(subject(), version));
       }
       return before;
     }
@@ -190,7 +190,7 @@ public final class SchemasCommand extends RitsemCommand {
       if (printsTable()) {
         out()
             .printf(
-                "The schema is registered under %s as version %d, with id %d.%n",
+                "The schema is registered under %s as version %s, with id %s.%n",
                 subject(), result.path("version").asInt(), result.path("id").asInt());
         out().flush();
       } else {

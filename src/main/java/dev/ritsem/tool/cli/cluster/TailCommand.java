@@ -146,7 +146,7 @@ public final class TailCommand extends DiagnosticCommand {
     if (printsTable()) {
       out()
           .printf(
-              "%s %d:%d %s %s%n",
+              "%s %s:%s %s %s%n",
               Instant.ofEpochMilli(record.timestamp()),
               record.partition(),
               record.offset(),
@@ -156,7 +156,7 @@ public final class TailCommand extends DiagnosticCommand {
         out().flush();
         err()
             .printf(
-                "Could not decode with schema %d: %s%n",
+                "Could not decode with schema %s: %s%n",
                 record.value().schema(), record.value().problem());
         err().flush();
       }

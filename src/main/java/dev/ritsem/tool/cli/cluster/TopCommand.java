@@ -136,7 +136,7 @@ public final class TopCommand extends DiagnosticCommand {
     if (view.unknownTopics() > 0) {
       out()
           .printf(
-              "Topics without a known rate: %d (not all of their leaders have responded)%n",
+              "Topics without a known rate: %s (not all of their leaders have responded)%n",
               view.unknownTopics());
     }
     TextTable groups =
@@ -181,7 +181,7 @@ public final class TopCommand extends DiagnosticCommand {
     view.missing()
         .forEach(
             (node, reason) ->
-                out().printf("Could not list the clients of node %d: %s%n", node, reason));
+                out().printf("Could not list the clients of node %s: %s%n", node, reason));
   }
 
   private static String catchUp(GroupLag group) {

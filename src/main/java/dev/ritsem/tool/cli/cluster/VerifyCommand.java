@@ -118,14 +118,14 @@ public final class VerifyCommand extends DiagnosticCommand {
     for (ClusterVerification.Rebuilt one : result.rebuilt()) {
       out()
           .printf(
-              "%s on node %d: damaged index or snapshot files (%d), rebuilt from the records%n",
+              "%s on node %s: damaged index or snapshot files (%s), rebuilt from the records%n",
               one.partition(), one.node(), one.files());
     }
     for (VerificationStatus.Comparison one : result.differences()) {
       for (int node : one.differing()) {
         out()
             .printf(
-                "%s on node %d: the records differ from another replica's, %s%n",
+                "%s on node %s: the records differ from another replica's, %s%n",
                 one.partition(), node, one.remains() ? "NOT repaired" : "repaired");
       }
     }

@@ -53,7 +53,7 @@ public final class VotersCommand extends DiagnosticCommand {
               .filter(one -> one.id() == id && one.voter())
               .findFirst()
               .orElseThrow(
-                  () -> new ToolException(ExitCode.FAILED, "node %d is not a voter".formatted(id)));
+                  () -> new ToolException(ExitCode.FAILED, "node %s is not a voter".formatted(id)));
       cluster.await(cluster.operations().removeVoter(voter));
     }
     print(cluster, cluster.await(cluster.monitor().quorumMembers()));

@@ -61,7 +61,7 @@ final class BackgroundWorker {
       }
     }
     out.printf(
-        "The worker is running in the background (pid %d) at %s.%nLog: %s%nStop it with: %s%n",
+        "The worker is running in the background (pid %s) at %s.%nLog: %s%nStop it with: %s%n",
         process.pid(),
         url,
         directory.root().resolve("worker.log"),

@@ -150,7 +150,7 @@ final class ConnectStartCommand extends ActionCommand {
     }
     throw new ToolException(
         ExitCode.NODE,
-        "the ports %d to %d are in use: choose another one with --listen 127.0.0.1:PORT"
+        "the ports %s to %s are in use: choose another one with --listen 127.0.0.1:PORT"
             .formatted(FIRST_PORT, FIRST_PORT + PORTS - 1));
   }
 

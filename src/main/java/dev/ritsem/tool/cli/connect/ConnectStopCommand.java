@@ -55,12 +55,12 @@ final class ConnectStopCommand extends ConnectorSubcommand {
     try {
       for (ProcessHandle process : running) {
         process.destroy();
-        new AnnouncedWait(err(), "the worker (pid %d) to stop".formatted(process.pid()), LIMIT)
+        new AnnouncedWait(err(), "the worker (pid %s) to stop".formatted(process.pid()), LIMIT)
             .get(ProcessEnd.of(process));
       }
     } catch (TimeoutException | ExecutionException e) {
       throw new ToolException(
-          ExitCode.FAILED, "the worker did not stop within %d s".formatted(LIMIT.toSeconds()), e);
+          ExitCode.FAILED, "the worker did not stop within %s s".formatted(LIMIT.toSeconds()), e);
     }
     out().println("The worker has stopped.");
     result(

@@ -36,7 +36,9 @@ final class DownloadReport implements DownloadProgress {
     long now = System.nanoTime();
     if (now - drawnAt > REDRAW_NANOS) {
       drawnAt = now;
-      line.show("%.1f MB in %s, %s".formatted(bytes / MB, Plural.of(files.size(), "file"), file));
+      line.show(
+          String.format(
+              Locale.ROOT, "%.1f MB in %s, %s", bytes / MB, Plural.of(files.size(), "file"), file));
     }
   }
 

@@ -75,7 +75,7 @@ final class KeptProgram {
       }
       Duration pause = BACKOFF.pause(++failures);
       out.printf(
-          "The process exited with code %d; restarting in %d s. Log: %s%n",
+          "The process exited with code %s; restarting in %s s. Log: %s%n",
           current().exitValue(), pause.toSeconds(), program.log());
       out.flush();
       if (!end.await(pause.toSeconds(), TimeUnit.SECONDS)) {

@@ -65,7 +65,7 @@ final class WorkerReload {
       }
       if (!announced) {
         err.printf(
-            "Waiting for the worker, up to %d s; see %s for progress%n", START.toSeconds(), log);
+            "Waiting for the worker, up to %s s; see %s for progress%n", START.toSeconds(), log);
         err.flush();
         announced = true;
       }

@@ -237,7 +237,7 @@ public final class ClusterSession implements AutoCloseable {
   public ToolException notResponded(Exception cause) {
     return new ToolException(
         ExitCode.UNREACHABLE,
-        "%s accepts connections, but has not responded within %d s (--timeout). %s"
+        "%s accepts connections, but has not responded within %s s (--timeout). %s"
             .formatted(
                 options.servers().list(), options.timeout().toSeconds(), BootstrapCheck.MAJORITY),
         cause);
@@ -268,7 +268,7 @@ public final class ClusterSession implements AutoCloseable {
         if (partition != null && (partition < 0 || partition >= count)) {
           throw new ToolException(
               ExitCode.FAILED,
-              "topic '%s' has no partition %d; the valid range is 0 to %d"
+              "topic '%s' has no partition %s; the valid range is 0 to %s"
                   .formatted(name, partition, count - 1));
         }
         return true;

@@ -96,7 +96,7 @@ public final class ConnectionOptions {
     Integer given = timeoutSeconds;
     if (given != null && (given < 1 || given > TIMEOUT_SECONDS_MAX)) {
       throw new ToolException(
-          ExitCode.USAGE, "--timeout must be 1 to %d seconds".formatted(TIMEOUT_SECONDS_MAX));
+          ExitCode.USAGE, "--timeout must be 1 to %s seconds".formatted(TIMEOUT_SECONDS_MAX));
     }
     return Duration.ofSeconds(given == null ? TIMEOUT_SECONDS : given);
   }

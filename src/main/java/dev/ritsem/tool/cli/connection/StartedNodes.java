@@ -152,7 +152,7 @@ public final class StartedNodes {
   }
 
   private static String stillStarting(PidFile.Entry node) {
-    return "node %d is still starting%s. Check its log, or wait longer with --timeout"
+    return "node %s is still starting%s. Check its log, or wait longer with --timeout"
         .formatted(
             node.nodeId(),
             node.waitingFor().isEmpty() ? "" : " and is waiting for " + node.waitingFor());

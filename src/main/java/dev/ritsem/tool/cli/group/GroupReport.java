@@ -236,7 +236,7 @@ record GroupReport(
         new ArrayList<>(
             List.of(
                 group.groupId(),
-                "%s:%d (%s)"
+                "%s:%s (%s)"
                     .formatted(
                         group.coordinator().host(),
                         group.coordinator().port(),

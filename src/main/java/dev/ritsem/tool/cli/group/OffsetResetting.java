@@ -127,7 +127,7 @@ final class OffsetResetting {
         session.request(admin -> admin.planOffsetReset(group, partitions, target))) {
       if (change.wanted() != change.to()) {
         err.printf(
-            "offset %d of %s is %s; using %d%n",
+            "offset %s of %s is %s; using %s%n",
             change.wanted(),
             change.partition(),
             change.wanted() < change.to()

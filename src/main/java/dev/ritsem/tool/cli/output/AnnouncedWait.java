@@ -56,7 +56,7 @@ public final class AnnouncedWait {
   }
 
   private void announce() {
-    err.printf("waiting for %s, up to %d s (--timeout)%n", subject, limit.toSeconds());
+    err.printf("waiting for %s, up to %s s (--timeout)%n", subject, limit.toSeconds());
     err.flush();
   }
 

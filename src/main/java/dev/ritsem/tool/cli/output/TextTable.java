@@ -17,7 +17,7 @@ public final class TextTable {
   public void add(List<?> values) {
     if (values.size() != lines.get(0).size()) {
       throw new IllegalArgumentException(
-          "%d values for the columns %s".formatted(values.size(), lines.get(0)));
+          "%s values for the columns %s".formatted(values.size(), lines.get(0)));
     }
     lines.add(values.stream().map(value -> SafeWriter.oneLine(String.valueOf(value))).toList());
   }

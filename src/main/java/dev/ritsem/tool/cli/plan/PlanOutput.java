@@ -57,7 +57,7 @@ final class PlanOutput {
                   .limit(EXTRAS_MAX)
                   .forEach(line -> out.println("  " + SafeWriter.oneLine(line)));
               if (lines.size() > EXTRAS_MAX) {
-                out.printf("  and %d more%n", lines.size() - EXTRAS_MAX);
+                out.printf("  and %s more%n", lines.size() - EXTRAS_MAX);
               }
             });
     plan.notices().forEach(notice -> out.println(SafeWriter.oneLine(notice)));

@@ -207,7 +207,7 @@ public final class ConsumeCommand extends RitsemCommand {
       throw new ToolException(ExitCode.FAILED, "cannot write the records: " + e.getMessage(), e);
     }
     if (!records.readerGone()) {
-      err().printf("Processed a total of %d messages%n", records.count());
+      err().printf("Processed a total of %s messages%n", records.count());
     }
     return ExitCode.OK;
   }

@@ -174,7 +174,7 @@ final class RecordFormat {
       return field;
     }
     if (decoded.json() == null) {
-      String problem = "Could not decode with schema %d: ".formatted(decoded.schema());
+      String problem = "Could not decode with schema %s: ".formatted(decoded.schema());
       if (problems.add(problem + decoded.problem())) {
         err.println(problem + decoded.problem());
         err.flush();

@@ -49,7 +49,7 @@ final class StreamNotice {
    */
   void ofProducer(BooleanSupplier waits, Duration limit) {
     String subject =
-        "the acknowledgement of records, up to %d s (--timeout): ".formatted(limit.toSeconds());
+        "the acknowledgement of records, up to %s s (--timeout): ".formatted(limit.toSeconds());
     watch(
         waits,
         found ->
@@ -116,13 +116,13 @@ final class StreamNotice {
         .findFirst()
         .map(
             one ->
-                "%1$s-%2$d %3$s (see 'ritsem health %1$s-%2$d')"
+                "%1$s-%2$s %3$s (see 'ritsem health %1$s-%2$s')"
                     .formatted(
                         topic,
                         one.partition(),
                         TopicReport.leader(one).isEmpty()
                             ? "has no leader"
-                            : "has %d of %d replicas in sync"
+                            : "has %s of %s replicas in sync"
                                 .formatted(one.isr().size(), one.replicas().size())));
   }
 

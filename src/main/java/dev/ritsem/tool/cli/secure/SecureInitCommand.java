@@ -193,7 +193,7 @@ final class SecureInitCommand extends ActionCommand {
     delegation.token.secret.key=%7$s
 
     # Added to the users of a new cluster. The password is hashed.
-    ritsem.first.user=%1$s=[name=%3$s,iterations=%4$d,salt=%5$s,saltedpassword=%6$s]
+    ritsem.first.user=%1$s=[name=%3$s,iterations=%4$s,salt=%5$s,saltedpassword=%6$s]
     """
         .formatted(
             MECHANISM.mechanismName(),

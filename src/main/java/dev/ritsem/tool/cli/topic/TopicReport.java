@@ -49,7 +49,7 @@ public record TopicReport(
   /** The topic's line in Kafka's own tool; scripts take these apart at tabs and colons. */
   void printTopic(PrintWriter out) {
     out.printf(
-        "Topic: %s\tTopicId: %s\tPartitionCount: %d\tReplicationFactor: %d\tConfigs: %s%n",
+        "Topic: %s\tTopicId: %s\tPartitionCount: %s\tReplicationFactor: %s\tConfigs: %s%n",
         topic.name(),
         topic.topicId(),
         topic.partitions().size(),
@@ -63,7 +63,7 @@ public record TopicReport(
     for (TopicPartitionInfo partition : topic.partitions()) {
       if (shown.test(partition)) {
         out.printf(
-            "\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s%s%n",
+            "\tTopic: %s\tPartition: %s\tLeader: %s\tReplicas: %s\tIsr: %s%s%n",
             topic.name(),
             partition.partition(),
             leader(partition).map(Node::idString).orElse("none"),
@@ -80,7 +80,7 @@ public record TopicReport(
     Long end = ends.get(id);
     return start == null || end == null
         ? ""
-        : "\tStartOffset: %d\tEndOffset: %d".formatted(start, end);
+        : "\tStartOffset: %s\tEndOffset: %s".formatted(start, end);
   }
 
   public static Optional<Node> leader(TopicPartitionInfo partition) {

@@ -435,7 +435,7 @@ public final class TopicsCommand extends RitsemCommand {
           List<List<Integer>> added = addedReplicas(session, name, total);
           session.request(admin -> admin.createPartitions(name, total, added));
           output.report(
-              "Topic %s has %d partitions.".formatted(name, total),
+              "Topic %s has %s partitions.".formatted(name, total),
               new JsonObject()
                   .with("topic", name)
                   .with("partitions", total)
@@ -472,7 +472,7 @@ public final class TopicsCommand extends RitsemCommand {
                     if (one.leader() == null) {
                       throw new ToolException(
                           ExitCode.FAILED,
-                          "Partition %d of topic %s has no leader, so nothing was deleted; 'ritsem health' shows why"
+                          "Partition %s of topic %s has no leader, so nothing was deleted; 'ritsem health' shows why"
                               .formatted(one.partition(), name));
                     }
                     all.put(new TopicPartition(name, one.partition()), ALL_RECORDS);

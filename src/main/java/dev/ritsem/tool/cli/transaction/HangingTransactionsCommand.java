@@ -149,7 +149,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
           session.request(admin -> admin.describeTopic(name)).partitions();
       if (partition != null && partition >= partitions.size()) {
         throw new ToolException(
-            ExitCode.FAILED, "topic '%s' has no partition %d".formatted(name, partition));
+            ExitCode.FAILED, "topic '%s' has no partition %s".formatted(name, partition));
       }
       for (TopicPartitionInfo one : partitions) {
         if (isSearched(one)) {

@@ -56,7 +56,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
     session.request(admin -> admin.abortTransaction(transaction));
     output()
         .report(
-            "Aborted the transaction of producer %d, epoch %d, in %s."
+            "Aborted the transaction of producer %s, epoch %s, in %s."
                 .formatted(
                     transaction.producerId(),
                     transaction.producerEpoch(),
@@ -98,7 +98,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
     }
     throw new ToolException(
         ExitCode.FAILED,
-        "no open transaction starts at offset %d of %s".formatted(startOffset, where));
+        "no open transaction starts at offset %s of %s".formatted(startOffset, where));
   }
 
   /** A first transaction has no coordinator epoch; 0 is the lowest one. */

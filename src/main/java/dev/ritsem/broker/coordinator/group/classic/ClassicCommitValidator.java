@@ -53,7 +53,7 @@ final class ClassicCommitValidator implements CommitValidator {
     if (committer.generationOrEpoch() != group.generation()) {
       throw new WireException(
           ErrorCode.ILLEGAL_GENERATION,
-          "Member %s committed with generation %d, but group %s is in generation %d."
+          "Member %s committed with generation %s, but group %s is in generation %s."
               .formatted(
                   committer.memberId(),
                   committer.generationOrEpoch(),

@@ -224,7 +224,7 @@ final class ClassicMembers {
     if (member.epoch() != generation) {
       throw new WireException(
           ErrorCode.ILLEGAL_GENERATION,
-          "The request generation id %d is not equal to the member epoch %d of member %s."
+          "The request generation id %s is not equal to the member epoch %s of member %s."
               .formatted(generation, member.epoch(), member.id()));
     }
     return member;

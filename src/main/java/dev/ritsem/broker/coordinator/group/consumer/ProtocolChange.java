@@ -82,7 +82,7 @@ final class ProtocolChange {
     if (members.members().size() >= settings.maxSize()) {
       throw new WireException(
           ErrorCode.GROUP_MAX_SIZE_REACHED,
-          "The consumer group has reached its maximum capacity of %d members."
+          "The consumer group has reached its maximum capacity of %s members."
               .formatted(settings.maxSize()));
     }
   }

@@ -193,7 +193,7 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
   private static WireException stale(int epoch, ModernMember member) {
     return new WireException(
         member.isClassic() ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH,
-        "The received %s %d does not match the expected member epoch %d."
+        "The received %s %s does not match the expected member epoch %s."
             .formatted(
                 member.isClassic() ? "generation id" : "member epoch", epoch, member.epoch()));
   }

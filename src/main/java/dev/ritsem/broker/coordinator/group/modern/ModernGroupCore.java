@@ -112,7 +112,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     if (state.size() >= sizeMax && state.find(memberId) == null) {
       throw new WireException(
           ErrorCode.GROUP_MAX_SIZE_REACHED,
-          "The %s group has reached its maximum capacity of %d members."
+          "The %s group has reached its maximum capacity of %s members."
               .formatted(type().text(), sizeMax));
     }
   }
@@ -168,7 +168,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     if (epoch != member.epoch() && !(isPrevious && ownsNothingElse)) {
       throw new WireException(
           ErrorCode.FENCED_MEMBER_EPOCH,
-          "The %s group member has a %s member epoch (%d) than the one known by the group coordinator (%d). The member must abandon all its partitions and rejoin."
+          "The %s group member has a %s member epoch (%s) than the one known by the group coordinator (%s). The member must abandon all its partitions and rejoin."
               .formatted(
                   type().text(),
                   epoch > member.epoch() ? "greater" : "smaller",

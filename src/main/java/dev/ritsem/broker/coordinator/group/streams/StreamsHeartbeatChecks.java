@@ -17,7 +17,7 @@ final class StreamsHeartbeatChecks {
   static void check(StreamsHeartbeat heartbeat) {
     ModernHeartbeat.refuseIf(
         heartbeat.memberEpoch() < ModernHeartbeat.LEAVE_STATIC_EPOCH,
-        "MemberEpoch is %d, but must be greater than or equal to -2."
+        "MemberEpoch is %s, but must be greater than or equal to -2."
             .formatted(heartbeat.memberEpoch()));
     heartbeat.checkFields(/* mayLackId= */ false);
     if (heartbeat.joins()) {
@@ -57,7 +57,7 @@ final class StreamsHeartbeatChecks {
         if (changelog.partitions() != 0) {
           throw new WireException(
               ErrorCode.STREAMS_INVALID_TOPOLOGY,
-              "Changelog topic %s must have an undefined partition count, but it is set to %d."
+              "Changelog topic %s must have an undefined partition count, but it is set to %s."
                   .formatted(changelog.name(), changelog.partitions()));
         }
       }

@@ -225,7 +225,7 @@ final class StreamsHeartbeats {
       status.add(
           new StreamsStatus(
               Code.STALE_TOPOLOGY,
-              "The member's topology epoch %d is behind the group's topology epoch %d."
+              "The member's topology epoch %s is behind the group's topology epoch %s."
                   .formatted(mine, topology.epoch())));
     }
     String delay = core.assignmentDelay(nowMs);

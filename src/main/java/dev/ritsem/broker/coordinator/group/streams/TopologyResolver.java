@@ -118,7 +118,7 @@ final class TopologyResolver {
   private @Nullable String tooManyTasks() {
     long tasks = topology.subtopologies().stream().mapToLong(one -> largest(one.inputs())).sum();
     return tasks > TASKS_MAX
-        ? "The topology has %d tasks; the limit is %d.".formatted(tasks, TASKS_MAX)
+        ? "The topology has %s tasks; the limit is %s.".formatted(tasks, TASKS_MAX)
         : null;
   }
 
@@ -259,7 +259,7 @@ final class TopologyResolver {
       int expected = ResolvedTopology.partitionsOf(decided, topic);
       int found = existing.applyAsInt(topic.name());
       if (found > 0 && found != expected) {
-        return "Existing topic %s has different number of partitions: expected %d, found %d"
+        return "Existing topic %s has different number of partitions: expected %s, found %s"
             .formatted(topic.name(), expected, found);
       }
     }

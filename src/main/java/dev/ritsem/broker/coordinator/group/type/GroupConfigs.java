@@ -106,7 +106,7 @@ public final class GroupConfigs implements GroupConfigRules {
               ? "less than or equal to " + highest
               : config.highest() == null
                   ? "greater than or equal to " + lowest
-                  : "in the range %d to %d inclusive.".formatted(lowest, highest);
+                  : "in the range %s to %s inclusive.".formatted(lowest, highest);
       throw invalid("%s must be %s".formatted(config.setting(), range));
     }
   }

@@ -86,7 +86,7 @@ public final class ChangeVotersHandler {
     }
     if (voter < 0) {
       throw new WireException(
-          ErrorCode.INVALID_REQUEST, "Voter id %d is negative".formatted(voter));
+          ErrorCode.INVALID_REQUEST, "Voter id %s is negative".formatted(voter));
     }
     UUID disk = new UUID(directory.getMostSignificantBits(), directory.getLeastSignificantBits());
     return new ChangeVoters(new VoterChange(new BrokerId(voter), disk, added));

@@ -64,7 +64,7 @@ public final class PushTelemetryHandler implements RequestHandler<PushTelemetryR
     if (request.metrics().remaining() > bytesMax) {
       throw new WireException(
           ErrorCode.TELEMETRY_TOO_LARGE,
-          "Telemetry payload from the client [%s] is larger than %d bytes"
+          "Telemetry payload from the client [%s] is larger than %s bytes"
               .formatted(instance, bytesMax));
     }
     if (subscription.metrics().isEmpty() || !request.metrics().hasRemaining()) {

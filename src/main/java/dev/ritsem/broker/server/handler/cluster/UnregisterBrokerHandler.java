@@ -40,7 +40,7 @@ public final class UnregisterBrokerHandler implements RequestHandler<UnregisterB
           answer(
               new Refusal(
                   ErrorCode.BROKER_ID_NOT_REGISTERED,
-                  "Broker ID %d is not currently registered".formatted(id))));
+                  "Broker ID %s is not currently registered".formatted(id))));
       return;
     }
     if (new BrokerId(id).equals(standaloneNode)) {
@@ -48,7 +48,7 @@ public final class UnregisterBrokerHandler implements RequestHandler<UnregisterB
           answer(
               new Refusal(
                   ErrorCode.INVALID_REQUEST,
-                  "Broker %d cannot be unregistered, because it is the only node".formatted(id))));
+                  "Broker %s cannot be unregistered, because it is the only node".formatted(id))));
       return;
     }
     ResponseSender.sendWhenDone(

@@ -138,7 +138,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
 
   private static WireException tooMany(String things, int most) {
     return new WireException(
-        ErrorCode.POLICY_VIOLATION, "More than %d %s in one request.".formatted(most, things));
+        ErrorCode.POLICY_VIOLATION, "More than %s %s in one request.".formatted(most, things));
   }
 
   private List<Described> configs(DescribeConfigsResource resource) {

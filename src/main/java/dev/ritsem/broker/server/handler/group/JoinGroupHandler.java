@@ -93,7 +93,7 @@ public final class JoinGroupHandler implements RequestHandler<JoinGroupRequestDa
     if (bytes > GroupLimits.METADATA_BYTES_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
-          "More than %d bytes of metadata.".formatted(GroupLimits.METADATA_BYTES_MAX));
+          "More than %s bytes of metadata.".formatted(GroupLimits.METADATA_BYTES_MAX));
     }
   }
 

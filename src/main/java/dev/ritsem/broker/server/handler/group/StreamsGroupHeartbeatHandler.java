@@ -248,7 +248,7 @@ public final class StreamsGroupHeartbeatHandler
     if (partition < 0) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
-          "Partition %d of subtopology %s is negative.".formatted(partition, subtopology));
+          "Partition %s of subtopology %s is negative.".formatted(partition, subtopology));
     }
     return new TaskId(subtopology, partition);
   }

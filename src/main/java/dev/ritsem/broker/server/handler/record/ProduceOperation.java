@@ -394,7 +394,7 @@ final class ProduceOperation {
       for (PartitionProduceResponse partition : topic.partitionResponses()) {
         if (partition.errorCode() != ErrorCode.NONE.code()) {
           reply.closeConnection(
-              "produce with acks=0 failed for %s-%d: %s"
+              "produce with acks=0 failed for %s-%s: %s"
                   .formatted(topic.name(), partition.index(), ErrorCode.of(partition.errorCode())));
           return;
         }

@@ -31,7 +31,7 @@ final class DemoReport {
     line("");
     line("@|bold Ritsem demo|@: files in, over a durable log, and out again");
     line("");
-    row("node", "started in %d ms, listening on %s", node.startMillis(), node.bootstrap());
+    row("node", "started in %s ms, listening on %s", node.startMillis(), node.bootstrap());
     row(
         "data",
         "%s%s",
@@ -96,7 +96,7 @@ final class DemoReport {
   private void segments(DemoNode node) {
     List<Path> segments = node.segments();
     long bytes = segments.stream().mapToLong(DemoNode::size).sum();
-    row("segments", "%d of %.1f MB, Kafka's format byte for byte:", segments.size(), bytes / MB);
+    row("segments", "%s of %.1f MB, Kafka's format byte for byte:", segments.size(), bytes / MB);
     segments.stream().limit(SEGMENTS_SHOWN).forEach(segment -> row("", "%s", segment));
   }
 

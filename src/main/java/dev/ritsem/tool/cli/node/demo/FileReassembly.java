@@ -44,7 +44,7 @@ final class FileReassembly {
     OpenFile file = open.computeIfAbsent(chunk.label(), label -> new OpenFile());
     if (chunk.number() != file.nextChunk && faults.size() < FAULTS_MAX) {
       faults.add(
-          "%s: chunk %d instead of %d".formatted(chunk.label(), chunk.number(), file.nextChunk));
+          "%s: chunk %s instead of %s".formatted(chunk.label(), chunk.number(), file.nextChunk));
     }
     file.nextChunk = chunk.number() + 1;
     file.digest.update(chunk.bytes().asByteBuffer());

@@ -25,7 +25,7 @@ final class IndexDump {
       if (relative == 0 && at > 0) {
         return true;
       }
-      out.printf("offset: %d position: %d%n", baseOffset + relative, bytes.getInt(at + 4));
+      out.printf("offset: %s position: %s%n", baseOffset + relative, bytes.getInt(at + 4));
     }
     return bytes.limit() % OFFSET_ENTRY_BYTES == 0;
   }
@@ -37,7 +37,7 @@ final class IndexDump {
       if (timestamp == 0 && at > 0) {
         return true;
       }
-      out.printf("timestamp: %d offset: %d%n", timestamp, baseOffset + bytes.getInt(at + 8));
+      out.printf("timestamp: %s offset: %s%n", timestamp, baseOffset + bytes.getInt(at + 8));
     }
     return bytes.limit() % TIME_ENTRY_BYTES == 0;
   }
@@ -46,7 +46,7 @@ final class IndexDump {
   static boolean transactionIndex(PrintWriter out, ByteBuffer bytes) {
     for (int at = 0; at + TRANSACTION_ENTRY_BYTES <= bytes.limit(); at += TRANSACTION_ENTRY_BYTES) {
       out.printf(
-          "version: %d producerId: %d firstOffset: %d lastOffset: %d lastStableOffset: %d%n",
+          "version: %s producerId: %s firstOffset: %s lastOffset: %s lastStableOffset: %s%n",
           bytes.getShort(at),
           bytes.getLong(at + 2),
           bytes.getLong(at + 10),
@@ -59,7 +59,7 @@ final class IndexDump {
   /** Version, checksum of the rest, and a counted list of producers. */
   static boolean producerSnapshot(PrintWriter out, ByteBuffer file) {
     if (file.limit() < SNAPSHOT_HEADER_BYTES) {
-      out.printf("Invalid snapshot: %d bytes%n", file.limit());
+      out.printf("Invalid snapshot: %s bytes%n", file.limit());
       return false;
     }
     ByteBuffer bytes = file.duplicate();
@@ -69,7 +69,7 @@ final class IndexDump {
     crc.update(bytes.duplicate());
     if (version != SNAPSHOT_VERSION || stored != crc.getValue()) {
       out.printf(
-          "Invalid snapshot: version %d, crc %d, computed crc %d%n",
+          "Invalid snapshot: version %s, crc %s, computed crc %s%n",
           version, stored, crc.getValue());
       return false;
     }
@@ -83,9 +83,9 @@ final class IndexDump {
       int coordinatorEpoch = bytes.getInt();
       long transactionFirstOffset = bytes.getLong();
       out.printf(
-          "producerId: %d producerEpoch: %d coordinatorEpoch: %d currentTxnFirstOffset: %d"
-              + " lastTimestamp: %d firstSequence: %d lastSequence: %d lastOffset: %d"
-              + " offsetDelta: %d timestamp: %d%n",
+          "producerId: %s producerEpoch: %s coordinatorEpoch: %s currentTxnFirstOffset: %s"
+              + " lastTimestamp: %s firstSequence: %s lastSequence: %s lastOffset: %s"
+              + " offsetDelta: %s timestamp: %s%n",
           producerId,
           epoch,
           coordinatorEpoch,

@@ -64,10 +64,10 @@ final class SegmentDump {
     // In a batch with a delete horizon the base timestamp is that horizon.
     OptionalLong horizon =
         batch.hasDeleteHorizon() ? OptionalLong.of(batch.baseTimestamp()) : OptionalLong.empty();
-    return ("baseOffset: %d lastOffset: %d count: %d baseSequence: %d lastSequence: %d"
-            + " producerId: %d producerEpoch: %d partitionLeaderEpoch: %d isTransactional: %s"
-            + " isControl: %s deleteHorizonMs: %s position: %d %s: %d size: %d magic: %d"
-            + " compresscodec: %s crc: %d isvalid: %s")
+    return ("baseOffset: %s lastOffset: %s count: %s baseSequence: %s lastSequence: %s"
+            + " producerId: %s producerEpoch: %s partitionLeaderEpoch: %s isTransactional: %s"
+            + " isControl: %s deleteHorizonMs: %s position: %s %s: %s size: %s magic: %s"
+            + " compresscodec: %s crc: %s isvalid: %s")
         .formatted(
             batch.baseOffset(),
             batch.lastOffset(),
@@ -110,7 +110,7 @@ final class SegmentDump {
   private String describe(RecordBatch batch, LogRecord record, int sequence) {
     StringBuilder line =
         new StringBuilder(
-            "| offset: %d %s: %d keySize: %d valueSize: %d sequence: %d headerKeys: [%s]"
+            "| offset: %s %s: %s keySize: %s valueSize: %s sequence: %s headerKeys: [%s]"
                 .formatted(
                     record.offset(),
                     timestampName(batch),
@@ -141,7 +141,7 @@ final class SegmentDump {
     }
     ControlRecordType type = ControlRecordType.of(key);
     return type.endsTransaction()
-        ? " endTxnMarker: %s coordinatorEpoch: %d"
+        ? " endTxnMarker: %s coordinatorEpoch: %s"
             .formatted(type, EndTransactionMarker.of(record).coordinatorEpoch())
         : " controlType: " + type;
   }

@@ -70,7 +70,7 @@ final class BackgroundStart {
     Begun begun = begin();
     PidFile.Entry node = await(begun);
     out.printf(
-        "Node %d is running in the background (pid %d), %s.%n%s%nLog: %s%nStop it with: %s%n",
+        "Node %s is running in the background (pid %s), %s.%n%s%nLog: %s%nStop it with: %s%n",
         node.nodeId(),
         node.pid(),
         node.serves()
@@ -148,7 +148,7 @@ final class BackgroundStart {
       return exitCode > SIGNALLED
           ? new ToolException(
               ExitCode.NODE,
-              ("signal %d terminated the node during startup; it was killed by a user or because"
+              ("signal %s terminated the node during startup; it was killed by a user or because"
                       + " the system ran out of memory")
                   .formatted(exitCode - SIGNALLED))
           : new ToolException(exitCode, "the node exited during startup:\n" + lastWords());
@@ -172,7 +172,7 @@ final class BackgroundStart {
             entry -> {
               throw new ToolException(
                   ExitCode.NODE,
-                  "node %d is already running with its data in %s (pid %d)"
+                  "node %s is already running with its data in %s (pid %s)"
                       .formatted(entry.nodeId(), directory, entry.pid()));
             });
   }
@@ -208,7 +208,7 @@ final class BackgroundStart {
     begun.process().destroy();
     throw new ToolException(
         ExitCode.NODE,
-        "the node is not ready after %d s; see %s"
+        "the node is not ready after %s s; see %s"
             .formatted(TimeUnit.MILLISECONDS.toSeconds(LIMIT_MS), begun.logFile()));
   }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -158,7 +159,8 @@ final class ClusterUpCommand extends ActionCommand {
               .findFirst();
       out()
           .printf(
-              "The cluster is ready after %.1f s: %s, controller on node %d.%nClients:  "
+              Locale.ROOT,
+              "The cluster is ready after %.1f s: %s, controller on node %s.%nClients:  "
                   + "bootstrap.servers=%s%nConsole:  %s%nData:     %s (logs: node-N/ritsem.log)%n",
               seconds(startedAt),
               Plural.of(probe.description().brokers().size(), "node"),
@@ -190,7 +192,7 @@ final class ClusterUpCommand extends ActionCommand {
   private LocalCluster cluster() {
     if (nodes != null && (nodes < 1 || nodes > LocalCluster.NODES_MAX)) {
       throw new ToolException(
-          ExitCode.USAGE, "--nodes must be 1 to %d".formatted(LocalCluster.NODES_MAX));
+          ExitCode.USAGE, "--nodes must be 1 to %s".formatted(LocalCluster.NODES_MAX));
     }
     Optional<LocalCluster> before = LocalClusterFile.read(data);
     if (before.isEmpty()) {
@@ -210,7 +212,7 @@ final class ClusterUpCommand extends ActionCommand {
     if (wanted.nodes() < known.nodes()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "the cluster under %s has %d nodes; a smaller one needs another directory (--data)"
+          "the cluster under %s has %s nodes; a smaller one needs another directory (--data)"
               .formatted(data, known.nodes()));
     }
     if (wanted.members().isEmpty()) {
@@ -227,7 +229,7 @@ final class ClusterUpCommand extends ActionCommand {
     if (moves && before.isPresent() && PidFile.find(data).stream().anyMatch(PidFile.Entry::runs)) {
       throw new ToolException(
           ExitCode.USAGE,
-          ("the cluster under %s is running on other ports (starting at %d and %d); to "
+          ("the cluster under %s is running on other ports (starting at %s and %s); to "
                   + "change them, stop it first: %s")
               .formatted(
                   data,
@@ -258,7 +260,7 @@ final class ClusterUpCommand extends ActionCommand {
       if (running.isPresent()) {
         err()
             .printf(
-                "node %d is already running (pid %d)%s%n",
+                "node %s is already running (pid %s)%s%n",
                 node,
                 running.get().pid(),
                 config == null && assignments.isEmpty()
@@ -275,7 +277,7 @@ final class ClusterUpCommand extends ActionCommand {
       begun.put(start.getKey(), start.getValue().begin());
       err()
           .printf(
-              "starting node %d, log in %s%n", start.getKey(), begun.get(start.getKey()).logFile());
+              "starting node %s, log in %s%n", start.getKey(), begun.get(start.getKey()).logFile());
     }
     return begun;
   }
@@ -284,7 +286,7 @@ final class ClusterUpCommand extends ActionCommand {
       throws IOException, InterruptedException {
     Map<Integer, BackgroundStart.Begun> waiting = new LinkedHashMap<>(begun);
     if (!waiting.isEmpty()) {
-      err().printf("waiting for the nodes to be ready, up to %d s (--timeout)%n", timeoutSeconds);
+      err().printf("waiting for the nodes to be ready, up to %s s (--timeout)%n", timeoutSeconds);
     }
     while (!waiting.isEmpty()) {
       for (Map.Entry<Integer, BackgroundStart.Begun> node : List.copyOf(waiting.entrySet())) {
@@ -293,14 +295,17 @@ final class ClusterUpCommand extends ActionCommand {
           waiting.remove(node.getKey());
           err()
               .printf(
-                  "node %d is ready after %.1f s on %s%n",
-                  node.getKey(), seconds(startedAt), String.join(", ", serving.get().endpoints()));
+                  Locale.ROOT,
+                  "node %s is ready after %.1f s on %s%n",
+                  node.getKey(),
+                  seconds(startedAt),
+                  String.join(", ", serving.get().endpoints()));
         }
       }
       if (System.nanoTime() > deadline) {
         throw new ToolException(
             ExitCode.UNREACHABLE,
-            ("nodes %s are not ready after %d s, %s. Check their logs; a busy machine may need"
+            ("nodes %s are not ready after %s s, %s. Check their logs; a busy machine may need"
                     + " a longer --timeout")
                 .formatted(
                     waiting.keySet(),
@@ -320,7 +325,7 @@ final class ClusterUpCommand extends ActionCommand {
     try {
       return begun.serving();
     } catch (ToolException e) {
-      throw new ToolException(e.exitCode(), "node %d: %s".formatted(node, e.getMessage()), e);
+      throw new ToolException(e.exitCode(), "node %s: %s".formatted(node, e.getMessage()), e);
     }
   }
 

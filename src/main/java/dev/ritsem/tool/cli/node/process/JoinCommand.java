@@ -107,7 +107,7 @@ public final class JoinCommand extends ActionCommand {
     settings.add("node.id=" + id);
     settings.add("process.roles=broker,controller");
     settings.add("controller.quorum.bootstrap.servers=" + String.join(",", cluster.voters()));
-    settings.add("listeners=PLAINTEXT://%s:%d".formatted(host, freePort(host, cluster)));
+    settings.add("listeners=PLAINTEXT://%s:%s".formatted(host, freePort(host, cluster)));
     settings.add("log.dirs=" + directory.toAbsolutePath());
     settings.addAll(common(cluster.settings()));
     settings.addAll(assignments);
@@ -210,7 +210,7 @@ public final class JoinCommand extends ActionCommand {
             () ->
                 new ToolException(
                     ExitCode.NODE,
-                    "no free port found from %d upwards; choose one with --set listeners=PLAINTEXT://%s:PORT"
+                    "no free port found from %s upwards; choose one with --set listeners=PLAINTEXT://%s:PORT"
                         .formatted(first, host)));
   }
 

@@ -47,13 +47,13 @@ record JoinSettingsFile(Path directory) {
     if (!owner.get().clusterId().equals(clusterId)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s belongs to node %d of another cluster. Choose a new directory with --data"
+          "%s belongs to node %s of another cluster. Choose a new directory with --data"
               .formatted(directory, node));
     }
     if (ids.contains(node)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s belongs to node %d, which is in the cluster. Start it%s, or remove it first: %s"
+          "%s belongs to node %s, which is in the cluster. Start it%s, or remove it first: %s"
               .formatted(
                   directory,
                   node,
@@ -63,7 +63,7 @@ record JoinSettingsFile(Path directory) {
     if (PidFile.read(directory).filter(PidFile.Entry::runs).isPresent()) {
       throw new ToolException(
           ExitCode.USAGE,
-          ("node %d is running there but is not in the cluster: it has just started, or has "
+          ("node %s is running there but is not in the cluster: it has just started, or has "
                   + "left. To stop it: %s")
               .formatted(node, Launcher.commandLine("stop", "--data", directory.toString())));
     }
@@ -97,7 +97,7 @@ record JoinSettingsFile(Path directory) {
       if (running != null) {
         throw new ToolException(
             ExitCode.NODE,
-            "node %d is already running or starting with its data in %s (pid %d). Check it with: %s"
+            "node %s is already running or starting with its data in %s (pid %s). Check it with: %s"
                 .formatted(
                     running.nodeId(),
                     directory,

@@ -89,19 +89,19 @@ public final class LeaveCommand extends DiagnosticCommand {
     ClusterState before = cluster.state();
     if (!before.brokers().containsKey(node)) {
       throw new ToolException(
-          ExitCode.FAILED, "the cluster has no node %d; it may have left already".formatted(node));
+          ExitCode.FAILED, "the cluster has no node %s; it may have left already".formatted(node));
     }
     Decommission decommission = cluster.operations().decommission(node);
     if (cancel) {
       cluster.await(decommission.cancel());
       return end(
-          "Node %d remains in the cluster and accepts new replicas again.".formatted(node), true);
+          "Node %s remains in the cluster and accepts new replicas again.".formatted(node), true);
     }
     while (true) {
       DecommissionStep step = carryOut(cluster, decommission);
       if (step instanceof Gone) {
         local.forget(before.clusterId(), node, connection().err());
-        return end("Node %d has left the cluster.".formatted(node), false);
+        return end("Node %s has left the cluster.".formatted(node), false);
       }
       AnnouncedWait.pause(INTERVAL);
     }
@@ -132,7 +132,7 @@ public final class LeaveCommand extends DiagnosticCommand {
   private void stop(String clusterId) {
     if (!local.stop(clusterId, node, connection().err())) {
       report(
-          "Node %d is empty. To continue, stop it on its machine: %s"
+          "Node %s is empty. To continue, stop it on its machine: %s"
               .formatted(node, Launcher.commandLine("stop", "--node-id", Integer.toString(node))));
     }
   }
@@ -149,7 +149,7 @@ public final class LeaveCommand extends DiagnosticCommand {
 
   private void report(DecommissionStep step) {
     if (step instanceof Cordon) {
-      report("Node %d no longer accepts new replicas.".formatted(node));
+      report("Node %s no longer accepts new replicas.".formatted(node));
     } else if (step instanceof MoveReplicas replicas) {
       report("Moving %s to other nodes.".formatted(Plural.of(replicas.moves().size(), "replica")));
     } else if (step instanceof AwaitCopies copies) {
@@ -176,7 +176,7 @@ public final class LeaveCommand extends DiagnosticCommand {
     } else if (step instanceof LastCopy last) {
       throw new ToolException(
           ExitCode.FAILED,
-          "node %d may have the last good copy of %s: %s. '%s' has the details. Repeat this command when that is resolved"
+          "node %s may have the last good copy of %s: %s. '%s' has the details. Repeat this command when that is resolved"
               .formatted(
                   node,
                   last.partition(),
@@ -185,21 +185,21 @@ public final class LeaveCommand extends DiagnosticCommand {
     } else if (step instanceof HiddenReplicas) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("node %d has replicas of topics that you are not authorized to see. Retry as a "
+          ("node %s has replicas of topics that you are not authorized to see. Retry as a "
                   + "user with the Describe permission on all topics")
               .formatted(node));
     } else if (step instanceof AddVoter voter) {
-      report("Node %d replaces it as a voter.".formatted(voter.node()));
+      report("Node %s replaces it as a voter.".formatted(voter.node()));
     } else if (step instanceof RemoveVoter) {
-      report("Node %d is no longer a voter.".formatted(node));
+      report("Node %s is no longer a voter.".formatted(node));
     } else if (step instanceof OnlyVoter) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("node %d is the only voter, and no other node has "
+          ("node %s is the only voter, and no other node has "
                   + "process.roles=broker,controller. Add one first ('%s')")
               .formatted(node, Launcher.commandLine("join")));
     } else if (step instanceof Forget) {
-      report("Node %d is down; unregistering it.".formatted(node));
+      report("Node %s is down; unregistering it.".formatted(node));
     }
   }
 

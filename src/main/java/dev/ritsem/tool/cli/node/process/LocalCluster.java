@@ -94,7 +94,7 @@ record LocalCluster(
     for (int node : starting) {
       for (int wanted : List.of(port(node), clusterPort(node))) {
         if (!isFree(wanted)) {
-          taken.add("%d (node %d)".formatted(wanted, node));
+          taken.add("%s (node %s)".formatted(wanted, node));
         }
       }
     }

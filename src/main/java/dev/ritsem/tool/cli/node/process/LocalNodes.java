@@ -34,7 +34,7 @@ public final class LocalNodes {
         out.println("No node found " + nodes.place() + ".");
       }
       states.forEach((node, state) -> print(out, node, state));
-      stopped.forEach(id -> out.printf("Node %d: stopped%n", id));
+      stopped.forEach(id -> out.printf("Node %s: stopped%n", id));
       // The cluster may take long to respond.
       out.flush();
     }
@@ -75,12 +75,12 @@ public final class LocalNodes {
   }
 
   private static void print(PrintWriter out, PidFile.Entry node, NodeState state) {
-    out.printf("Node %d: %s%n", node.nodeId(), state.text(node));
+    out.printf("Node %s: %s%n", node.nodeId(), state.text(node));
     if (!state.next(node).isEmpty()) {
       out.printf("  next      %s%n", state.next(node));
     }
     out.printf(
-        "  pid       %d, since %s%n  listens   %s%n  console   %s%n  cluster   %s%n  data      %s%n",
+        "  pid       %s, since %s%n  listens   %s%n  console   %s%n  cluster   %s%n  data      %s%n",
         node.pid(),
         node.startedAt(),
         node.serves() ? String.join(", ", node.endpoints()) : "not yet",

@@ -94,8 +94,8 @@ enum NodeState {
       case DEAD -> "start it again, and check the end of its log for the cause";
       case CLOSED -> "check its log; it is usually waiting for a majority of the voters";
       case SILENT ->
-          ("retry if the machine is busy; 'kill -CONT %1$d' resumes a paused process; if it "
-                  + "hangs, use 'kill -9 %1$d' and restart it, which preserves acknowledged records")
+          ("retry if the machine is busy; 'kill -CONT %1$s' resumes a paused process; if it "
+                  + "hangs, use 'kill -9 %1$s' and restart it, which preserves acknowledged records")
               .formatted(node.pid());
       case STARTING, WAITING, RUNNING -> "";
     };

@@ -35,17 +35,17 @@ final class NodeStop {
       if (entry.process().isPresent()) {
         new AnnouncedWait(
                 err,
-                "node %d (pid %d) to stop".formatted(entry.nodeId(), entry.pid()),
+                "node %s (pid %s) to stop".formatted(entry.nodeId(), entry.pid()),
                 Duration.ofSeconds(timeoutSeconds))
             .get(ProcessEnd.of(entry.process().get()));
       }
-      out.printf("Node %d (pid %d) has stopped.%n", entry.nodeId(), entry.pid());
+      out.printf("Node %s (pid %s) has stopped.%n", entry.nodeId(), entry.pid());
       out.flush();
     } catch (TimeoutException | ExecutionException e) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("node %d (pid %d) did not stop within %d s. If its log shows no progress, "
-                  + "terminate it with 'kill -9 %d'. The next start recovers the logs and preserves "
+          ("node %s (pid %s) did not stop within %s s. If its log shows no progress, "
+                  + "terminate it with 'kill -9 %s'. The next start recovers the logs and preserves "
                   + "acknowledged records")
               .formatted(entry.nodeId(), entry.pid(), timeoutSeconds, entry.pid()),
           e);

@@ -166,7 +166,7 @@ public final class TakeoverCommand extends ActionCommand {
     int partitions = topics.all().stream().map(TopicImage::partitions).mapToInt(List::size).sum();
     out()
         .printf(
-            "Kafka's cluster %s, by its metadata in %s up to offset %d:%n",
+            "Kafka's cluster %s, by its metadata in %s up to offset %s:%n",
             takeover.clusterId(), takeover.metadataDirectory(), kafka.endOffset());
     line("brokers", kafka.brokers().size(), null);
     line("topics", topics.size(), "with " + partitions + " partitions");
@@ -196,14 +196,14 @@ public final class TakeoverCommand extends ActionCommand {
                 out()
                     .printf(
                         "%nRitsem opens HTTP ports that Kafka does not have:%n"
-                            + "  %s:%d for metrics and the console, which can change the cluster%n"
+                            + "  %s:%s for metrics and the console, which can change the cluster%n"
                             + "  ritsem.registry.port (default 8081) and ritsem.rest.port (default 8082) on the same host%n"
                             + "They require authentication if a client listener does. An empty ritsem.http.address closes them.%n",
                         address.host(), address.port()));
   }
 
   private void line(String what, int count, @Nullable String more) {
-    out().printf("  %-18s %6d%s%n", what, count, more == null ? "" : " " + more);
+    out().printf("  %-18s %6s%s%n", what, count, more == null ? "" : " " + more);
   }
 
   private void show(String title, List<Finding> findings) {

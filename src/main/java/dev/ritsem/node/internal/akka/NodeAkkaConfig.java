@@ -27,7 +27,7 @@ public final class NodeAkkaConfig {
                 akka {
                   actor.provider = local
                   loggers = ["akka.event.slf4j.Slf4jLogger"]
-                  logging-filter = "akka.event.slf4j.Slf4jLoggingFilter"
+                  logging-filter = "dev.ritsem.node.internal.akka.NodeLoggingFilter"
                   loglevel = INFO
                   stdout-loglevel = OFF
                   log-dead-letters = off

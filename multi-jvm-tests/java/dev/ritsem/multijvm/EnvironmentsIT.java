@@ -174,7 +174,7 @@ class EnvironmentsIT {
     Deadline.in(LIMIT)
         .await(
             "the cluster forms",
-            () -> running.values().stream().allMatch(node -> node.said().contains("is ready")),
+            () -> running.values().stream().allMatch(node -> node.said().contains("Started node")),
             this::logs);
     Clients.createTopic(
         this::bootstrap,

@@ -4,12 +4,14 @@ import akka.actor.AbstractActor;
 import akka.actor.Actor;
 import akka.io.SimpleDnsCache;
 import akka.io.SimpleDnsManager;
+import akka.io.dns.AAAARecord;
 import akka.io.dns.ARecord;
 import akka.io.dns.CachePolicy;
 import akka.io.dns.DnsProtocol;
 import akka.io.dns.ResourceRecord;
 import com.typesafe.config.Config;
 import dev.ritsem.broker.metadata.quorum.AkkaHosts;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -65,7 +67,11 @@ public final class NodeHostResolver extends AbstractActor {
     String host = AkkaHosts.plain(name);
     try {
       CachePolicy.Ttl ttl = CachePolicy.Ttl$.MODULE$.fromPositive(Duration.ofSeconds(1));
-      return List.of(new ARecord(name, ttl, InetAddress.getByName(host)));
+      InetAddress address = InetAddress.getByName(host);
+      return List.of(
+          address instanceof Inet6Address six
+              ? new AAAARecord(name, ttl, six)
+              : new ARecord(name, ttl, address));
     } catch (UnknownHostException e) {
       if (!host.equals(lastUnknown)) {
         lastUnknown = host;

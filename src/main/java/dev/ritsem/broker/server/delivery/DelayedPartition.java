@@ -65,6 +65,10 @@ final class DelayedPartition {
   private static final int LATE_MAX = 1_000;
   private static final int RECORDS_MAX = 500;
   private static final int READ_BYTES = 1 << 20;
+
+  /** A response, and the records that are taken from it. */
+  private static final int STEP_BYTES = 2 * READ_BYTES;
+
   private static final int READS_IN_A_ROW = 20;
   private static final int APPEND_TIMEOUT_MS = 5_000;
   private static final int ROOM_FOR_STATE_BYTES = 256;
@@ -81,6 +85,7 @@ final class DelayedPartition {
   private final int leaderEpoch;
   private final Clock clock;
   private final Executor blocking;
+  private final MemoryBudget budget;
   private final SharedBudget<String>.Claim memory;
 
   /** Null before the state is known. */
@@ -110,10 +115,8 @@ final class DelayedPartition {
       Clock clock,
       Executor blocking) {
     // The next step notices the loss.
-    this.memory =
-        budget
-            .transients()
-            .claim("(delayed records of %s)".formatted(target.id().topic()), 0, () -> {});
+    this.memory = budget.transients().claim(accountOf(target), 0, () -> {});
+    this.budget = budget;
     this.source = source;
     this.target = target;
     this.leaderEpoch = leaderEpoch;
@@ -122,8 +125,22 @@ final class DelayedPartition {
     this.trimmedNanos = clock.nanoTime();
   }
 
+  private static String accountOf(Partition target) {
+    return "(delayed records of " + target.id().topic() + ")";
+  }
+
   /** Returns after how many ms the next step is due, or {@link #ENDED}. */
   CompletionStage<Long> step() {
+    SharedBudget<String>.Claim reading = budget.transients().tryPin(accountOf(target), STEP_BYTES);
+    if (reading == null) {
+      return CompletableFuture.completedFuture(POLL_MS);
+    }
+    return CompletableFuture.completedFuture(this)
+        .thenCompose(DelayedPartition::work)
+        .whenComplete((nextMs, failure) -> reading.release());
+  }
+
+  private CompletionStage<Long> work() {
     PartitionView view = target.view();
     LogView targetLog = view.log();
     if (view.role() != Role.LEADER

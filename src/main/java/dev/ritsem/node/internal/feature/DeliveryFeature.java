@@ -1,12 +1,16 @@
 package dev.ritsem.node.internal.feature;
 
 import akka.Done;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Delayed delivery of records, for topics that enable it. */
 public final class DeliveryFeature implements Feature {
+  /** Each decompresses some megabytes at a time, and the pool has other work. */
+  private static final int READERS = 2;
+
   private final GroupFeature groups;
 
   /**
@@ -27,7 +31,7 @@ public final class DeliveryFeature implements Feature {
             node.memory(),
             node.clock(),
             (delayMs, task) -> schedule(node, delayMs, task),
-            node.blockingIo());
+            FairExecutor.inOrder(node.blockingIo(), READERS).of(this));
     node.shutdown()
         .onUnbind(
             "delayed delivery",

@@ -16,6 +16,7 @@ import dev.ritsem.wire.transport.ConnectionUpgrade;
 import dev.ritsem.wire.transport.EventLoops;
 import dev.ritsem.wire.transport.PendingBytes;
 import dev.ritsem.wire.transport.RequestMemory;
+import dev.ritsem.wire.transport.StartNotice;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -42,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +98,8 @@ public final class SocketServer {
 
   /** Takes the requests; null before {@link #serveBrokers} and {@link #serve}. */
   private volatile @Nullable RequestDispatcher dispatcher;
+
+  private volatile Supplier<Optional<String>> whyNotReady = Optional::empty;
 
   /** Null if the node has none. Its port is a {@link ControllerPort}. */
   private volatile @Nullable Listener controllerListener;
@@ -421,7 +425,9 @@ public final class SocketServer {
   private void accept(
       Listener listener, @Nullable RequestDispatcher serving, SocketChannel channel) {
     if (serving == null || unready.contains(listener.name())) {
-      close(channel);
+      whyNotReady
+          .get()
+          .ifPresentOrElse(why -> StartNotice.offer(channel, why), () -> close(channel));
       return;
     }
     InetAddress client = channel.remoteAddress().getAddress();
@@ -545,6 +551,11 @@ public final class SocketServer {
             listener.securityProtocol(),
             advertised.host(),
             advertised.port() == 0 ? bound.getPort() : advertised.port());
+  }
+
+  /** Gives commands a reason while the node does not serve; see {@link StartNotice}. */
+  public void explainWith(Supplier<Optional<String>> reason) {
+    whyNotReady = reason;
   }
 
   boolean hasControllerListener() {

@@ -30,4 +30,14 @@ public record ResourceReport(
    * @param heaviest the accounts that hold the most, in words
    */
   public record MemoryShortage(String effect, List<String> heaviest) {}
+
+  /** What to do about a lost quorum. */
+  public static final String QUORUM_REMEDY =
+      "If their disks are only not mounted, mount them. Otherwise stop a voter that still has its data, and run 'ritsem rebuild-quorum' there";
+
+  /** Says that so many voters are empty. */
+  public static String lostQuorum(List<Integer> emptyVoters) {
+    return "The metadata quorum is lost: the voters %s have returned without their data"
+        .formatted(emptyVoters);
+  }
 }

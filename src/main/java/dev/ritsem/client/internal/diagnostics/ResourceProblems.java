@@ -24,24 +24,20 @@ final class ResourceProblems {
     for (LogDirectory one : directories) {
       ResourceReport resources = one.details().resources();
       if (state.controller() == ClusterState.NONE && !resources.emptyVoters().isEmpty()) {
-        problems.add(lostQuorum(one.broker(), resources.emptyVoters()));
+        problems.add(lostQuorum(resources.emptyVoters()));
       }
       problems.addAll(of(one.broker(), resources));
     }
     return List.copyOf(problems);
   }
 
-  private static Problem lostQuorum(int survivor, List<Integer> emptyVoters) {
-    List<String> ids = emptyVoters.stream().map(String::valueOf).toList();
+  private static Problem lostQuorum(List<Integer> emptyVoters) {
     return HealthRules.problem(
         Status.FAILING,
         LOST_QUORUM,
-        "The metadata quorum is lost: voters %s have returned without their data"
-            .formatted(String.join(", ", ids)),
-        ids,
-        ("If their disks are only not mounted, mount them. Otherwise stop node %s, and run 'ritsem"
-                + " rebuild-quorum' there")
-            .formatted(survivor));
+        ResourceReport.lostQuorum(emptyVoters),
+        emptyVoters.stream().map(String::valueOf).toList(),
+        ResourceReport.QUORUM_REMEDY);
   }
 
   private static List<Problem> of(int node, ResourceReport resources) {

@@ -231,6 +231,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       shutdown.onEnd(server::closeSecured);
       NodeControl control =
           control(nodeId, sockets, directories, loops, system, policies(nodeId, shutdown));
+      server.explainWith(control::lostQuorum);
       return assemble(nodeId, sockets, server, directories, loops, system, control, shutdown);
     } catch (RuntimeException | Error failure) {
       // A system that was ending, because the cluster downed the node, refuses new actors.

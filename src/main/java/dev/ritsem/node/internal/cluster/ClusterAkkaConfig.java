@@ -15,8 +15,8 @@ public final class ClusterAkkaConfig {
   /**
    * Remoting. One lane per direction, because messages are rare. Few pooled buffers, because each
    * has the maximum frame size. Fast reconnects, because other nodes wait for a node that returns.
-   * Rare periodic tasks, because the first message of a connection starts the handshake anyway, and
-   * Akka Cluster monitors members. {@link RemotingTls} changes the transport.
+   * Rare heartbeats of watches, because Akka Cluster monitors members. {@link RemotingTls} changes
+   * the transport.
    */
   private static final String REMOTING =
       """
@@ -43,7 +43,8 @@ public final class ClusterAkkaConfig {
             outbound-restart-backoff = 200 ms
             outbound-restart-timeout = 5 s
             handshake-retry-interval = 300 ms
-            inject-handshake-interval = 60 s
+            # A node that has restarted drops all messages until the next handshake.
+            inject-handshake-interval = 1 s
             # Each stop waits so long for nodes that have stopped before.
             shutdown-flush-timeout = 200 ms
             death-watch-notification-flush-timeout = 500 ms

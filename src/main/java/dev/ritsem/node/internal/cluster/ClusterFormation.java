@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.UnreachableMember;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
@@ -185,6 +186,12 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
         .tell(
             Subscribe.create(
                 context.messageAdapter(SelfUp.class, up -> new BecameUp()), SelfUp.class));
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(UnreachableMember.class, lost -> new GreetAgain()),
+                UnreachableMember.class));
     timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, TICK);
   }
 

@@ -200,7 +200,8 @@ public final class ClusteredControl implements NodeControl {
     this.emptyVoters =
         new EmptyVoters(
             () -> VotersImage.idsIn(parts.images().current(), voters),
-            () -> parts.images().current().version());
+            () -> parts.images().current().version(),
+            () -> parts.directories().clusterId().isPresent());
     CompletionStage<Done> formed =
         ClusterFormation.start(
             system,
@@ -263,11 +264,8 @@ public final class ClusteredControl implements NodeControl {
   private void announced(NodeAnnouncement node) {
     boolean wasLost = !emptyVoters().isEmpty();
     emptyVoters.announced(node);
-    if (!wasLost && !emptyVoters().isEmpty()) {
-      logger.error(
-          "The metadata quorum is lost: {} returned without data. If their disks are only not"
-              + " mounted, mount them. Otherwise stop this node, and run 'ritsem rebuild-quorum' here",
-          MissingNodes.named(emptyVoters()));
+    if (!wasLost) {
+      lostQuorum().ifPresent(logger::error);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -14,20 +15,22 @@ import java.util.function.Supplier;
 final class EmptyVoters {
   private final Supplier<List<BrokerId>> voters;
   private final LongSupplier imageVersion;
+  private final BooleanSupplier hasData;
 
   /** Guarded by this, like the version at which they greeted. */
   private final Set<BrokerId> empty = new TreeSet<>();
 
   private long version;
 
-  EmptyVoters(Supplier<List<BrokerId>> voters, LongSupplier imageVersion) {
+  EmptyVoters(Supplier<List<BrokerId>> voters, LongSupplier imageVersion, BooleanSupplier hasData) {
+    this.hasData = hasData;
     this.voters = voters;
     this.imageVersion = imageVersion;
   }
 
   synchronized void announced(NodeAnnouncement node) {
     forgetIfOutdated();
-    if (node.clusterId() == null && version > 0) {
+    if (node.clusterId() == null && hasData.getAsBoolean()) {
       empty.add(node.id());
     } else {
       empty.remove(node.id());
@@ -43,9 +46,11 @@ final class EmptyVoters {
   }
 
   private void forgetIfOutdated() {
-    if (version != imageVersion.getAsLong()) {
-      version = imageVersion.getAsLong();
+    long now = imageVersion.getAsLong();
+    // The first image comes from this node's own file.
+    if (version > 0 && version != now) {
       empty.clear();
     }
+    version = now;
   }
 }

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 final class GrownCluster {
   private static final Logger logger = LoggerFactory.getLogger("Cluster");
 
-  /** Three greetings of the other nodes. */
-  private static final long LISTEN_MS = 1_500;
+  /** The others may need three seconds to miss this node, and one to connect again. */
+  private static final long LISTEN_MS = 5_000;
 
   private GrownCluster() {}
 

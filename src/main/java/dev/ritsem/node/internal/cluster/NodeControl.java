@@ -11,8 +11,10 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.server.SocketServer;
+import dev.ritsem.wire.calls.ResourceReport;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
@@ -82,5 +84,16 @@ public interface NodeControl {
   /** The voters that have lost their data, if they are too many for a quorum; otherwise none. */
   default List<BrokerId> emptyVoters() {
     return List.of();
+  }
+
+  /** The same in words, with the way out. */
+  default Optional<String> lostQuorum() {
+    return Optional.of(emptyVoters())
+        .filter(empty -> !empty.isEmpty())
+        .map(
+            empty ->
+                ResourceReport.lostQuorum(empty.stream().map(BrokerId::value).toList())
+                    + ". "
+                    + ResourceReport.QUORUM_REMEDY);
   }
 }

@@ -23,9 +23,12 @@ import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.ToolLog;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.transport.BrokerAddress;
+import dev.ritsem.wire.transport.StartNotice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -109,7 +112,9 @@ public final class ClusterSession implements AutoCloseable {
         | org.apache.kafka.common.errors.TimeoutException e) {
       session.close();
       throw new ToolException(
-          ExitCode.UNREACHABLE, "%s. %s".formatted(e.getMessage(), BootstrapCheck.MAJORITY), e);
+          ExitCode.UNREACHABLE,
+          session.notice().orElse(e.getMessage() + ". " + BootstrapCheck.MAJORITY),
+          e);
     }
   }
 
@@ -233,13 +238,22 @@ public final class ClusterSession implements AutoCloseable {
     return new org.apache.kafka.common.errors.TimeoutException(reason, cause);
   }
 
+  /** What a node that does not serve says about itself. */
+  private Optional<String> notice() {
+    return BrokerAddress.parseList(options.servers().list()).stream()
+        .flatMap(one -> StartNotice.ask(one.host(), one.port()).stream())
+        .findFirst();
+  }
+
   /** The end of a command whose requests the cluster has not answered in time. */
   public ToolException notResponded(Exception cause) {
     return new ToolException(
         ExitCode.UNREACHABLE,
         "%s accepts connections, but has not responded within %s s (--timeout). %s"
             .formatted(
-                options.servers().list(), options.timeout().toSeconds(), BootstrapCheck.MAJORITY),
+                options.servers().list(),
+                options.timeout().toSeconds(),
+                notice().orElse(BootstrapCheck.MAJORITY)),
         cause);
   }
 

@@ -1,13 +1,14 @@
 package dev.ritsem.broker.security;
 
-import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -21,6 +22,7 @@ import org.apache.kafka.common.config.ConfigException;
 public record ServerOnlyCertificates(List<String> voterHosts, Predicate<String> isSuperUser) {
   private static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
+  private static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|.*:.*");
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
@@ -67,13 +69,20 @@ public record ServerOnlyCertificates(List<String> voterHosts, Predicate<String> 
   /** RFC 6125, section 6.4. */
   private static boolean covers(List<?> alternativeName, String host) {
     String name = String.valueOf(alternativeName.get(1)).toLowerCase(Locale.ROOT);
-    byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-    if (address != null) {
-      return alternativeName.get(0).equals(IP_ADDRESS)
-          && Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name));
+    if (IP_LITERAL.matcher(host).matches()) {
+      return alternativeName.get(0).equals(IP_ADDRESS) && areSameAddress(name, host);
     }
     String lower = host.toLowerCase(Locale.ROOT);
     return alternativeName.get(0).equals(DNS_NAME)
         && (name.equals(lower) || name.equals(lower.replaceFirst("^[^.]+\\.", "*.")));
+  }
+
+  /** Both are literals, so nothing is looked up. */
+  private static boolean areSameAddress(String one, String other) {
+    try {
+      return InetAddress.getByName(one).equals(InetAddress.getByName(other));
+    } catch (UnknownHostException e) {
+      return false;
+    }
   }
 }

@@ -137,11 +137,11 @@ final class Ritsem extends RitsemCommand {
                   new Member("elect", "Elect partition leaders.", console -> new ElectCommand()),
                   new Member("disks", "Manage log directories.", console -> new DisksCommand()),
                   new Member(
-                      "voters", "Manage the controller quorum.", console -> new VotersCommand()),
-                  new Member(
                       "rebuild-quorum",
                       "Recover from a lost quorum.",
-                      console -> new RebuildQuorumCommand()))),
+                      console -> new RebuildQuorumCommand()),
+                  new Member(
+                      "voters", "Manage the controller quorum.", console -> new VotersCommand()))),
           new CommandGroup(
               "Security",
               List.of(

@@ -5,7 +5,6 @@ import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.liveness.ProgressProbe;
-import dev.ritsem.broker.log.directory.DiskProbe;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;

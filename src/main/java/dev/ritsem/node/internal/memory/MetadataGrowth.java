@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  *
  * @param bytes of metadata
  * @param replicas on the broker that gets the most
- * @param isAdministration whether it needs rights on the cluster, and must work after users have
- *     filled their part of the budget
+ * @param isAdministration whether it needs permissions on the cluster, and must work after users
+ *     have filled their part of the budget
  */
 record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
   static final MetadataGrowth NONE = new MetadataGrowth(0, 0, false);

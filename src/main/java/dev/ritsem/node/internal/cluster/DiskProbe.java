@@ -1,4 +1,4 @@
-package dev.ritsem.broker.log.directory;
+package dev.ritsem.node.internal.cluster;
 
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * in place, so that its flush does not wait for the file system's journal, and with it for other
  * files. The file has no name while it is open. Used by one thread at a time.
  */
-public final class DiskProbe implements AutoCloseable {
+final class DiskProbe implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
   private static final String NAME = ".disk-probe";
   private static final int BLOCK_BYTES = 4_096;
@@ -23,13 +23,13 @@ public final class DiskProbe implements AutoCloseable {
   private final Path path;
   private @Nullable DiskFile file;
 
-  public DiskProbe(Disk disk, Path directory) {
+  DiskProbe(Disk disk, Path directory) {
     this.disk = disk;
     this.path = directory.resolve(NAME);
   }
 
   /** Writes and flushes. Blocks. A disk that fails is not slow; its logs notice the failure. */
-  public void run() {
+  void run() {
     try {
       DiskFile open = file;
       if (open == null) {

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 class BadDaysIT {
   private static final Duration FAILOVER = Duration.ofSeconds(10);
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final int RECORDS_PER_SECOND = 100;
   private static final TopicPartition RIDES = new TopicPartition("rides", 0);
 
@@ -62,7 +62,9 @@ class BadDaysIT {
   @ValueSource(booleans = {false, true})
   void aLeaderWhoseDiskHangsLosesItsPartitionsAndGetsThemBack(boolean isController)
       throws IOException {
-    cluster.prepare(directory);
+    cluster
+        .with(NodeOptions.defaults().with("leader.imbalance.check.interval.seconds", "2"))
+        .prepare(directory);
     List<Path> stalls = cluster.nodes().stream().map(RealNode::installStallingDisk).toList();
     cluster.restore();
     try (AuditedTopic topic = AuditedTopic.start(cluster, "hanging", RECORDS_PER_SECOND)) {

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread of a user who has all rights on the names that begin with {@link #PREFIX}, and no
+ * One thread of a user who has all permissions on the names that begin with {@link #PREFIX}, and no
  * others.
  */
 final class Attacker {
@@ -39,9 +39,14 @@ final class Attacker {
   private final Deque<Socket> sockets = new ConcurrentLinkedDeque<>();
 
   private @Nullable WireConnection usual;
+  private volatile @Nullable ApiMessage lastResponse;
 
   Attacker(Victim victim) {
     this.victim = victim;
+  }
+
+  @Nullable ApiMessage lastResponse() {
+    return lastResponse;
   }
 
   Uuid topicId() {
@@ -67,6 +72,7 @@ final class Attacker {
     wire.send(ApiKeys.forId(request.apiKey()), (short) version, request);
     T answer = response.cast(wire.receive());
     usual = wire;
+    lastResponse = answer;
     return answer;
   }
 

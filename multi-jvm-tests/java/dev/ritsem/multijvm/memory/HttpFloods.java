@@ -60,6 +60,16 @@ final class HttpFloods {
           "PUT /registry/config/{subject}",
           "PUT /registry/mode/{subject}",
           "POST /registry/subjects/{subject}",
+          "POST /api/topics",
+          "PATCH /api/topics/{topic}/settings",
+          "POST /api/topics/{topic}/partitions",
+          "POST /api/topics/{topic}/records",
+          "POST /api/topics/{topic}/resend",
+          "POST /api/groups/{group}/offsets",
+          "POST /api/users",
+          "POST /api/users/{user}/acls",
+          "POST /api/schemas/{subject}",
+          "PUT /api/schemas/{subject}/compatibility",
           "POST /logout");
 
   /** Bodies whose parsed form is many times their size. */

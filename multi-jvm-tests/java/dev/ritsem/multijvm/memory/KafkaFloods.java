@@ -158,7 +158,9 @@ final class KafkaFloods {
               ApiKeys.PUSH_TELEMETRY,
               List.of(Flood.of("client metrics", KafkaFloods::pushMetrics))));
 
-  /** APIs that need rights on the cluster, add nothing, or add only what one of the above does. */
+  /**
+   * APIs that need permissions on the cluster, add nothing, or add only what one of the above does.
+   */
   static final Set<ApiKeys> OTHERS =
       EnumSet.of(
           ApiKeys.LIST_OFFSETS,
@@ -386,7 +388,7 @@ final class KafkaFloods {
                             i ->
                                 new Subtopology()
                                     .setSubtopologyId(attacker.name(200))
-                                    .setSourceTopics(List.of(Attacker.TOPIC))))));
+                                    .setSourceTopics(List.of(attacker.name(200)))))));
   }
 
   private static void fetchShared(Attacker attacker) throws IOException {

@@ -39,7 +39,7 @@ class MemoryExhaustionIT {
   /** Classes, buffers and caches that a node gets with its first requests of a kind. */
   private static final long WARM_UP_BYTES = 16 << 20;
 
-  private static final Duration UNTIL_FULL = Duration.ofSeconds(90);
+  private static final Duration UNTIL_FULL = Duration.ofSeconds(45);
   private static final Duration AT_THE_LIMIT = Duration.ofSeconds(2);
   private static final Duration WITHOUT_A_LIMIT = Duration.ofSeconds(8);
   private static final int FORBIDDEN = 403;
@@ -68,7 +68,8 @@ class MemoryExhaustionIT {
   void stateStaysWithinTheBudget(Flood flood) throws IOException {
     try (Siege siege = new Siege(victim, flood)) {
       if (flood.fills()) {
-        Deadline.in(UNTIL_FULL).await("the budget is used up", victim::hasReachedALimit);
+        Deadline.in(UNTIL_FULL)
+            .await("the budget is used up", victim::hasReachedALimit, siege::toString);
       }
       Stopwatch.start().holdUntil(flood.fills() ? AT_THE_LIMIT : WITHOUT_A_LIMIT);
       check(siege, flood);

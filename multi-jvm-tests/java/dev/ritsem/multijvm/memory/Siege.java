@@ -65,4 +65,10 @@ final class Siege implements AutoCloseable {
             });
     ended.join();
   }
+
+  @Override
+  public String toString() {
+    return "after %s steps; the last response was %.500s"
+        .formatted(steps, attackers.get(0).lastResponse());
+  }
 }

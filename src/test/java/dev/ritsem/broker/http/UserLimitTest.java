@@ -33,21 +33,20 @@ class UserLimitTest {
   }
 
   @Test
-  void workHoldsItsAmountUntilItEnds() {
-    UserLimit limit = new UserLimit("bytes", 1_000, 100);
+  void workCountsUntilItEnds() {
+    UserLimit limit = new UserLimit("searches", 10, 1);
     CompletableFuture<String> slow = new CompletableFuture<>();
-    var unused = limit.during("ada", 150, () -> slow);
+    var unused = limit.during("ada", () -> slow);
 
-    assertThatThrownBy(() -> limit.during("ada", 1, () -> slow))
+    assertThatThrownBy(() -> limit.during("ada", () -> slow))
         .hasMessageContaining("per-user limit of");
-    assertThat(limit.during("bob", 1, () -> CompletableFuture.completedFuture("done")))
+    assertThat(limit.during("bob", () -> CompletableFuture.completedFuture("done")))
         .isCompletedWithValue("done");
 
     slow.completeExceptionally(new IllegalStateException("refused"));
     assertThat(
             limit.during(
                 "ada",
-                150,
                 () -> {
                   throw new IllegalStateException("before it begins");
                 }))

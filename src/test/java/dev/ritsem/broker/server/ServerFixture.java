@@ -2,12 +2,14 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.wire.transport.EventLoops;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +37,12 @@ public final class ServerFixture implements AutoCloseable {
     Map<String, Settings.Given> given = new HashMap<>();
     given.put("listeners", new Settings.Given("PLAINTEXT://127.0.0.1:0", "test"));
     settings.forEach((key, value) -> given.put(key, new Settings.Given(value, "test")));
-    List<Setting<?>> declared = SocketServerSettings.section().settings();
-    server =
-        new SocketServer(
-            SocketServerSettings.of(Settings.of(declared, given)),
-            loops,
-            MemoryBudget.unlimited(),
-            clock);
+    List<Setting<?>> declared = new ArrayList<>(SocketServerSettings.section().settings());
+    declared.add(MemoryArea.BUDGET_BYTES);
+    Settings all = Settings.of(declared, given);
+    SocketServerSettings sockets = SocketServerSettings.of(all);
+    MemoryBudget memory = new MemoryBudget(MemoryArea.ACCOUNTS.bytes(all));
+    server = new SocketServer(sockets, loops, memory, clock);
     server.bind();
   }
 

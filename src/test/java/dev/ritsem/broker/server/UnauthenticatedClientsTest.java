@@ -80,7 +80,8 @@ class UnauthenticatedClientsTest {
                 "queued.max.request.bytes",
                 String.valueOf(MEMORY_BYTES)));
     SocketServer server =
-        new SocketServer(SocketServerSettings.of(settings), loops, MemoryBudget.unlimited(), clock);
+        new SocketServer(
+            SocketServerSettings.of(settings), loops, new MemoryBudget(MEMORY_BYTES / 2), clock);
     started = server;
     server.secure(settings, (user, mechanism) -> null);
     server.bind();
@@ -200,7 +201,7 @@ class UnauthenticatedClientsTest {
     ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     checks = waiting::add;
     start(SystemClock.INSTANCE);
-    byte[] password = new byte[400_000];
+    byte[] password = new byte[200_000];
     for (int i = 0; i < 20; i++) {
       RawClient anonymous = connect();
       anonymous.ask(

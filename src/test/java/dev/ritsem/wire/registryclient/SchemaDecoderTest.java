@@ -66,7 +66,8 @@ class SchemaDecoderTest {
 
   /** The first schema of a kind loads a library, which takes seconds on a busy machine. */
   private static SchemaDecoder decoder(Map<String, String> properties) {
-    return SchemaDecoder.of(properties, Duration.ofMinutes(1), SystemClock.INSTANCE).orElseThrow();
+    return SchemaDecoder.of(properties, Duration.ofMinutes(1), CACHE_BYTES, SystemClock.INSTANCE)
+        .orElseThrow();
   }
 
   private static SchemaDecoder decoder(

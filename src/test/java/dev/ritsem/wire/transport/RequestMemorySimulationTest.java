@@ -66,7 +66,7 @@ class RequestMemorySimulationTest {
     Client(RequestMemory requests, int owner, Random random) {
       this.random = random;
       memory = new ConnectionMemory(requests, owner);
-      memory.ofKnown(owner, new SharedBudget<Object>(Long.MAX_VALUE).claim(owner, 0, () -> {}));
+      memory.ofKnown(owner, new SharedBudget<String>(Long.MAX_VALUE).claim("user", 0, () -> {}));
       new FrameConnection(
               channel.eventLoop(),
               new ManualClock(1),

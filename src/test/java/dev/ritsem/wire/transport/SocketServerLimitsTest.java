@@ -421,7 +421,7 @@ class SocketServerLimitsTest {
                                 new ListGroupsResponseData.ListedGroup()
                                     .setGroupId("g".repeat(30_000))))));
     try (ServerFixture fixture =
-            ServerFixture.serving(Map.of("queued.max.request.bytes", "4000000"), slow, large);
+            ServerFixture.serving(Map.of("ritsem.memory.budget.bytes", "3000000"), slow, large);
         RawClient modest = fixture.connect();
         RawClient greedy = fixture.connect()) {
       for (RawClient client : List.of(modest, greedy)) {

@@ -157,8 +157,20 @@ class LeaderCoreTest {
   }
 
   @Test
-  void aDisconnectedFollowerLeavesSoonIfItLacksRecords() {
+  void aLeaderThatLosesAllFollowersWaitsForTheController() {
     LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
+    core.followerFetched(SECOND, 7, 0, 0);
+    core.linkLost(SECOND, 7);
+    append(core, 10, 0);
+
+    assertThat(core.propose(ANY, 3, RULES.aloneAfterMs() - 1)).isNull();
+    assertThat(core.propose(ANY, 3, RULES.aloneAfterMs())).containsExactly(new IsrMember(SELF, 3));
+  }
+
+  @Test
+  void aDisconnectedFollowerLeavesSoonIfItLacksRecords() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND, THIRD), 0, 0);
+    core.followerFetched(THIRD, 7, 0, 0);
     core.followerFetched(SECOND, 7, 0, 0);
     core.linkLost(SECOND, 7);
     assertThat(core.propose(ANY, 3, 1_000_000)).as("an idle partition").isNull();
@@ -175,7 +187,7 @@ class LeaderCoreTest {
         .isNull();
     core.linkLost(SECOND, 7);
     assertThat(core.propose(ANY, 3, leaves + RULES.deadLinkMaxMs()))
-        .containsExactly(new IsrMember(SELF, 3));
+        .containsExactly(new IsrMember(SELF, 3), new IsrMember(THIRD, 7));
   }
 
   @Test

@@ -59,19 +59,21 @@ class LeaderRoleIsrTest extends LeaderFixture {
 
   @Test
   void aFollowerThatIsBehindAndDisconnectsLeavesBeforeTheLagTime() {
-    LeaderRole leading = leading(SELF, SECOND);
+    LeaderRole leading = leading(SELF, SECOND, THIRD);
     followerFetched(leading, SECOND, 0);
+    followerFetched(leading, THIRD, 0);
     leading.append(Batches.leaderOnly("a"), answers);
     clock.advanceMs(Leaders.RULES.deadLinkMaxMs());
 
     leading.followerDisconnected(SECOND, Leaders.BROKER_EPOCH);
 
-    proposed(SELF);
+    proposed(SELF, THIRD);
   }
 
   @Test
   void aFollowerThatHasNeverFetchedLeavesAfterTheSilenceLimit() {
-    LeaderRole leading = leading(SELF, SECOND);
+    LeaderRole leading = leading(SELF, SECOND, THIRD);
+    followerFetched(leading, THIRD, 0);
 
     clock.advanceMs(Leaders.RULES.silenceMaxMs() - 1);
     leading.checkFollowers();
@@ -79,7 +81,7 @@ class LeaderRoleIsrTest extends LeaderFixture {
 
     clock.advanceMs(1);
     leading.checkFollowers();
-    proposed(SELF);
+    proposed(SELF, THIRD);
   }
 
   @Test

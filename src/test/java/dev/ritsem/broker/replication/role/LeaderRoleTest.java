@@ -64,7 +64,8 @@ class LeaderRoleTest extends LeaderFixture {
         request.expectedLeaderEpoch(),
         request.guard(),
         request.markerVersion(),
-        told::incrementAndGet);
+        told::incrementAndGet,
+        null);
   }
 
   @Test

@@ -63,7 +63,7 @@ class DecommissionStepTest {
             state(),
             cordoned,
             Set.of(),
-            voters.stream().map(id -> new Member(id, true, 0, "disk" + id)).toList(),
+            voters.stream().map(id -> new Member(id, true, 0, "disk" + id, "")).toList(),
             brokers.keySet().stream()
                 .collect(Collectors.toMap(id -> id, id -> failures.getOrDefault(id, 0)))),
         node);

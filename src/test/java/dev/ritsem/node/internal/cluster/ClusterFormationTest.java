@@ -155,6 +155,7 @@ class ClusterFormationTest {
             outsider.announcement(MembershipView.OUTSIDE, null),
             /* requestsVote= */ false,
             0,
+            List.of(),
             answers.ref());
     actor.tell(greeting);
     answers.receiveMessage(LIMIT);

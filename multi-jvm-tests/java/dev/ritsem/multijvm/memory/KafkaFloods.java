@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -110,6 +112,7 @@ final class KafkaFloods {
                   Flood.filling(
                       "classic members",
                       attacker -> attacker.call(3, join(attacker.name(0), LARGE))),
+                  Flood.filling("classic subscriptions", KafkaFloods::subscribe),
                   Flood.of(
                       "members that never finish joining",
                       attacker -> attacker.call(5, join(attacker.name(LONG_NAME), 1))))),
@@ -330,6 +333,18 @@ final class KafkaFloods {
         .protocols()
         .add(new JoinGroupRequestProtocol().setName("any").setMetadata(new byte[metadataBytes]));
     return request;
+  }
+
+  /** Short names, which take the most room once they are parsed. */
+  private static void subscribe(Attacker attacker) throws IOException {
+    long first = attacker.number() * 100_000;
+    ByteBuffer names =
+        ConsumerProtocol.serializeSubscription(
+            new Subscription(each(100_000, i -> Long.toString(first + i, Character.MAX_RADIX))));
+    JoinGroupRequestData request =
+        join(attacker.name(0), 0).setProtocolType(ConsumerProtocol.PROTOCOL_TYPE);
+    request.protocols().forEach(protocol -> protocol.setMetadata(names.array()));
+    attacker.call(3, request);
   }
 
   private static void assign(Attacker attacker) throws IOException {

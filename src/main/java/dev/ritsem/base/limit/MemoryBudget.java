@@ -2,6 +2,7 @@ package dev.ritsem.base.limit;
 
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,17 +75,21 @@ public final class MemoryBudget {
   public record Holder(String owner, long bytes, String mostly) {}
 
   private final class Account {
-    private final long[] bytes = new long[MemoryUse.values().length];
+    private final Map<MemoryUse, Long> bytes = new EnumMap<>(MemoryUse.class);
+
+    long of(MemoryUse use) {
+      return bytes.getOrDefault(use, 0L);
+    }
 
     long held() {
-      return Arrays.stream(bytes).sum();
+      return bytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** With what the node would get from failed leaders, if theirs are as full. */
     long afterFailover() {
       long sum = 0;
       for (MemoryUse use : MemoryUse.values()) {
-        sum += bytes[use.ordinal()] * copiesOf(use);
+        sum += of(use) * copiesOf(use);
       }
       return sum;
     }
@@ -200,8 +205,8 @@ public final class MemoryBudget {
   private void book(String owner, MemoryUse use, long more) {
     synchronized (this) {
       Account account = accounts.computeIfAbsent(owner, first -> new Account());
-      account.bytes[use.ordinal()] += more;
-      total.bytes[use.ordinal()] += more;
+      account.bytes.merge(use, more, Long::sum);
+      total.bytes.merge(use, more, Long::sum);
       if (account.held() == 0) {
         accounts.remove(owner);
       }
@@ -239,7 +244,7 @@ public final class MemoryBudget {
 
   /** The durable state of one kind. */
   public synchronized long used(MemoryUse use) {
-    return total.bytes[use.ordinal()];
+    return total.of(use);
   }
 
   /** All durable state and transient holdings. */
@@ -280,12 +285,10 @@ public final class MemoryBudget {
   private Holder holder(String owner, long claimed) {
     Account account = accounts.getOrDefault(owner, new Account());
     MemoryUse largest =
-        Arrays.stream(MemoryUse.values())
-            .max(Comparator.comparingLong(use -> account.bytes[use.ordinal()]))
-            .orElseThrow();
+        Arrays.stream(MemoryUse.values()).max(Comparator.comparingLong(account::of)).orElseThrow();
     return new Holder(
         owner,
         claimed + account.held(),
-        account.bytes[largest.ordinal()] > claimed ? largest.text() : "requests and sessions");
+        account.of(largest) > claimed ? largest.text() : "requests and sessions");
   }
 }

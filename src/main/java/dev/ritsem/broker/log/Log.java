@@ -572,6 +572,11 @@ public final class Log implements Checkpointed {
     return producers.isNew(batch);
   }
 
+  /** A client's batch was refused for a lack of memory or space. For the writer's thread. */
+  public void refusedEarly(RecordBatch batch) {
+    producers.refusedEarly(batch);
+  }
+
   /** How this log is compacted. */
   public LogCleaning cleaning() {
     return cleaning;

@@ -61,6 +61,9 @@ public final class ProducerStates {
   /** The first offset of a transaction whose marker may be among the damaged batches. */
   private long undecidedFrom = Long.MAX_VALUE;
 
+  /** Of all producers, when {@link #expire} last ran. */
+  private long lastOffsetAtExpiry = Long.MIN_VALUE;
+
   private boolean hasDeletedRecords;
 
   public ProducerStates(TopicPartition partition) {
@@ -81,6 +84,11 @@ public final class ProducerStates {
   /** Whether a batch would add a producer. */
   public boolean isNew(RecordBatch batch) {
     return batch.hasProducerId() && !producers.containsKey(batch.producerId());
+  }
+
+  /** A batch was refused before these states have seen it. */
+  public void refusedEarly(RecordBatch batch) {
+    unknownProducers.precedes(batch);
   }
 
   public Collection<ProducerState> all() {
@@ -340,15 +348,22 @@ public final class ProducerStates {
     }
     unknownProducers.clearIfFull();
     int before = producers.size();
-    long idleMsMax =
-        isCrowded || before >= PRODUCERS_MAX / 2
-            ? Math.min(expirationMs, CROWDED_EXPIRATION_MS)
-            : expirationMs;
+    long shortMs = Math.min(expirationMs, CROWDED_EXPIRATION_MS);
+    long idleMsMax = before >= PRODUCERS_MAX / 2 ? shortMs : expirationMs;
+    // Timestamps are the client's: one that copies old records looks idle, but has appended.
+    long silentUpTo = isCrowded ? lastOffsetAtExpiry : Long.MIN_VALUE;
+    lastOffsetAtExpiry =
+        producers.values().stream()
+            .mapToLong(ProducerState::lastOffset)
+            .max()
+            .orElse(Long.MIN_VALUE);
     producers
         .values()
         .removeIf(
             producer ->
-                !producer.hasOpenTransaction() && nowMs - producer.lastTimestamp() >= idleMsMax);
+                !producer.hasOpenTransaction()
+                    && nowMs - producer.lastTimestamp()
+                        >= (producer.lastOffset() <= silentUpTo ? shortMs : idleMsMax));
     return before - producers.size();
   }
 

@@ -41,6 +41,16 @@ final class UnknownProducerSequences {
     return false;
   }
 
+  /** A batch was refused for another reason. No later one may begin in its place. */
+  void precedes(RecordBatch batch) {
+    refused.computeIfPresent(
+        batch.producerId(),
+        (id, earliest) ->
+            earliest.epoch() == batch.producerEpoch() && batch.baseSequence() < earliest.sequence()
+                ? new FirstSequence(earliest.epoch(), batch.baseSequence())
+                : earliest);
+  }
+
   /** The log has a batch of the producer, which another leader may have accepted. */
   void forget(long producerId) {
     if (!refused.isEmpty()) {

@@ -238,6 +238,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     if (leader != null && log != null) {
       AppendAdmission.Refusal refusal = admission.refusalOf(append.request(), log);
       if (refusal != null) {
+        log.refusedEarly(append.request().firstBatch());
         leader.refuse(
             append.request().firstBatch(), append.listener(), refusal.error(), refusal.message());
       } else if (!role.extension().takes(append)) {

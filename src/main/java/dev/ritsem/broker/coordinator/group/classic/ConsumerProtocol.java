@@ -82,6 +82,14 @@ public final class ConsumerProtocol {
     return topics;
   }
 
+  /** How many topics the bytes name if they are a subscription, without reading them. */
+  static int topicCount(Bytes bytes) {
+    ByteBuffer in = bytes.asBuffer();
+    int count =
+        in.remaining() < Short.BYTES + Integer.BYTES ? 0 : in.getInt(in.position() + Short.BYTES);
+    return count < 0 || count > in.remaining() / Short.BYTES ? 0 : count;
+  }
+
   /** Reads a subscription; empty if the bytes are malformed. */
   public static Optional<Subscription> subscription(Bytes bytes) {
     ByteBuffer in = bytes.asBuffer();

@@ -39,6 +39,7 @@ final class GroupMembers {
   private static final int PENDING_BYTES = 800;
 
   private static final int PROTOCOL_BYTES = 150;
+  private static final int TOPIC_BYTES = 90;
 
   private final Map<String, ClassicMember> members = new LinkedHashMap<>();
   private final Map<String, String> memberIdsByInstance = new HashMap<>();
@@ -331,7 +332,13 @@ final class GroupMembers {
   }
 
   private static long heapBytes(List<ClassicProtocol> protocols) {
-    return bytes(protocols) + (long) protocols.size() * PROTOCOL_BYTES;
+    // The next generation parses the names, which then take many times their length.
+    long topics =
+        protocols.stream()
+            .mapToLong(one -> ConsumerProtocol.topicCount(one.metadata()))
+            .max()
+            .orElse(0);
+    return bytes(protocols) + (long) protocols.size() * PROTOCOL_BYTES + topics * TOPIC_BYTES;
   }
 
   private void count(ClassicMember member, int change) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>when a disk or an event loop takes over a second for a small task, for three seconds on
  *       end, and ten times as long as on the median of the other brokers;
  *   <li>when most of the brokers that follow it cannot connect to it;
- *   <li>when a log directory is full.
+ *   <li>when a log directory is full, unless another broker is down: then offset commits and its
+ *       other directories may need it in their ISRs.
  * </ul>
  *
  * <p>At most half of the brokers are demoted. One is restored after it has been well for ten
@@ -153,7 +154,10 @@ final class DemotionCore {
     Complaint complaint = patient.complaint;
     long duration = now - patient.since;
     if (isDemoted(id)) {
-      return complaint == null && duration >= WELL_FOR.toNanos() << patient.relapses ? "" : null;
+      boolean isNeeded = patient.condition.isFull() && !areAllUp();
+      return complaint == null && (isNeeded || duration >= WELL_FOR.toNanos() << patient.relapses)
+          ? ""
+          : null;
     }
     boolean isSlow = complaint == Complaint.SLOW_DISK || complaint == Complaint.SLOW_LOOP;
     if (complaint == null
@@ -167,6 +171,10 @@ final class DemotionCore {
     patient.relapses = isRelapse ? Math.min(DOUBLINGS_MAX, patient.relapses + 1) : 0;
     patient.demotedAt = now;
     return complaint.text;
+  }
+
+  private boolean areAllUp() {
+    return BrokersImage.of(image).byId().values().stream().noneMatch(BrokerRegistration::fenced);
   }
 
   private boolean isDemoted(BrokerId id) {
@@ -188,7 +196,7 @@ final class DemotionCore {
         && condition.delayMs() / TIMES_THE_OTHERS >= medianDelayMsWithout(id)) {
       // A loop that writes to a stalled disk stalls with it.
       return condition.diskDelayMs() >= SLOW_MS ? Complaint.SLOW_DISK : Complaint.SLOW_LOOP;
-    } else if (condition.isFull()) {
+    } else if (condition.isFull() && areAllUp()) {
       return Complaint.FULL;
     }
     return isUnreachable(id, now) ? Complaint.UNREACHABLE : null;

@@ -117,4 +117,16 @@ class DemotionCoreTest {
       assertThat(demoted()).isEmpty();
     }
   }
+
+  @Test
+  void aFullBrokerReturnsWhenAnotherOneFails() {
+    conditions.put(0, FULL);
+    run(5);
+    assertThat(demoted()).containsExactly(0);
+
+    cluster.fence(1);
+    run(1);
+
+    assertThat(demoted()).isEmpty();
+  }
 }

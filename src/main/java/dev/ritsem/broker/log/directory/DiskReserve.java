@@ -32,8 +32,10 @@ public final class DiskReserve {
   /** Who writes, and how many quarters of the reserve it must leave. */
   public enum Writer {
     PRODUCER(4),
-    /** Followers and compaction. They finish what producers have begun. */
-    BACKGROUND(2),
+    /** They finish what producers have begun. */
+    FOLLOWER(3),
+    /** It may be all that can free space, so followers must not take its room. */
+    COMPACTION(2),
     /** Coordinators, without which consumers cannot move on. The rest is for the metadata. */
     COORDINATOR(1);
 

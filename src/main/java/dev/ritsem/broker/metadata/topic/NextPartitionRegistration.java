@@ -443,14 +443,13 @@ final class NextPartitionRegistration {
   }
 
   private void replaceUnavailableIsr() {
-    List<BrokerId> online = only(isr, this::isOnline);
-    if (online.stream().anyMatch(id -> !BrokersImage.of(image).isDemoted(id))) {
+    if (isr.stream().anyMatch(this::isOnline)) {
       return;
     }
     List<BrokerId> able = only(replicas, id -> complete.contains(id) && mayLead(id));
     if (!able.isEmpty()) {
       isr = List.of(able.stream().filter(this::isIntact).findFirst().orElse(able.get(0)));
-    } else if (uncleanAllowed && online.isEmpty()) {
+    } else if (uncleanAllowed) {
       byRecords().stream().filter(this::mayLead).findFirst().ifPresent(this::chooseUncleanly);
     }
   }

@@ -181,7 +181,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   }
 
   private static boolean hasRoom(ReplicaHandle partition) {
-    return partition.home().reserve().admits(DiskReserve.Writer.BACKGROUND);
+    return partition.home().reserve().admits(DiskReserve.Writer.COMPACTION);
   }
 
   /** A compaction must not take the last of a disk. What it has replaced so far stays. */

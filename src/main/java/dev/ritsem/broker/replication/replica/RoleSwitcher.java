@@ -331,7 +331,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
     return partition
         .home()
         .reserve()
-        .take(isOfBrokers ? Writer.COORDINATOR : Writer.BACKGROUND, bytes);
+        .take(isOfBrokers ? Writer.COORDINATOR : Writer.FOLLOWER, bytes);
   }
 
   @Override

@@ -212,9 +212,13 @@ class BadDaysIT {
     cluster.restore();
 
     AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+    assertThat(WireConnection.metadata(survivor.address()).brokers()).hasSize(3);
     survivor.kill();
     produce(1);
-    assertThat(Clients.readAll(cluster, RIDES)).hasSize(101);
+    assertThat(Clients.readAll(cluster, RIDES))
+        .hasSize(101)
+        .last()
+        .satisfies(record -> assertThat(record.leaderEpoch().orElseThrow()).isGreaterThan(99_999));
   }
 
   @Test

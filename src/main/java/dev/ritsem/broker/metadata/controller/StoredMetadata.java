@@ -6,10 +6,18 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
+import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
 import dev.ritsem.broker.metadata.quorum.StoppedVoter;
 import dev.ritsem.broker.metadata.quorum.StoppedVoter.Recovery;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The cluster's metadata on the disk of a voter that does not run. Those of several voters differ,
@@ -20,9 +28,36 @@ import java.nio.file.Path;
  * @param isCatchingUp whether the voter may lack entries that it had confirmed
  */
 public record StoredMetadata(ClusterImage image, int epoch, long endIndex, boolean isCatchingUp) {
-  /** The version of the newest image in a voter's log, without reading the events. */
-  public static long versionIn(StoppedVoter log) {
-    return log.highestSequenceNr(ControllerActor.PERSISTENCE_ID.id());
+  private static final int EPOCHS_SKIPPED = 100_000;
+  private static final int CHANGES_PER_EVENT = 200;
+
+  /**
+   * Makes these metadata the origin of a new quorum. The lost voters may have gone on, and logs may
+   * have the producer IDs and leader epochs that they gave out, so all of those skip far ahead.
+   *
+   * @param log from which these metadata were read
+   */
+  public void dissolveVoterSet(
+      StoppedVoter log, BrokerId voter, IdSource ids, ActorSystem<?> system) throws IOException {
+    log.dissolveVoterSet(voter, ids, ControllerActor.PERSISTENCE_ID.id(), skips(), system);
+  }
+
+  List<MetadataEvent> skips() {
+    List<PartitionChange> changes = new ArrayList<>();
+    for (TopicImage topic : TopicsImage.of(image).all()) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        changes.add(
+            new PartitionChange(topic.id(), i, topic.partitions().get(i).skipping(EPOCHS_SKIPPED)));
+      }
+    }
+    List<MetadataEvent> events = new ArrayList<>();
+    events.add(new ProducerIdsReserved(ProducerIdsImage.of(image).next(), Integer.MAX_VALUE));
+    for (int from = 0; from < changes.size(); from += CHANGES_PER_EVENT) {
+      events.add(
+          new PartitionsChanged(
+              changes.subList(from, Math.min(changes.size(), from + CHANGES_PER_EVENT))));
+    }
+    return events;
   }
 
   /**

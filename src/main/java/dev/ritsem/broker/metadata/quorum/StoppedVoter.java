@@ -1,7 +1,9 @@
 package dev.ritsem.broker.metadata.quorum;
 
+import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.persistence.PersistentRepr;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.broker.log.disk.Disk;
@@ -9,7 +11,9 @@ import dev.ritsem.broker.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.broker.metadata.quorum.JournalCommand.SaveSnapshot;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.WriterId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -119,11 +123,6 @@ public final class StoppedVoter implements AutoCloseable {
             .toList());
   }
 
-  /** The sequence number of the last event in the log, whether it is committed or not. */
-  public long highestSequenceNr(String persistenceId) {
-    return contents.highestSequenceNr(persistenceId);
-  }
-
   /** The members of the newest voter set; none if it is dissolved. */
   public List<BrokerId> voters() {
     return log.voterSet().ids();
@@ -133,15 +132,32 @@ public final class StoppedVoter implements AutoCloseable {
    * Ends the voter set, because too many of its members have lost their disks. As at the first
    * start of a cluster, the next election needs all named voters, and makes a new set of the disks
    * that they have then. This log wins it. Entries that only the lost disks had are gone.
+   *
+   * @param events are appended for the persistent actor, each in one entry
    */
-  public void dissolveVoterSet(BrokerId self, IdSource ids) throws IOException {
+  public void dissolveVoterSet(
+      BrokerId self, IdSource ids, String persistenceId, List<?> events, ActorSystem<?> system)
+      throws IOException {
     int epoch = Math.addExact(Math.max(log.currentEpoch(), log.lastEpoch()), EPOCHS_SKIPPED);
+    List<QuorumEntry> entries = new ArrayList<>();
+    entries.add(
+        new QuorumEntry(endIndex(), epoch, QuorumEntry.Kind.VOTER_SET, VoterSet.NONE.encode()));
+    EventSerialization serialization = new EventSerialization(Adapter.toClassic(system));
+    long sequenceNr = contents.highestSequenceNr(persistenceId);
+    for (Object event : events) {
+      PersistentRepr stored =
+          PersistentRepr.apply(
+              event, ++sequenceNr, persistenceId, "", false, ActorRef.noSender(), "rebuild");
+      JournalCommand write =
+          new JournalCommand.WriteEvents(
+              persistenceId,
+              List.of(new Event(sequenceNr, ByteBuffer.wrap(serialization.serialize(stored)))));
+      entries.add(
+          new QuorumEntry(
+              endIndex() + entries.size(), epoch, QuorumEntry.Kind.WHOLE, write.encode()));
+    }
     log.vote(epoch, new WriterId(self, ids.nextUuid()));
-    log.append(
-        List.of(
-            new QuorumEntry(
-                log.lastIndex() + 1, epoch, QuorumEntry.Kind.VOTER_SET, VoterSet.NONE.encode())),
-        log.committedOnDisk());
+    log.append(entries, log.committedOnDisk());
     log.force();
   }
 

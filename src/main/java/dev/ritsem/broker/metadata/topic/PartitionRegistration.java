@@ -334,4 +334,19 @@ public record PartitionRegistration(
           "a partition with " + fault + ": replicas " + replicas + ", in-sync replicas " + isr);
     }
   }
+
+  /** The same with both epochs so much higher. */
+  public PartitionRegistration skipping(int epochs) {
+    return new PartitionRegistration(
+        replicas,
+        isr,
+        eligibleLeaders,
+        storedRecovery,
+        addingReplicas,
+        removingReplicas,
+        leader,
+        Math.addExact(leaderEpoch, epochs),
+        Math.addExact(partitionEpoch, epochs),
+        offlineReplicas);
+  }
 }

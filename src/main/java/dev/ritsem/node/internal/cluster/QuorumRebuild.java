@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.cluster;
 
+import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.config.Settings;
@@ -12,7 +13,9 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.publishing.ImageFile;
 import dev.ritsem.broker.metadata.quorum.StoppedVoter;
 import dev.ritsem.node.internal.NodeIdentity;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.akka.NodeActorSystem;
+import dev.ritsem.node.internal.akka.OfflineActorSystem;
 import dev.ritsem.wire.calls.RecordedChange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,9 +27,13 @@ import java.util.Optional;
  * StoppedVoter#dissolveVoterSet}.
  */
 public final class QuorumRebuild {
+  private static final int CHANGES_SHOWN = 5;
+
+  private final SystemResources machine;
   private final Disk disk;
-  private final Settings settings;
-  private final IdSource ids;
+  private final BrokerId self;
+  private final List<Path> directories;
+  private final Path first;
 
   /**
    * What the voter has.
@@ -45,12 +52,12 @@ public final class QuorumRebuild {
       boolean isIncomplete,
       List<RecordedChange> lastChanges) {}
 
-  private static final int CHANGES_SHOWN = 5;
-
-  public QuorumRebuild(Disk disk, Settings settings, IdSource ids) {
-    this.disk = disk;
-    this.settings = settings;
-    this.ids = ids;
+  public QuorumRebuild(SystemResources machine, Settings settings) {
+    this.machine = machine;
+    this.disk = machine.disk();
+    this.self = NodeIdentity.nodeId(settings);
+    this.directories = LogSettings.directories(settings);
+    this.first = directories.get(0);
   }
 
   /**
@@ -59,35 +66,43 @@ public final class QuorumRebuild {
    * @return empty, and nothing is changed, if this node has no metadata
    */
   public Optional<Survivor> run(boolean execute) throws IOException {
-    BrokerId self = NodeIdentity.nodeId(settings);
-    List<Path> directories = LogSettings.directories(settings);
-    Path first = directories.get(0);
     if (!NodeActorSystem.hasMetadata(disk, first)) {
       return Optional.empty();
     }
-    try (LogDirectories locked = LogDirectories.lock(disk, directories, self);
-        StoppedVoter voter = StoppedVoter.open(disk, NodeActorSystem.metadataOf(first), ids)) {
-      long version = StoredMetadata.versionIn(voter);
-      if (version == 0) {
-        return Optional.empty();
-      }
-      ImageFile file = new ImageFile(disk, first);
-      ClusterImage seen = locked.clusterId().flatMap(file::read).orElse(ClusterImage.EMPTY);
-      List<RecordedChange> changes = HistoryImage.of(seen).changes();
+    try (LogDirectories locked = LogDirectories.lock(disk, directories, self)) {
+      ClusterImage seen =
+          locked.clusterId().flatMap(new ImageFile(disk, first)::read).orElse(ClusterImage.EMPTY);
+      return OfflineActorSystem.run(
+          machine, self, first, (system, ids) -> run(execute, seen, system, ids));
+    }
+  }
+
+  /**
+   * @param seen the last image of the node's broker
+   */
+  private Optional<Survivor> run(
+      boolean execute, ClusterImage seen, ActorSystem<?> system, IdSource ids) throws IOException {
+    Path metadata = NodeActorSystem.metadataOf(first);
+    StoredMetadata stored = StoredMetadata.read(system, disk, metadata, self, ids);
+    if (!stored.image().isFormatted()) {
+      return Optional.empty();
+    }
+    List<RecordedChange> changes = HistoryImage.of(stored.image()).changes();
+    try (StoppedVoter voter = StoppedVoter.open(disk, metadata, ids)) {
       Survivor survivor =
           new Survivor(
               self,
               voter.voters(),
-              version,
-              Math.max(0, seen.version() - version),
-              !voter.voters().isEmpty() && voter.isCatchingUp(self),
+              stored.image().version(),
+              Math.max(0, seen.version() - stored.image().version()),
+              !voter.voters().isEmpty() && stored.isCatchingUp(),
               changes.subList(Math.max(0, changes.size() - CHANGES_SHOWN), changes.size()));
       if (execute) {
         if (survivor.missingChanges() > 0) {
           // The broker would take the new controller's images for older ones.
-          file.setAside();
+          new ImageFile(disk, first).setAside();
         }
-        voter.dissolveVoterSet(self, ids);
+        stored.dissolveVoterSet(voter, self, ids, system);
       }
       return Optional.of(survivor);
     }

@@ -1,13 +1,8 @@
 package dev.ritsem.node.internal.takeover;
 
-import akka.actor.CoordinatedShutdown;
-import akka.actor.typed.ActorSystem;
-import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.time.ClockAndRandomness;
-import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.Disk;
@@ -19,26 +14,21 @@ import dev.ritsem.broker.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.broker.metadata.kraft.KraftVoter;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.node.internal.NodeIdentity;
-import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.akka.NodeActorSystem;
+import dev.ritsem.node.internal.akka.OfflineActorSystem;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
-import dev.ritsem.wire.transport.EventLoops;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
 /** Writes the cluster's metadata for Apache Kafka, on a node that keeps them. */
 final class VoterRelease {
-  private static final Duration LOOPS_LIMIT = Duration.ofSeconds(5);
 
   private final SystemResources machine;
   private final Settings settings;
@@ -192,30 +182,12 @@ final class VoterRelease {
   }
 
   private StoredMetadata read() throws IOException {
-    // Only what the serializers need: no other node, no listener.
-    Settings alone =
-        NodeSettings.of(
-            Map.of(
-                NodeIdentity.NODE_ID.name(),
-                self.toString(),
-                LogSettings.LOG_DIRS.name(),
-                firstDirectory.toString()));
-    ClockAndRandomness sources = ClockAndRandomness.of(machine.clock(), new SecureRandom());
-    EventLoops loops = EventLoops.of(1);
-    ActorSystem<Void> system =
-        NodeActorSystem.start(
-            new NodeActorSystem.Parts(self, alone, ConfigFactory.empty(), disk, sources),
-            loops,
-            firstDirectory);
-    try {
-      return StoredMetadata.read(
-          system, disk, NodeActorSystem.metadataOf(firstDirectory), self, sources.ids());
-    } finally {
-      CoordinatedShutdown.get(system)
-          .runAll(CoordinatedShutdown.unknownReason())
-          .thenCompose(done -> loops.close(LOOPS_LIMIT))
-          .toCompletableFuture()
-          .join();
-    }
+    return OfflineActorSystem.run(
+        machine,
+        self,
+        firstDirectory,
+        (system, ids) ->
+            StoredMetadata.read(
+                system, disk, NodeActorSystem.metadataOf(firstDirectory), self, ids));
   }
 }

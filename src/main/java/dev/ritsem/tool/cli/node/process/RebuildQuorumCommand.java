@@ -1,9 +1,8 @@
 package dev.ritsem.tool.cli.node.process;
 
-import dev.ritsem.base.IdSource;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.config.LogSettings;
-import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.cluster.QuorumRebuild;
 import dev.ritsem.node.internal.cluster.QuorumRebuild.Survivor;
 import dev.ritsem.tool.cli.command.ActionCommand;
@@ -13,7 +12,6 @@ import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.Plural;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +55,7 @@ public final class RebuildQuorumCommand extends ActionCommand {
   public Integer call() throws IOException {
     Settings settings = new StartRequest(config, null, assignments, false, null).load().settings();
     Survivor survivor =
-        new QuorumRebuild(NioDisk.INSTANCE, settings, IdSource.from(new SecureRandom()))
+        new QuorumRebuild(SystemResources.REAL, settings)
             .run(execute)
             .orElseThrow(
                 () ->
@@ -69,7 +67,7 @@ public final class RebuildQuorumCommand extends ActionCommand {
     out()
         .println(
             execute
-                ? "\nThe quorum is rebuilt from this node. Start it, and all other voters on empty disks."
+                ? "\nThe quorum is rebuilt from this node. Start it and all other voters; those that lost their data need empty disks."
                 : "\nNothing was changed. If several voters still have data, choose the one with the highest version.\nTo continue with this one, add --execute.");
     result(
         new JsonObject()

@@ -272,7 +272,7 @@ final class ProtobufText {
       if (c == '"' || c == '\\') {
         quoted.append('\\').append(c);
       } else if (c < ' ' || c == 0x7f || c > last) {
-        quoted.append("\\%03o".formatted((int) c));
+        quoted.append(String.format(Locale.ROOT, "\\%03o", (int) c));
       } else {
         quoted.append(c);
       }

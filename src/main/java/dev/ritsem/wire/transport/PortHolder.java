@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,7 +43,7 @@ final class PortHolder {
         String[] columns = line.trim().split("\\s+", -1);
         if (columns.length > INODE
             && columns[STATE].equals(LISTENING)
-            && columns[LOCAL_ADDRESS].endsWith(":%04X".formatted(port))) {
+            && columns[LOCAL_ADDRESS].endsWith(String.format(Locale.ROOT, ":%04X", port))) {
           sockets.add("socket:[" + columns[INODE] + "]");
         }
       }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.log.disk;
 
 import dev.ritsem.base.TopicIdPartition;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -96,13 +97,14 @@ public final class LogFileNames {
 
   private static String directory(TopicIdPartition id, String distinction, String ending) {
     String suffix =
-        "-%s.%016x%016x%s%s"
-            .formatted(
-                id.partition(),
-                id.topicId().mostSignificantBits(),
-                id.topicId().leastSignificantBits(),
-                distinction,
-                ending);
+        String.format(
+            Locale.ROOT,
+            "-%s.%016x%016x%s%s",
+            id.partition(),
+            id.topicId().mostSignificantBits(),
+            id.topicId().leastSignificantBits(),
+            distinction,
+            ending);
     String topic = id.topic();
     return topic.substring(0, Math.min(topic.length(), NAME_BYTES_MAX - suffix.length())) + suffix;
   }

@@ -4,6 +4,7 @@ import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.calls.AccessDecision;
 import dev.ritsem.wire.transport.BoundedLog;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -100,7 +101,7 @@ final class AuditLog {
       line.append('\\').append(character);
     } else if (Character.isISOControl(character)
         || Character.getType(character) == Character.LINE_SEPARATOR) {
-      line.append("\\u%04x".formatted((int) character));
+      line.append(String.format(Locale.ROOT, "\\u%04x", (int) character));
     } else {
       line.append(character);
     }

@@ -1,6 +1,7 @@
 package dev.ritsem.tool.cli.output;
 
 import java.io.PrintWriter;
+import java.util.Locale;
 
 /**
  * Writes text that may contain what clients have chosen: names, and the content of records. Control
@@ -49,7 +50,7 @@ public final class SafeWriter extends PrintWriter {
       char next = text.charAt(i);
       boolean isLayout = next == '\n' || next == '\t' || text.startsWith("\r\n", i);
       if (Character.isISOControl(next) && !isLayout) {
-        safe.append("\\u%04x".formatted((int) next));
+        safe.append(String.format(Locale.ROOT, "\\u%04x", (int) next));
       } else {
         safe.append(next);
       }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -91,11 +92,19 @@ public final class HttpConsumer {
   CompletionStage<Void> subscribe(Supplier<CompletionStage<Set<String>>> wanted) {
     return wanted
         .get()
+        .thenApply(this::existing)
         .thenCompose(
             names ->
                 (topics == null ? join(names) : done(null))
                     .thenCompose(joined -> resubscribe(names)))
         .thenRun(() -> topics = wanted);
+  }
+
+  /** The member would keep asking the node for the others, several times a second. */
+  private Set<String> existing(Set<String> names) {
+    return names.stream()
+        .filter(name -> parts.metadata().topic(name) != null)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private CompletionStage<Void> join(Set<String> names) {
@@ -105,7 +114,9 @@ public final class HttpConsumer {
 
   /** Follows the topics that match the pattern now, and asks the group for news. */
   CompletionStage<Void> refreshSubscription() {
-    return topics == null ? done(null) : topics.get().thenCompose(this::resubscribe);
+    return topics == null
+        ? done(null)
+        : topics.get().thenApply(this::existing).thenCompose(this::resubscribe);
   }
 
   private CompletionStage<Void> resubscribe(Set<String> names) {

@@ -210,7 +210,7 @@ public final class ClusteredControl implements NodeControl {
                 () -> ClusterSettings.votersIn(parts.images().current(), cluster.voters()),
                 parts.firstMetadata().end(),
                 incarnation.toString(),
-                parts.directories()::clusterId,
+                this::clusterId,
                 parts.clock(),
                 () -> founder = true,
                 GrownCluster.listenMs(parts.settings(), cluster, parts.directories().clusterId()),
@@ -259,6 +259,15 @@ public final class ClusteredControl implements NodeControl {
     heartbeats.renew(session);
     Callbacks.onSuccess(session.lost(), this::onSessionLost);
     DiskWatch.start(system, parts.directories().paths().get(0), () -> session.leave(LEAVE_LIMIT));
+  }
+
+  /** The directories tell only what they had at the start. */
+  private Optional<String> clusterId() {
+    ClusterImage image = parts.images().current();
+    return parts
+        .directories()
+        .clusterId()
+        .or(() -> Optional.of(image.clusterId()).filter(id -> image.isFormatted()));
   }
 
   private void announced(NodeAnnouncement node) {

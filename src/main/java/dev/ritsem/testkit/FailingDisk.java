@@ -38,7 +38,7 @@ public final class FailingDisk {
     failed = true;
   }
 
-  /** Makes the disk report no free space. Writes still succeed. */
+  /** Makes the disk report no free space. Within a second the node refuses new records. */
   public void fill() {
     full = true;
   }

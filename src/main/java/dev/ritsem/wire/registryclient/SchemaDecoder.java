@@ -105,7 +105,7 @@ public final class SchemaDecoder {
   }
 
   /**
-   * As {@link #of(Map, Clock)}.
+   * As {@link #of(Map, long, Clock)}.
    *
    * @param wait how long readers wait for schemas that they see for the first time
    */

@@ -34,7 +34,7 @@ public final class StartNotice {
   /** Responds if the peer asks, and closes the channel in any case. */
   public static void offer(Channel channel, String notice) {
     Future<?> unused =
-        channel.eventLoop().schedule(() -> channel.close(), LIMIT_MS, TimeUnit.MILLISECONDS);
+        channel.eventLoop().schedule(() -> close(channel), LIMIT_MS, TimeUnit.MILLISECONDS);
     channel
         .pipeline()
         .addLast(
@@ -49,10 +49,14 @@ public final class StartNotice {
 
               @Override
               public void exceptionCaught(ChannelHandlerContext context, Throwable peerHasGone) {
-                ChannelFuture unusedClose = context.close();
+                close(channel);
               }
             });
     channel.config().setAutoRead(true);
+  }
+
+  private static void close(Channel channel) {
+    ChannelFuture unused = channel.close();
   }
 
   /** Empty if the node has nothing to say, or cannot be reached. Blocks for two seconds at most. */

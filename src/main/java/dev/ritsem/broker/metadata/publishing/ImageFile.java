@@ -6,6 +6,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -116,7 +117,7 @@ public final class ImageFile {
   public Path setAside() throws IOException {
     Path aside = file.resolveSibling("image-before-rebuild");
     disk.rename(file, aside);
-    disk.forceDirectory(file.getParent());
+    disk.forceDirectory(Objects.requireNonNull(file.getParent()));
     return aside;
   }
 }

@@ -183,7 +183,7 @@ final class DelayedPartition {
 
   private void charge(DeliverySchedule known) {
     if (!memory.isLost()) {
-      memory.resize(known.size() / WAITING_MIN * WAITING_MIN * WAITING_BYTES);
+      memory.resize((known.size() - known.size() % WAITING_MIN) * WAITING_BYTES);
     }
     if (memory.isLost()) {
       known.keepAtMost(WAITING_MIN);

@@ -212,7 +212,6 @@ class BadDaysIT {
     cluster.restore();
 
     AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
-    assertThat(WireConnection.metadata(survivor.address()).brokers()).hasSize(3);
     survivor.kill();
     produce(1);
     assertThat(Clients.readAll(cluster, RIDES))

@@ -3,6 +3,7 @@ package dev.ritsem.multijvm.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
 import dev.ritsem.multijvm.RealNodes;
 import dev.ritsem.multijvm.Stopwatch;
@@ -100,7 +101,7 @@ class MemoryExhaustionIT {
   @Tag("pre-merge")
   @Test
   void aFullNodeRestarts() throws IOException {
-    Flood offsets = KafkaFloods.ADDING.get(ApiKeys.OFFSET_COMMIT).get(0);
+    Flood offsets = Clients.at(ApiKeys.OFFSET_COMMIT, KafkaFloods.ADDING).get(0);
     stateStaysWithinTheBudget(offsets);
     assertThat(victim.node().log()).contains("The node is short of memory", Attacker.USER);
 

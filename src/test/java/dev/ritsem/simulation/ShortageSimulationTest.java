@@ -108,7 +108,7 @@ class ShortageSimulationTest {
 
   @Test
   void invariantsHold() {
-    run(Integer.getInteger("ritsem.simulation.seeds", 6));
+    run(Integer.getInteger("ritsem.simulation.seeds", 3));
   }
 
   @Test

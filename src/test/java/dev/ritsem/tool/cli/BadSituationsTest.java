@@ -103,17 +103,17 @@ class BadSituationsTest {
             "full-disk",
             cluster -> cluster.disk(2).fill(),
             List.of(
-                new Row("health", "2 disks are nearly full"),
+                new Row("health", "A disk of node 2 is full", "2 disks are nearly full"),
                 new Row("health --local", "2 disks are nearly full"),
                 new Row("health --checks", "0 B free"),
                 new Row("disks", "nearly full"),
-                new Row("top --count 1", "2 disks are nearly full"))),
+                new Row("top --count 1", "A disk of node 2 is full"))),
         // The first one of the bootstrap servers: the commands go on with another.
         new Situation(
             "silent-node",
             cluster -> cluster.link(1, Link.Kind.CLIENTS).cut(),
             List.of(
-                new Row("health", "the disks of node 1: it does not respond"),
+                new Row("health", "the disks of node 1", "node 1: it does not respond"),
                 new Row("health --local", "Node 1: not responding", "'kill -CONT "),
                 new Row(
                     "health TOPIC-0", "node 1  has not reported its replicas: it does not respond"),

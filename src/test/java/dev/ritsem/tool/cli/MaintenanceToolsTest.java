@@ -96,7 +96,8 @@ class MaintenanceToolsTest {
         "the moves end",
         () -> at(servers, "move").out().equals("No reassignments are in progress.\n"));
     assertThat(at(servers, "move moved --to 1,2").out())
-        .isEqualTo("The replicas are already on these nodes.\n");
+        .startsWith("The replicas are already on these nodes.")
+        .contains("--replication-factor");
     assertThat(at(servers, "move moved --throttle 0").out())
         .contains("Removed the replication throttle");
     assertThat(at(servers, "move moved --cancel").out()).contains("None of these partitions");

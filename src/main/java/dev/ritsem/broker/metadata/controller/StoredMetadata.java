@@ -6,17 +6,10 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
-import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
-import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
 import dev.ritsem.broker.metadata.quorum.StoppedVoter;
 import dev.ritsem.broker.metadata.quorum.StoppedVoter.Recovery;
-import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
-import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
-import dev.ritsem.broker.metadata.topic.TopicImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,36 +21,21 @@ import java.util.List;
  * @param isCatchingUp whether the voter may lack entries that it had confirmed
  */
 public record StoredMetadata(ClusterImage image, int epoch, long endIndex, boolean isCatchingUp) {
-  private static final int EPOCHS_SKIPPED = 100_000;
-  private static final int CHANGES_PER_EVENT = 200;
 
   /**
-   * Makes these metadata the origin of a new quorum. The lost voters may have gone on, and logs may
-   * have the producer IDs and leader epochs that they gave out, so all of those skip far ahead.
+   * Makes these metadata the origin of a new quorum.
    *
-   * @param log from which these metadata were read
+   * @param log from which they were read
+   * @param events follow them
    */
   public void dissolveVoterSet(
-      StoppedVoter log, BrokerId voter, IdSource ids, ActorSystem<?> system) throws IOException {
-    log.dissolveVoterSet(voter, ids, ControllerActor.PERSISTENCE_ID.id(), skips(), system);
-  }
-
-  List<MetadataEvent> skips() {
-    List<PartitionChange> changes = new ArrayList<>();
-    for (TopicImage topic : TopicsImage.of(image).all()) {
-      for (int i = 0; i < topic.partitions().size(); i++) {
-        changes.add(
-            new PartitionChange(topic.id(), i, topic.partitions().get(i).skipping(EPOCHS_SKIPPED)));
-      }
-    }
-    List<MetadataEvent> events = new ArrayList<>();
-    events.add(new ProducerIdsReserved(ProducerIdsImage.of(image).next(), Integer.MAX_VALUE));
-    for (int from = 0; from < changes.size(); from += CHANGES_PER_EVENT) {
-      events.add(
-          new PartitionsChanged(
-              changes.subList(from, Math.min(changes.size(), from + CHANGES_PER_EVENT))));
-    }
-    return events;
+      StoppedVoter log,
+      BrokerId voter,
+      IdSource ids,
+      List<MetadataEvent> events,
+      ActorSystem<?> system)
+      throws IOException {
+    log.dissolveVoterSet(voter, ids, ControllerActor.PERSISTENCE_ID.id(), events, system);
   }
 
   /**

@@ -10,8 +10,15 @@ import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.controller.StoredMetadata;
 import dev.ritsem.broker.metadata.history.HistoryImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
+import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
 import dev.ritsem.broker.metadata.publishing.ImageFile;
 import dev.ritsem.broker.metadata.quorum.StoppedVoter;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.akka.NodeActorSystem;
@@ -19,6 +26,7 @@ import dev.ritsem.node.internal.akka.OfflineActorSystem;
 import dev.ritsem.wire.calls.RecordedChange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +36,8 @@ import java.util.Optional;
  */
 public final class QuorumRebuild {
   private static final int CHANGES_SHOWN = 5;
+  private static final int EPOCHS_SKIPPED = 100_000;
+  private static final int CHANGES_PER_EVENT = 200;
 
   private final SystemResources machine;
   private final Disk disk;
@@ -102,9 +112,31 @@ public final class QuorumRebuild {
           // The broker would take the new controller's images for older ones.
           new ImageFile(disk, first).setAside();
         }
-        stored.dissolveVoterSet(voter, self, ids, system);
+        stored.dissolveVoterSet(voter, self, ids, skips(stored.image()), system);
       }
       return Optional.of(survivor);
     }
+  }
+
+  /**
+   * The lost voters may have gone on, and logs may have the producer IDs and epochs that they gave
+   * out.
+   */
+  private static List<MetadataEvent> skips(ClusterImage image) {
+    List<PartitionChange> changes = new ArrayList<>();
+    for (TopicImage topic : TopicsImage.of(image).all()) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        changes.add(
+            new PartitionChange(topic.id(), i, topic.partitions().get(i).skipping(EPOCHS_SKIPPED)));
+      }
+    }
+    List<MetadataEvent> events = new ArrayList<>();
+    events.add(new ProducerIdsReserved(ProducerIdsImage.of(image).next(), Integer.MAX_VALUE));
+    for (int from = 0; from < changes.size(); from += CHANGES_PER_EVENT) {
+      events.add(
+          new PartitionsChanged(
+              changes.subList(from, Math.min(changes.size(), from + CHANGES_PER_EVENT))));
+    }
+    return events;
   }
 }

@@ -51,11 +51,11 @@ enum Exclusion {
    */
   PAGE_CACHE("Consumers can receive some corruption before it is found"),
   /**
-   * A broker is restarted after its disk was full, and stopped before a log directory is lost. A
-   * voter's files have no unreadable sectors or failed flushes, and a log does not lose its note of
-   * one.
+   * A broker is restarted after another program has filled its disk, and stopped before a log
+   * directory is lost. A voter's files have no unreadable sectors or failed flushes, and a log does
+   * not lose its note of one.
    */
-  FAILED_DIRECTORY("A full, failed or replaced disk needs a restart"),
+  FAILED_DIRECTORY("A failed or replaced disk needs a restart"),
   /**
    * The operator helps a broker that cannot tell whether it has the right log directories, or which
    * of two logs is the current one.

@@ -91,7 +91,8 @@ final class LargeRequest {
     if (field.contains("partition") || field.equals("index")) {
       return repeats ? 0 : count++;
     } else if (field.endsWith("_ms")) {
-      return 60_000;
+      // A node that waits stops reading, and the attacker would wait with it.
+      return 500;
     }
     return switch (field) {
       case "replica_id", "current_leader_epoch", "generation_id_or_member_epoch", "timestamp" -> -1;

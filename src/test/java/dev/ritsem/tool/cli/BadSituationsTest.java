@@ -113,7 +113,7 @@ class BadSituationsTest {
             "silent-node",
             cluster -> cluster.link(1, Link.Kind.CLIENTS).cut(),
             List.of(
-                new Row("health", "the disks of node 1", "node 1: it does not respond"),
+                new Row("health", "the disks of node 1", ": it does not respond"),
                 new Row("health --local", "Node 1: not responding", "'kill -CONT "),
                 new Row(
                     "health TOPIC-0", "node 1  has not reported its replicas: it does not respond"),

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * claims}. They share what durable state leaves, and the heaviest account loses them first.
  *
  * <p><b>Durable state</b>, such as offsets and producer IDs, is {@linkplain #charge charged}, which
- * always succeeds: a replay must not fail. Whoever is about to append more of it {@linkplain #admit
- * asks} first. An account may grow to four times the room that remains, so one alone gets four
- * fifths. Logs do not say who wrote a record, so replayed state belongs to {@link #NODE} and counts
- * against every account; a small account may grow all the same.
+ * always succeeds: a replay must not fail. Code that is about to append more of it {@linkplain
+ * #admit asks} first. An account may grow to four times the room that remains, so one alone gets
+ * four fifths. Logs do not say who wrote a record, so replayed state belongs to {@link #NODE} and
+ * counts against every account; a small account may grow all the same.
  *
  * <p>Thread-safe.
  */

@@ -11,7 +11,7 @@ import org.apache.kafka.common.errors.SerializationException;
 
 /**
  * The serializers that a record may choose: the application's own, and those of Akka that only read
- * data. Whoever can write to the topic must not reach the others, which serve remoting.
+ * data. A user who can write to the topic must not reach the others, which serve remoting.
  */
 final class TrustedSerializers {
   private static final String AKKA = "akka.";

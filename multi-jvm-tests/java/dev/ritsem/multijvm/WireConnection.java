@@ -1,7 +1,6 @@
 package dev.ritsem.multijvm;
 
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -13,11 +12,11 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.RequestUtils;
 
 /**
  * A connection to one node that sends single requests without retries, because retries of Kafka's
@@ -56,14 +55,18 @@ public final class WireConnection implements AutoCloseable {
 
   /** Sends what no client of Kafka's might send, as long as it can be written down. */
   public void send(ApiKeys api, short version, ApiMessage request) throws IOException {
+    send(api, version, MessageUtil.toByteBufferAccessor(request, version).buffer());
+  }
+
+  /** Sends a request that has been encoded already. */
+  public void send(ApiKeys api, short version, ByteBuffer body) throws IOException {
     RequestHeader header = new RequestHeader(api, version, "wire", ++lastCorrelationId);
-    ByteBuffer bytes =
-        RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
-    DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-    byte[] frame = new byte[4 + bytes.remaining()];
-    ByteBuffer.wrap(frame).putInt(bytes.remaining()).put(bytes);
-    out.write(frame);
-    out.flush();
+    ByteBuffer head =
+        MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion()).buffer();
+    int size = head.remaining() + body.remaining();
+    socket
+        .getOutputStream()
+        .write(ByteBuffer.allocate(4 + size).putInt(size).put(head).put(body.duplicate()).array());
     open.add(header);
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -86,6 +87,13 @@ final class Attacker {
     for (int i = 0; i < times; i++) {
       wire.send(ApiKeys.forId(request.apiKey()), (short) version, request);
     }
+  }
+
+  /** Sends an encoded request on a new connection, and waits until the node has dealt with it. */
+  void sendOnce(ApiKeys api, short version, ByteBuffer request) throws IOException {
+    connect().send(api, version, request);
+    // The rest of the response stays with the node, like that of a client that is too slow.
+    sockets.getLast().getInputStream().readNBytes(1);
   }
 
   private WireConnection connect() throws IOException {

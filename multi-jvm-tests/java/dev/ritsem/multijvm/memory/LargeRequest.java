@@ -5,8 +5,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
@@ -42,14 +40,13 @@ final class LargeRequest {
     return 2 * DEPTHS * LENGTHS.length;
   }
 
-  static ApiMessage of(ApiKeys api, short version, Attacker attacker, int variant) {
+  /** Encoded, because Kafka's classes need quadratic time to hold a name that is repeated. */
+  static ByteBuffer of(ApiKeys api, short version, Attacker attacker, int variant) {
     Schema schema = api.messageType.requestSchemas()[version];
     Object body = new LargeRequest(attacker, variant).value(schema, "", 0);
     ByteBuffer bytes = ByteBuffer.allocate(schema.sizeOf(body));
     schema.write(bytes, body);
-    ApiMessage request = api.messageType.newRequest();
-    request.read(new ByteBufferAccessor(bytes.flip()), version);
-    return request;
+    return bytes.flip();
   }
 
   private Object value(Type type, String field, int depth) {

@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,18 +145,15 @@ class MemoryExhaustionIT {
   }
 
   private static List<Flood.Step> largeRequests(ApiVersion served) {
-    List<Flood.Step> steps = new ArrayList<>();
-    for (int i = 0; i < LargeRequest.variants(); i++) {
-      int variant = i;
-      steps.add(
-          attacker -> {
-            ApiMessage request =
-                LargeRequest.of(
-                    ApiKeys.forId(served.apiKey()), served.maxVersion(), attacker, variant);
-            attacker.pipeline(3, served.maxVersion(), request);
-          });
-    }
-    return steps;
+    ApiKeys api = ApiKeys.forId(served.apiKey());
+    short version = served.maxVersion();
+    return IntStream.range(0, LargeRequest.variants())
+        .<Flood.Step>mapToObj(
+            variant ->
+                attacker ->
+                    attacker.sendOnce(
+                        api, version, LargeRequest.of(api, version, attacker, variant)))
+        .toList();
   }
 
   private static List<Flood.Step> largeBodies(String route) {

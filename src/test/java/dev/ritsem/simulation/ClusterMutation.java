@@ -24,6 +24,14 @@ class ClusterMutation {
     return drawn;
   }
 
+  /** The cluster has formed, and the faults begin. */
+  void formed(Cluster cluster) {}
+
+  /** Whether members name their voters, so that a controller without heartbeats can move. */
+  boolean movesDeafControllers() {
+    return false;
+  }
+
   /** A broker has started in a process. */
   void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {}
 

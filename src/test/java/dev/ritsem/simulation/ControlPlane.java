@@ -102,7 +102,7 @@ final class ControlPlane {
     for (BrokerId voter : cluster.brokers()) {
       if (voter.equals(machine.id())) {
         heartbeats.receive(heartbeat, responses);
-      } else {
+      } else if (cluster.network().isListening(voter.value())) {
         cluster.ask(
             machine,
             voter,

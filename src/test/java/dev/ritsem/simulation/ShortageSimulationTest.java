@@ -12,18 +12,21 @@ import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The cluster simulation with brokers that are sick but alive, on top of all other faults: their
- * disks are at the reserve, their heaps are nearly full, or they report stalls. {@code
- * -Dritsem.simulation.seeds=1000} runs more seeds.
+ * disks are at the reserve, their heaps are nearly full, they report stalls, or their listeners
+ * cannot be reached. {@code -Dritsem.simulation.seeds=1000} runs more seeds.
  */
 @ExtendWith(QuietLogs.class)
 class ShortageSimulationTest {
@@ -36,12 +39,17 @@ class ShortageSimulationTest {
     NONE,
     MEMORY,
     SPACE,
-    PROGRESS
+    PROGRESS,
+    PORT
   }
+
+  private record Outcome(int demoted, int selfDownings) {}
 
   private static final class Shortages extends ClusterMutation {
     private final Map<BrokerId, BrokerCondition> conditions = new HashMap<>();
     private final Set<BrokerId> demoted = new HashSet<>();
+
+    private IntSupplier selfDownings = () -> 0;
 
     /** The shortages of one process. */
     private final class Course {
@@ -70,11 +78,23 @@ class ShortageSimulationTest {
                 0,
                 shortage == Shortage.PROGRESS ? STALL_MS : 0,
                 !replicas.fullDirectories().isEmpty(),
-                Set.of()));
+                unreachable()));
         if (BrokersImage.of(process.control().images().current()).isDemoted(machine.id())) {
           demoted.add(machine.id());
         }
         machine.afterMs(STEP_MS, this::step);
+      }
+
+      private Set<BrokerId> unreachable() {
+        SimulatedNetwork network = process.cluster().network();
+        BrokerId self = process.machine().id();
+        return process.cluster().brokers().stream()
+            .filter(other -> !other.equals(self))
+            .filter(
+                other ->
+                    !network.isListening(other.value())
+                        || network.isCut(self.value(), other.value()))
+            .collect(Collectors.toSet());
       }
 
       private void change(long nowMs) {
@@ -83,6 +103,10 @@ class ShortageSimulationTest {
         shortage =
             isTime ? Shortage.values()[random.nextInt(Shortage.values().length)] : Shortage.NONE;
         untilMs = nowMs + 1 + random.nextInt(SHORTAGE_MS_MAX);
+        process
+            .cluster()
+            .network()
+            .setListening(process.machine().id().value(), shortage != Shortage.PORT);
         memory.heapIsNearlyFull(shortage == Shortage.MEMORY);
         // The reserve is a tenth, so each of its thresholds is passed now and then.
         process
@@ -101,6 +125,16 @@ class ShortageSimulationTest {
     }
 
     @Override
+    void formed(Cluster cluster) {
+      selfDownings = cluster.membership()::selfDownings;
+    }
+
+    @Override
+    boolean movesDeafControllers() {
+      return true;
+    }
+
+    @Override
     BrokerCondition condition(Machine machine) {
       return conditions.getOrDefault(machine.id(), BrokerCondition.WELL);
     }
@@ -114,20 +148,21 @@ class ShortageSimulationTest {
   @Test
   @Tag("nightly")
   void invariantsHoldForManySeeds() {
-    assertThat(run(300)).as("demotions").isGreaterThan(30);
+    List<Outcome> runs = run(300);
+    assertThat(runs).filteredOn(run -> run.demoted() > 0).hasSizeGreaterThan(30);
+    assertThat(runs).anyMatch(run -> run.selfDownings() > 0);
   }
 
-  /** Returns how many brokers were demoted. */
-  private int run(int seeds) {
-    AtomicInteger demotions = new AtomicInteger();
+  private List<Outcome> run(int seeds) {
+    List<Outcome> outcomes = new CopyOnWriteArrayList<>();
     Seeds.forEach(
         getClass(),
         seeds,
         seed -> {
           Shortages shortages = new Shortages();
           new Simulation(seed, shortages, Simulation.invariants()).run();
-          demotions.addAndGet(shortages.demoted.size());
+          outcomes.add(new Outcome(shortages.demoted.size(), shortages.selfDownings.getAsInt()));
         });
-    return demotions.get();
+    return outcomes;
   }
 }

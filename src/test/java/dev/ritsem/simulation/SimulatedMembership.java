@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.liveness.ClusterMembers;
+import dev.ritsem.broker.metadata.quorum.Voter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,6 +30,7 @@ final class SimulatedMembership {
   private BrokerId current;
   private BrokerId previous;
   private int missed;
+  private int selfDownings;
   private boolean erring;
 
   SimulatedMembership(Cluster cluster, Random random) {
@@ -44,9 +46,13 @@ final class SimulatedMembership {
     return (long) machine.id().value() << 32 | machine.life();
   }
 
-  private static ClusterMembers.Node nodeOf(Machine machine) {
+  private ClusterMembers.Node nodeOf(Machine machine) {
+    Voter voter =
+        cluster.mutation().movesDeafControllers()
+            ? cluster.voters().get(cluster.brokers().indexOf(machine.id()))
+            : null;
     return new ClusterMembers.Node(
-        uid(machine), machine.id(), /* up= */ true, /* reachable= */ true, null);
+        uid(machine), machine.id(), /* up= */ true, /* reachable= */ true, voter);
   }
 
   ClusterMembers seenBy(Machine self) {
@@ -58,7 +64,7 @@ final class SimulatedMembership {
 
       @Override
       public void downSelf() {
-        throw new AssertionError("no member is a voter here, so none is replaceable");
+        self.afterMs(0, () -> cluster.scheduler().afterMs(0, () -> restart(self.id())));
       }
 
       @Override
@@ -66,7 +72,7 @@ final class SimulatedMembership {
         return cluster.brokers().stream()
             .map(cluster::machine)
             .filter(Machine::isAlive)
-            .map(SimulatedMembership::nodeOf)
+            .map(SimulatedMembership.this::nodeOf)
             .toList();
       }
 
@@ -75,6 +81,20 @@ final class SimulatedMembership {
         listeners.add(listener);
       }
     };
+  }
+
+  private void restart(BrokerId downed) {
+    cluster.trace().note("broker %s has downed itself".formatted(downed));
+    selfDownings++;
+    cluster.kill(downed);
+    if (downed.equals(current)) {
+      move();
+    }
+    cluster.start(downed);
+  }
+
+  int selfDownings() {
+    return selfDownings;
   }
 
   void started(Machine machine) {

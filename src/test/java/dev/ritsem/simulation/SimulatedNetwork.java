@@ -2,9 +2,11 @@ package dev.ritsem.simulation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * The network between machines and clients. A {@link #send message} can be delayed, duplicated,
@@ -27,6 +29,7 @@ final class SimulatedNetwork {
   /** How many cuts of a direction are in force. */
   private final Map<Direction, Integer> cut = new HashMap<>();
 
+  private final Set<Integer> deaf = new HashSet<>();
   private final List<Stream> streams = new ArrayList<>();
 
   /** Counts a machine's power losses; messages in flight from before are dropped. */
@@ -56,6 +59,20 @@ final class SimulatedNetwork {
 
   void repairAll() {
     cut.clear();
+    deaf.clear();
+  }
+
+  /** Whether a broker's listener takes connections. Akka's messages use another one. */
+  void setListening(int broker, boolean isListening) {
+    if (isListening) {
+      deaf.remove(broker);
+    } else {
+      deaf.add(broker);
+    }
+  }
+
+  boolean isListening(int broker) {
+    return !deaf.contains(broker);
   }
 
   boolean isCut(int from, int to) {
@@ -155,7 +172,7 @@ final class SimulatedNetwork {
             if (broken) {
               return;
             }
-            if (isCut(sender, receiver)) {
+            if (isCut(sender, receiver) || !isListening(to)) {
               breakWithin(SILENCE_MAX_MS);
             } else {
               delivery.run();

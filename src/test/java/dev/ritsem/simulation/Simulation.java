@@ -158,6 +158,7 @@ final class Simulation {
       throw new AssertionError("the cluster did not form");
     }
     faults.start();
+    cluster.mutation().formed(cluster);
     operator.start();
     LogDirectoryRemedies.watch(cluster);
     runUntil(FAULTS_MS, log, () -> false);

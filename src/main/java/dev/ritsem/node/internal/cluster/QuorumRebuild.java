@@ -39,10 +39,8 @@ public final class QuorumRebuild {
   private static final int EPOCHS_SKIPPED = 100_000;
   private static final int CHANGES_PER_EVENT = 200;
 
-  private final SystemResources machine;
   private final Disk disk;
   private final BrokerId self;
-  private final List<Path> directories;
   private final Path first;
 
   /**
@@ -62,35 +60,41 @@ public final class QuorumRebuild {
       boolean isIncomplete,
       List<RecordedChange> lastChanges) {}
 
-  public QuorumRebuild(SystemResources machine, Settings settings) {
-    this.machine = machine;
-    this.disk = machine.disk();
-    this.self = NodeIdentity.nodeId(settings);
-    this.directories = LogSettings.directories(settings);
-    this.first = directories.get(0);
+  /**
+   * @param first the node's first log directory, which this process has locked
+   */
+  public QuorumRebuild(Disk disk, BrokerId self, Path first) {
+    this.disk = disk;
+    this.self = self;
+    this.first = first;
   }
 
-  /**
-   * Examines the voter, and dissolves its voter set if asked to.
-   *
-   * @return empty, and nothing is changed, if this node has no metadata
-   */
-  public Optional<Survivor> run(boolean execute) throws IOException {
+  /** Locks the directories of a stopped node, and calls {@link #run}. */
+  public static Optional<Survivor> offline(
+      SystemResources machine, Settings settings, boolean execute) throws IOException {
+    Disk disk = machine.disk();
+    BrokerId self = NodeIdentity.nodeId(settings);
+    List<Path> directories = LogSettings.directories(settings);
+    Path first = directories.get(0);
     if (!NodeActorSystem.hasMetadata(disk, first)) {
       return Optional.empty();
     }
     try (LogDirectories locked = LogDirectories.lock(disk, directories, self)) {
       ClusterImage seen =
           locked.clusterId().flatMap(new ImageFile(disk, first)::read).orElse(ClusterImage.EMPTY);
+      QuorumRebuild rebuild = new QuorumRebuild(disk, self, first);
       return OfflineActorSystem.run(
-          machine, self, first, (system, ids) -> run(execute, seen, system, ids));
+          machine, self, first, (system, ids) -> rebuild.run(execute, seen, system, ids));
     }
   }
 
   /**
+   * Examines the voter, and dissolves its voter set if asked to.
+   *
    * @param seen the last image of the node's broker
+   * @return empty, and nothing is changed, if this node has no metadata
    */
-  private Optional<Survivor> run(
+  public Optional<Survivor> run(
       boolean execute, ClusterImage seen, ActorSystem<?> system, IdSource ids) throws IOException {
     Path metadata = NodeActorSystem.metadataOf(first);
     StoredMetadata stored = StoredMetadata.read(system, disk, metadata, self, ids);

@@ -105,6 +105,12 @@ public final class VoterFiles {
     return inLog.nextClearBit(1) > other.flushed().index();
   }
 
+  /** Whether none of these voters has a newer entry. */
+  public boolean hasNewestEntryOf(List<VoterFiles> voters) {
+    return !entries.isEmpty()
+        && voters.stream().allMatch(other -> other.entries.higherKey(entries.lastKey()) == null);
+  }
+
   /** Whether this incarnation counts in the newest voter set that another voter has. */
   public boolean isMemberFor(VoterFiles other) {
     return state != null

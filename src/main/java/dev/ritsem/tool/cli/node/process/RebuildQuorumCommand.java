@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  ritsem rebuild-quorum --config node.properties",
       "  ritsem rebuild-quorum --config node.properties --execute",
+      "  ritsem rebuild-quorum --set node.id=2 --set log.dirs=data/node-2",
       "",
       "Exit codes: 0 done, or possible; 1 the node is running or has no metadata; 3 invalid setting."
     })
@@ -55,8 +56,7 @@ public final class RebuildQuorumCommand extends ActionCommand {
   public Integer call() throws IOException {
     Settings settings = new StartRequest(config, null, assignments, false, null).load().settings();
     Survivor survivor =
-        new QuorumRebuild(SystemResources.REAL, settings)
-            .run(execute)
+        QuorumRebuild.offline(SystemResources.REAL, settings, execute)
             .orElseThrow(
                 () ->
                     new ToolException(
@@ -114,6 +114,6 @@ public final class RebuildQuorumCommand extends ActionCommand {
             "  - Later changes of topics, configs, users and ACLs, if the cluster ran without this node.");
     out()
         .println(
-            "  - Records that only the lost disks had. 'ritsem health' will list their partitions.");
+            "  - Records that only the lost disks had. A partition with a single replica there starts empty.");
   }
 }

@@ -338,4 +338,28 @@ class BrokerFailureDetectorCoreTest {
     image = next;
     watch.imageChanged(next, now);
   }
+
+  @Test
+  void aControllerThatHearsNoOtherNodeMovesInsteadOfFencingThem() {
+    watch.replaceableOn(101);
+    run(SESSION, 1, 2, 3);
+
+    assertThat(run(SESSION + HEARTBEAT, 1)).isEmpty();
+    assertThat(watch.isDeaf(now)).isFalse();
+    assertThat(run(3 * HEARTBEAT, 1)).isEmpty();
+    assertThat(watch.isDeaf(now)).isTrue();
+  }
+
+  @Test
+  void aControllerIsNotDeafIfASilentNodeIsUnreachable() {
+    watch.replaceableOn(101);
+    run(SESSION, 1, 2, 3);
+    watch.member(103, broker(3), false);
+
+    assertThat(run(SESSION + HEARTBEAT, 1))
+        .extracting(Fence::broker)
+        .containsExactly(broker(2), broker(3));
+    run(3 * HEARTBEAT, 1);
+    assertThat(watch.isDeaf(now)).isFalse();
+  }
 }

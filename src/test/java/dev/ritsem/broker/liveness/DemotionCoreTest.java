@@ -129,4 +129,18 @@ class DemotionCoreTest {
 
     assertThat(demoted()).isEmpty();
   }
+
+  /** It may have acknowledged records with acks=1 since the others have left the ISR. */
+  @Test
+  void anEligibleLeaderDoesNotReplaceADemotedOneThatRuns() {
+    cluster.fence(1);
+    cluster.fence(2);
+    cluster.unfence(cluster.broker(1));
+    cluster.unfence(cluster.broker(2));
+    conditions.put(0, STALLED);
+    run(5);
+
+    assertThat(demoted()).containsExactly(0);
+    assertThat(partition("replicated").leader()).isEqualTo(new BrokerId(0));
+  }
 }

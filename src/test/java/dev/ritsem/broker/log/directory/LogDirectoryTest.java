@@ -598,4 +598,14 @@ class LogDirectoryTest {
 
     assertThat(open().removeDeleted()).isOne();
   }
+
+  @Test
+  void aSubdirectoryOfAnotherUserIsLeftAlone() {
+    Path foreign = DATA.resolve("lost+found");
+    disk.createDirectories(foreign);
+    disk.put(foreign.resolve("meta.properties"), new byte[1]);
+    disk.denyAccess(file -> file.startsWith(foreign));
+
+    assertThat(TestLogDirectories.openAll(disk, List.of(DATA), NODE, ids, clock)).hasSize(1);
+  }
 }

@@ -598,4 +598,19 @@ class LogTieringTest extends LogFixture {
     remote.endOffset = 1;
     assertThat(log.applyRetention()).isOne();
   }
+
+  @Test
+  void aTimestampInTheFutureKeepsNoCopiedSegmentOnTheLocalDisk() {
+    disk.stampWith(clock::nowMs);
+    log.appendAsLeader(TestBatches.of(clock.nowMs() + 1_000_000, "future"), 0);
+    log.advanceHighWatermark(1);
+    log.roll();
+    log.flush();
+    remote.endOffset = 1;
+    assertThat(log.applyRetention()).isZero();
+
+    clock.advanceMs(10_000);
+
+    assertThat(log.applyRetention()).isOne();
+  }
 }

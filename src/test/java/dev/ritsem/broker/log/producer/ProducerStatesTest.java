@@ -432,4 +432,25 @@ class ProducerStatesTest {
       disk.corrupt(file, at);
     }
   }
+
+  @Test
+  void aCrowdedNodeKeepsAProducerThatCopiesOldRecords() {
+    long laterMs = NOW_MS + 80_000_000;
+    append(batch(0, 0, 1));
+    assertThat(producers.expire(laterMs, 86_400_000, /* isCrowded= */ true)).isZero();
+    append(batch(0, 1, 1));
+    assertThat(producers.expire(laterMs, 86_400_000, /* isCrowded= */ true)).isZero();
+
+    assertThat(producers.expire(laterMs, 86_400_000, /* isCrowded= */ true)).isOne();
+  }
+
+  @Test
+  void aLaterBatchDoesNotOvertakeOneThatWasRefusedForMemory() {
+    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(0, 43, 1)));
+    producers.refusedEarly(RecordBatch.at(batch(0, 42, 1), 0));
+
+    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(0, 43, 1)));
+    append(batch(0, 42, 1));
+    append(batch(0, 43, 1));
+  }
 }

@@ -6,6 +6,7 @@ import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbea
 import org.junit.jupiter.api.Test;
 
 class AssignorChangeTest {
+  private static final int LEAVE = -1;
   private static final int LEAVE_FOR_A_WHILE = -2;
 
   private final ConsumerGroupDriver group = new ConsumerGroupDriver();
@@ -23,5 +24,16 @@ class AssignorChangeTest {
     group.tell(Heartbeat.of("b", LEAVE_FOR_A_WHILE).as("one")).response();
     group.tell(Heartbeat.join("c", "orders").as("one").preferring("range")).response();
     assertThat(group.describe().group().assignmentEpoch()).isEqualTo(epoch + 1);
+  }
+
+  /** KAFKA-20442. */
+  @Test
+  void anEmptyGroupHasNoPendingAssignment() {
+    group.topic("orders", 2);
+    group.tell(Heartbeat.join("a", "orders")).response();
+
+    group.tell(Heartbeat.of("a", LEAVE)).response();
+
+    assertThat(group.describe().group().assignmentEpoch()).isEqualTo(group.epoch());
   }
 }

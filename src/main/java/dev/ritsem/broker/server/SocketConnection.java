@@ -60,6 +60,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private final SocketServerSettings settings;
   private final ServerParts parts;
+  private final Evictions.OfLoop evictions;
   private final RequestDispatcher dispatcher;
   private final Listener listener;
   private final List<ConnectionUpgrade> upgrades;
@@ -114,6 +115,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   SocketConnection(
       SocketServerSettings settings,
       ServerParts parts,
+      Evictions evictions,
       RequestDispatcher dispatcher,
       Listener listener,
       List<ConnectionUpgrade> upgrades,
@@ -121,6 +123,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       Channel channel) {
     this.settings = settings;
     this.parts = parts;
+    this.evictions = evictions.of(channel.eventLoop());
     this.dispatcher = dispatcher;
     this.listener = listener;
     this.upgrades = upgrades;
@@ -189,7 +192,13 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private SharedBudget<String>.Claim claim(
       SharedBudget<String> budget, Object owner, String reasonIfLost) {
-    return budget.claim(owner.toString(), CONNECTION_BYTES, () -> connection.drop(reasonIfLost));
+    return budget.claim(
+        owner.toString(),
+        CONNECTION_BYTES,
+        () -> {
+          evictions.add(this::abandonRequests);
+          connection.drop(reasonIfLost);
+        });
   }
 
   @Override
@@ -361,6 +370,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   @Override
   public void onFrame(ByteBuf holder, int start, int length) {
+    evictions.releaseAll();
+    if (closed) {
+      return;
+    }
     if (authentication.expectsRawMessage()) {
       accept(PendingRequest.ofRawMessage(holder, start, length), holder, length);
       return;
@@ -521,6 +534,14 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   @Override
   public void onClosed(String reason) {
+    abandonRequests();
+    evictions.releaseAll();
+  }
+
+  private void abandonRequests() {
+    if (closed) {
+      return;
+    }
     closed = true;
     closing = true;
     if (waiting != null) {
@@ -528,11 +549,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       pending.newest().sendNothing();
     }
     pending.discardReady();
-    pending.outliveConnection(account);
     if (throttle != null) {
       throttle.end();
     }
     runAll(closeListeners);
+    pending.outliveConnection(account);
   }
 
   /** The connection is closed because of what the client sent, or because a handler failed. */

@@ -81,6 +81,7 @@ public final class SocketServer {
   private final EventLoops loops;
   private final ConnectionCount connectionCount;
   private final Set<SocketConnection> connections = ConcurrentHashMap.newKeySet();
+  private final Evictions evictions = new Evictions();
   private final List<Channel> acceptors = new ArrayList<>();
   private final List<Endpoint> endpoints = new ArrayList<>();
   private final List<ScheduledFuture<?>> sweeps = new ArrayList<>();
@@ -445,6 +446,7 @@ public final class SocketServer {
         new SocketConnection(
             settings,
             parts,
+            evictions,
             serving,
             listener,
             upgrades.getOrDefault(listener.name(), List.of()),

@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The memory of one entity. It belongs to the last client that made the entity grow. */
 final class EntityMemory {
@@ -16,6 +17,7 @@ final class EntityMemory {
   private final MemoryUse use;
   private final long fixedBytes;
   private final MemoryBudget.Charge charge;
+  private String owner = MemoryBudget.NODE;
 
   EntityMemory(MemoryBudget budget, MemoryUse use, String entityId) {
     this.budget = budget;
@@ -30,13 +32,28 @@ final class EntityMemory {
    * @throws WireException COORDINATOR_NOT_AVAILABLE
    */
   void require(String account, long bytes) {
-    Optional<MemoryBudget.Refusal> refusal = budget.admit(account, use, bytes);
+    Optional<MemoryBudget.Refusal> refusal = admit(account, bytes);
     if (refusal.isPresent()) {
       throw new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE, refusal.get().message());
     }
-    if (!account.equals(MemoryBudget.NODE)) {
+  }
+
+  /**
+   * Whether the entity may grow.
+   *
+   * @param account null for the one that it belongs to
+   */
+  boolean admits(@Nullable String account, long bytes) {
+    return admit(account == null ? owner : account, bytes).isEmpty();
+  }
+
+  private Optional<MemoryBudget.Refusal> admit(String account, long bytes) {
+    Optional<MemoryBudget.Refusal> refusal = budget.admit(account, use, bytes);
+    if (refusal.isEmpty() && !account.equals(MemoryBudget.NODE)) {
+      owner = account;
       charge.moveTo(account);
     }
+    return refusal;
   }
 
   /** The state machine takes so much now. */

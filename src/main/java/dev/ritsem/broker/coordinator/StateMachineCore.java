@@ -364,6 +364,11 @@ final class StateMachineCore<
     }
 
     @Override
+    public boolean hasMemory(long more) {
+      return more <= 0 || memory.admits(client == null ? null : client.account(), more);
+    }
+
+    @Override
     public void append(E event) {
       add(CoordinatorStateMachine.NO_PRODUCER, (short) -1, null, event);
     }

@@ -21,6 +21,11 @@ public interface StateMachineOutput<E> {
   void requireMemory(long bytes);
 
   /**
+   * Whether there is memory for growth that can wait. Without a client, the entity's last one pays.
+   */
+  boolean hasMemory(long bytes);
+
+  /**
    * Appends an event to the partition. It is replayed before this returns, although it is not in
    * the log yet. All events of one call are appended as one batch, whole or not at all.
    */

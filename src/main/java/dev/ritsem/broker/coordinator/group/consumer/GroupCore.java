@@ -192,10 +192,12 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
         state().assignmentEpoch() > 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs.getAsInt();
     if (state().assignmentEpoch() < state().epoch() && !isEarly) {
       assignedAtMs = nowMs;
-      TargetAssignment.of(state(), subscriptions(), assignorName())
-          .events(groupId(), nowMs)
-          .forEach(output::append);
-      intervals().changed(nowMs);
+      TargetAssignment next = TargetAssignment.of(state(), subscriptions(), assignorName());
+      // A member needs a first epoch, and its join has just been admitted.
+      if (state().assignmentEpoch() == 0 || hasMemoryFor(next.changed(), Member::target, output)) {
+        next.events(groupId(), nowMs).forEach(output::append);
+        intervals().changed(nowMs);
+      }
     }
   }
 

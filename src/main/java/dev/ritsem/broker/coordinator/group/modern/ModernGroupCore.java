@@ -9,6 +9,8 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.MemberMetadata;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
 import dev.ritsem.broker.coordinator.group.type.GroupType;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +152,23 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     } else if (!next.equals(before.metadata())) {
       output.requireMemory(WITH_INDEXES * (HeapSize.of(next) - HeapSize.of(before.metadata())));
     }
+  }
+
+  /**
+   * Whether there is memory for a new assignment, and for the copies that members will hold.
+   * Otherwise they keep what they have, and a later heartbeat tries again.
+   *
+   * @param targets by member ID
+   * @param current the target that a member has now
+   */
+  protected <T> boolean hasMemoryFor(
+      Map<String, T> targets, Function<M, T> current, StateMachineOutput<GroupEvent> output) {
+    long growth = 0;
+    for (Map.Entry<String, T> target : targets.entrySet()) {
+      growth +=
+          HeapSize.of(target.getValue()) - HeapSize.of(current.apply(require(target.getKey())));
+    }
+    return output.hasMemory(2 * WITH_INDEXES * growth);
   }
 
   /** About what the group takes in the heap. */

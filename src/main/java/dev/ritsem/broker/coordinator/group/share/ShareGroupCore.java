@@ -81,13 +81,17 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
         partitions.put(topic.getKey(), topic.getValue().partitions());
       }
     }
-    SimpleAssignor.assign(subscriptions, partitions, before)
-        .forEach(
-            (member, target) -> {
-              if (!target.equals(before.get(member))) {
-                output.append(new ShareGroupTargetAssignmentMember(groupId(), member, target));
-              }
-            });
+    Map<String, Map<TopicId, SortedSet<Integer>>> targets =
+        SimpleAssignor.assign(subscriptions, partitions, before);
+    if (state().assignmentEpoch() > 0 && !hasMemoryFor(targets, ShareMember::target, output)) {
+      return;
+    }
+    targets.forEach(
+        (member, target) -> {
+          if (!target.equals(before.get(member))) {
+            output.append(new ShareGroupTargetAssignmentMember(groupId(), member, target));
+          }
+        });
     output.append(new ShareGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
   }
 

@@ -186,6 +186,9 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     startedMs = null;
     Map<String, AssignedTasks> targets =
         isReady() ? StickyTaskAssignor.assign(assignmentInput()) : Map.of();
+    if (!hasMemoryFor(targets, StreamsMember::target, output)) {
+      return;
+    }
     for (StreamsMember member : state().members()) {
       AssignedTasks target = targets.getOrDefault(member.id(), AssignedTasks.NONE);
       if (!target.equals(member.target())) {

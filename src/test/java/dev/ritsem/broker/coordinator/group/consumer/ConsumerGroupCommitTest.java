@@ -33,6 +33,11 @@ class ConsumerGroupCommitTest {
         }
 
         @Override
+        public boolean hasMemory(long bytes) {
+          throw new AssertionError();
+        }
+
+        @Override
         public void append(GroupEvent event) {
           throw new AssertionError();
         }

@@ -315,7 +315,7 @@ public final class HealthRules {
               "N" + nodes(down, "is down", "are down").substring(1),
               down,
               (down.size() == 1
-                      ? "Start the node. The end of its log shows why it stopped"
+                      ? "Start the node. The end of its log shows why it stopped. If it is running, check its disks and its network"
                       : "Start the nodes. Their logs show why they stopped")
                   + (voters.isEmpty() ? "" : ". " + replacement(voters, state))));
     }

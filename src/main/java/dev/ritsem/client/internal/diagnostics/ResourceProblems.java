@@ -50,7 +50,7 @@ final class ResourceProblems {
               "A disk of node %s is full: it refuses new records".formatted(node),
               resources.fullDirectories(),
               "Lower retention.ms or retention.bytes of the largest topics, delete topics, or add"
-                  + " space. Writes then resume by themselves"));
+                  + " space. Retention runs every five minutes by default, and files go a minute later. Writes then resume by themselves"));
     }
     for (ResourceReport.Demotion demotion : resources.demoted()) {
       problems.add(

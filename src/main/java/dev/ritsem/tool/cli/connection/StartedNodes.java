@@ -171,7 +171,8 @@ public final class StartedNodes {
     if (nodes.isEmpty()) {
       nodes = recorded(true);
     }
-    if (nodes.isEmpty()) {
+    // If the nodes of this directory are stopped, a command is not meant for another cluster.
+    if (nodes.isEmpty() && !Files.isDirectory(workingDirectory.resolve(DATA))) {
       nodes = recorded(false);
     }
     return nodes;

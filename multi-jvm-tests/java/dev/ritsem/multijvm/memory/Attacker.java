@@ -8,8 +8,11 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
@@ -17,6 +20,7 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,9 +87,27 @@ final class Attacker {
 
   /** Sends a request so many times on a new connection, and reads no response. */
   void pipeline(int times, int version, ApiMessage request) throws IOException {
+    pipeline(version, Collections.nCopies(times, request));
+  }
+
+  void pipeline(int version, List<? extends ApiMessage> requests) throws IOException {
     WireConnection wire = connect();
-    for (int i = 0; i < times; i++) {
+    for (ApiMessage request : requests) {
       wire.send(ApiKeys.forId(request.apiKey()), (short) version, request);
+    }
+  }
+
+  /** Logs in on so many connections first, and then sends a request 100 times on each. */
+  void burst(int connections, int version, ApiMessage request) throws IOException {
+    List<WireConnection> wires = new ArrayList<>();
+    while (wires.size() < connections) {
+      wires.add(connect());
+    }
+    ByteBuffer body = MessageUtil.toByteBufferAccessor(request, (short) version).buffer();
+    for (WireConnection wire : wires) {
+      for (int i = 0; i < 100; i++) {
+        wire.send(ApiKeys.forId(request.apiKey()), (short) version, body);
+      }
     }
   }
 

@@ -22,6 +22,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -97,6 +98,15 @@ final class KafkaFloods {
                               fetch(Attacker.PARTITIONS)
                                   .setMaxWaitMs(LONG_MS)
                                   .setSessionEpoch(-1))),
+                  Flood.filling(
+                      "waiting fetches in bursts",
+                      attacker ->
+                          attacker.burst(
+                              140,
+                              4,
+                              fetch(Attacker.PARTITIONS)
+                                  .setMaxWaitMs(LONG_MS)
+                                  .setSessionEpoch(-1))),
                   Flood.of("fetch sessions", attacker -> attacker.call(11, fetch(10_000))))),
           entry(
               ApiKeys.METADATA,
@@ -121,7 +131,9 @@ final class KafkaFloods {
               List.of(Flood.filling("classic assignments", KafkaFloods::assign))),
           entry(
               ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-              List.of(Flood.filling("consumer members", KafkaFloods::joinConsumers))),
+              List.of(
+                  Flood.filling("consumer members", KafkaFloods::joinConsumers),
+                  Flood.filling("assignments of changed subscriptions", KafkaFloods::resubscribe))),
           entry(
               ApiKeys.SHARE_GROUP_HEARTBEAT,
               List.of(
@@ -133,7 +145,9 @@ final class KafkaFloods {
               List.of(Flood.filling("streams topologies", KafkaFloods::joinStreams))),
           entry(
               ApiKeys.SHARE_FETCH,
-              List.of(Flood.of("share sessions and partitions", KafkaFloods::fetchShared))),
+              List.of(
+                  Flood.of("share sessions and partitions", KafkaFloods::fetchShared),
+                  Flood.of("waiting share fetches", KafkaFloods::awaitShared))),
           entry(
               ApiKeys.INIT_PRODUCER_ID,
               List.of(
@@ -372,6 +386,53 @@ final class KafkaFloods {
             .setRebalanceTimeoutMs(LONG_MS)
             .setSubscribedTopicNames(names(attacker))
             .setTopicPartitions(List.of()));
+  }
+
+  /** The member's own data shrink, while its assignment grows. */
+  private static void resubscribe(Attacker attacker) throws IOException {
+    ConsumerGroupHeartbeatRequestData heartbeat =
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(attacker.name(0))
+            .setMemberId(Attacker.USER)
+            .setRebalanceTimeoutMs(LONG_MS)
+            .setRackId(attacker.name(300))
+            .setSubscribedTopicNames(List.of())
+            .setTopicPartitions(List.of());
+    int epoch = attacker.call(1, heartbeat, ConsumerGroupHeartbeatResponseData.class).memberEpoch();
+    attacker.call(
+        1,
+        heartbeat
+            .setMemberEpoch(epoch)
+            .setRackId("r")
+            .setSubscribedTopicNames(List.of(Attacker.TOPIC, DELAY_TOPIC, DELAY_TARGET)));
+  }
+
+  /** The requests name no partition, and wait for all those of their session. */
+  private static void awaitShared(Attacker attacker) throws IOException {
+    joinShare(attacker, Attacker.TOPIC, List.of(Attacker.TOPIC));
+    ShareFetchRequestData.FetchTopic topic =
+        new ShareFetchRequestData.FetchTopic().setTopicId(attacker.topicId());
+    topic
+        .partitions()
+        .addAll(
+            each(
+                Attacker.PARTITIONS,
+                i -> new ShareFetchRequestData.FetchPartition().setPartitionIndex(i)));
+    String member = Uuid.randomUuid().toString();
+    List<ShareFetchRequestData> requests =
+        each(
+            100,
+            epoch ->
+                new ShareFetchRequestData()
+                    .setGroupId(Attacker.TOPIC)
+                    .setMemberId(member)
+                    .setShareSessionEpoch(epoch)
+                    .setMaxWaitMs(LONG_MS)
+                    .setMinBytes(1)
+                    .setMaxRecords(1)
+                    .setBatchSize(1));
+    requests.get(0).topics().add(topic);
+    attacker.pipeline(1, requests);
   }
 
   private static void joinShare(Attacker attacker, String group, List<String> topics)

@@ -71,13 +71,16 @@ final class PendingRequest implements Reply, Runnable {
     this.clientId = request.clientId();
     this.frameBytes = frameBytes;
     this.isAnsweredAlone =
-        request.body() instanceof EnvelopeRequestData call && call.requestPrincipal() == null;
+        api == ApiKeys.DESCRIBE_PRODUCERS
+            || (request.body() instanceof EnvelopeRequestData call
+                && call.requestPrincipal() == null);
   }
 
   /**
    * Whether the next request of the connection is read only when the response has left. True of a
-   * user's call of the schema registry: a list has megabytes, and a hundred of them would be made
-   * for a client that reads none. Brokers pass on the calls of many users, who take turns.
+   * user's call of the schema registry, and of DescribeProducers: a list has megabytes, and a
+   * hundred of them would be made for a client that reads none. Brokers pass on the calls of many
+   * users, who take turns.
    */
   boolean isAnsweredAlone() {
     return isAnsweredAlone;

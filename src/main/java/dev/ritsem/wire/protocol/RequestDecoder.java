@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * client sends the same one with every request.
  */
 public final class RequestDecoder {
+  /** A longer one is not remembered for the next request, because it would outlive its charge. */
+  private static final int KEPT_CLIENT_ID_BYTES_MAX = 255;
+
   private static final short FIRST_FLEXIBLE_HEADER = 2;
   private static final int TAGS_MAX = 10_000;
 
@@ -97,7 +100,7 @@ public final class RequestDecoder {
     }
     BoundedReader reader = new BoundedReader(frame, clock, version, memory);
     String clientId = readClientId(frame);
-    reader.reserve(REQUEST_BYTES + (clientId == null ? 0 : clientId.length()));
+    reader.reserve(REQUEST_BYTES + (clientId == null ? 0 : 2L * clientId.length()));
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
     }
@@ -126,6 +129,9 @@ public final class RequestDecoder {
     }
     int start = frame.position();
     frame.position(start + length);
+    if (length > KEPT_CLIENT_ID_BYTES_MAX) {
+      return StandardCharsets.UTF_8.decode(frame.slice(start, length)).toString();
+    }
     if (!isLastClientId(frame, start, length)) {
       lastClientIdBytes = new byte[length];
       frame.get(start, lastClientIdBytes);

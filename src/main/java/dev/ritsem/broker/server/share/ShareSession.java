@@ -65,7 +65,7 @@ public final class ShareSession {
   }
 
   /** Any thread. */
-  int size() {
+  public int size() {
     return size;
   }
 

@@ -182,7 +182,7 @@ final class ClassicState {
   }
 
   long heapBytes() {
-    return groupMembers.heapBytes() + loggedBytes + topicBytes;
+    return groupMembers.heapBytes() + loggedBytes + topicBytes + HeapSize.of(protocolType);
   }
 
   /** About how much more new assignments take than the logged ones. */

@@ -338,7 +338,12 @@ final class GroupMembers {
             .mapToLong(one -> ConsumerProtocol.topicCount(one.metadata()))
             .max()
             .orElse(0);
-    return bytes(protocols) + (long) protocols.size() * PROTOCOL_BYTES + topics * TOPIC_BYTES;
+    // A name may take two bytes for each character.
+    long names = protocols.stream().mapToLong(one -> one.name().length()).sum();
+    return bytes(protocols)
+        + names
+        + (long) protocols.size() * PROTOCOL_BYTES
+        + topics * TOPIC_BYTES;
   }
 
   private void count(ClassicMember member, int change) {

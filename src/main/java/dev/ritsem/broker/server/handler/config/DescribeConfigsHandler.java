@@ -59,7 +59,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
   @Override
   public void handle(DescribeConfigsRequestData request, RequestContext context, Reply reply) {
     List<DescribeConfigsResult> results = new ArrayList<>();
-    Map<List<Object>, List<DescribeConfigsResourceResult>> ofTopics = new HashMap<>();
+    Map<List<Object>, List<DescribeConfigsResourceResult>> shared = new HashMap<>();
     Set<String> named = new HashSet<>();
     int repeats = 0;
     for (DescribeConfigsResource resource : request.resources()) {
@@ -67,20 +67,20 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
       results.add(
           repeats > REPEATS_MAX
               ? refused(resource, tooMany("repeated resources", REPEATS_MAX))
-              : describe(resource, request, context.access(), ofTopics));
+              : describe(resource, request, context.access(), shared));
     }
     reply.send(new DescribeConfigsResponseData().setResults(results));
   }
 
   /**
-   * @param ofTopics entries by wanted names and overrides: most topics have the same ones, and
-   *     tools ask for those of all topics
+   * @param shared entries by wanted names and overrides: most topics and groups have the same ones,
+   *     and tools ask for those of all topics
    */
   private DescribeConfigsResult describe(
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request,
       RequestAccess access,
-      Map<List<Object>, List<DescribeConfigsResourceResult>> ofTopics) {
+      Map<List<Object>, List<DescribeConfigsResourceResult>> shared) {
     DescribeConfigsResult result =
         new DescribeConfigsResult()
             .setResourceType(resource.resourceType())
@@ -94,9 +94,16 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
       if (resource.resourceType() == ConfigResource.Type.TOPIC.id()) {
         Map<String, String> overrides = topic(resource.resourceName()).configs();
         return result.setConfigs(
-            ofTopics.computeIfAbsent(
+            shared.computeIfAbsent(
                 List.of(wanted, overrides),
                 first -> entries(descriptions.topic(overrides), wanted, request)));
+      }
+      if (resource.resourceType() == ConfigResource.Type.GROUP.id()) {
+        Map<String, String> overrides = groupOverrides(resource.resourceName());
+        return result.setConfigs(
+            shared.computeIfAbsent(
+                List.of(ConfigResource.Type.GROUP, wanted, overrides),
+                first -> entries(descriptions.group(overrides), wanted, request)));
       }
       return result.setConfigs(entries(configs(resource), wanted, request));
     } catch (WireException refused) {
@@ -146,7 +153,6 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
     return switch (type) {
       case BROKER -> broker(resource.resourceName());
       case BROKER_LOGGER -> loggers(resource.resourceName());
-      case GROUP -> group(resource.resourceName());
       case CLIENT_METRICS -> clientMetrics(resource.resourceName());
       default ->
           throw new WireException(ErrorCode.INVALID_REQUEST, "Unsupported resource type: " + type);
@@ -181,11 +187,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
   }
 
   /** A group need not exist to have configs. */
-  private List<Described> group(String name) {
+  private Map<String, String> groupOverrides(String name) {
     if (name.isEmpty()) {
       throw new WireException(ErrorCode.INVALID_REQUEST, "Group name must not be empty");
     }
-    return descriptions.group(GroupConfigsImage.of(images.current()).configs(name));
+    return GroupConfigsImage.of(images.current()).configs(name);
   }
 
   private List<Described> clientMetrics(String name) {

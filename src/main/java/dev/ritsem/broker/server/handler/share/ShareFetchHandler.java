@@ -24,6 +24,11 @@ import org.apache.kafka.common.resource.ResourceType;
  * 1 and 2; from 2 on with a strict limit (KIP-1206) and renewals (KIP-1222).
  */
 public final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
+  /** What a request holds for each partition of its session, although it may name none. */
+  private static final int WAITING_PARTITION_BYTES = 500;
+
+  private static final int REFUSAL_WAIT_MS_MAX = 5_000;
+
   private final ShareVersion version;
   private final Parts parts;
 
@@ -63,6 +68,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
                   .require(request.groupId(), request.memberId(), request.shareSessionEpoch());
       operation = new ShareFetchOperation(request, session, context, reply, parts);
       operation.addPartitions();
+      reply.hold((long) session.size() * WAITING_PARTITION_BYTES);
     } catch (WireException e) {
       refuse(e, request, context, reply);
       return;
@@ -82,7 +88,10 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
           context
               .connection()
               .eventLoop()
-              .schedule(() -> reply.send(response), request.maxWaitMs(), TimeUnit.MILLISECONDS);
+              .schedule(
+                  () -> reply.send(response),
+                  Math.min(request.maxWaitMs(), REFUSAL_WAIT_MS_MAX),
+                  TimeUnit.MILLISECONDS);
     } else {
       reply.send(response);
     }

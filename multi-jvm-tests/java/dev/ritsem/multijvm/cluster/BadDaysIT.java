@@ -18,6 +18,7 @@ import dev.ritsem.multijvm.Verdict;
 import dev.ritsem.multijvm.WireConnection;
 import dev.ritsem.multijvm.link.Party;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,15 +66,26 @@ class BadDaysIT {
   void aLeaderWhoseDiskHangsLosesItsPartitionsAndGetsThemBack(boolean isController)
       throws IOException {
     cluster
-        .with(NodeOptions.defaults().with("leader.imbalance.check.interval.seconds", "2"))
+        .with(
+            NodeOptions.defaults()
+                .with("leader.imbalance.check.interval.seconds", "2")
+                .with("num.network.threads", "1"))
         .prepare(directory);
     List<Path> stalls = cluster.nodes().stream().map(RealNode::installStallingDisk).toList();
     cluster.restore();
     try (AuditedTopic topic = AuditedTopic.start(cluster, "hanging", RECORDS_PER_SECOND)) {
       RealNode sick = topic.leader(isController);
 
-      Files.createFile(stalls.get(sick.nodeId() - 1));
-      awaitFailover(sick, topic.name());
+      try (Socket client = new Socket()) {
+        client.connect(sick.address());
+        WireConnection wire = new WireConnection(client);
+        wire.send(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData());
+        wire.receive();
+        Files.createFile(stalls.get(sick.nodeId() - 1));
+        awaitFailover(sick, topic.name());
+        client.setSoTimeout((int) FAILOVER.toMillis());
+        assertThat(client.getInputStream().read()).as("a waiting client is let go").isNegative();
+      }
       topic.awaitFlow();
 
       Files.delete(stalls.get(sick.nodeId() - 1));

@@ -21,11 +21,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -616,6 +619,18 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   /** Done when the connection is closed. */
   ChannelFuture closeFuture() {
     return channel.closeFuture();
+  }
+
+  /** Ends the connection for the client without the event loop. Called by any thread. */
+  void hangUp() {
+    if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
+        && nio.ch() instanceof SocketChannel socket) {
+      try {
+        socket.shutdownOutput().shutdownInput();
+      } catch (IOException e) {
+        parts.log().info("Cannot end the connection from %s: %s".formatted(remoteAddress, e));
+      }
+    }
   }
 
   /** Closes without waiting for responses. */

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -321,6 +322,16 @@ public final class SocketServer {
   /** The connections of clients, with what they use. */
   public List<ClientConnection> clients() {
     return connections.stream().map(SocketConnection::describe).toList();
+  }
+
+  /**
+   * Disconnects the clients of an event loop that is stuck. They would otherwise wait for their
+   * request timeout before they look for new leaders. Called by any thread.
+   */
+  public void hangUp(Executor stuck) {
+    connections.stream()
+        .filter(connection -> stuck.equals(connection.eventLoop()))
+        .forEach(SocketConnection::hangUp);
   }
 
   /** How many connections there are. */

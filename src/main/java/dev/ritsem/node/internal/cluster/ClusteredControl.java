@@ -473,6 +473,7 @@ public final class ClusteredControl implements NodeControl {
             new ConditionWatch.Parts(
                 parts.nodeId(),
                 parts.loops().executors(),
+                server::hangUp,
                 parts.disk(),
                 parts.directories().paths(),
                 replicas,

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -34,6 +35,8 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
   /** A demoted broker counts as reachable for so long after a response. */
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  private static final int STUCK_MS = 3_000;
+
   private final Parts parts;
   private final List<ProgressProbe> loops;
   private final Map<Path, WatchedDisk> disks = new LinkedHashMap<>();
@@ -42,11 +45,13 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
   /**
    * What is watched.
    *
+   * @param onStuck gets each event loop that does not move while the broker is demoted
    * @param failingLinks the leaders that this broker's followers cannot connect to
    */
   record Parts(
       BrokerId self,
       List<? extends Executor> loops,
+      Consumer<Executor> onStuck,
       Disk disk,
       List<Path> directories,
       Replicas replicas,
@@ -117,6 +122,7 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
     if (disks.isEmpty()) {
       return BrokerCondition.WELL;
     }
+    releaseClients();
     int diskDelayMs =
         disks.entrySet().stream()
             .filter(one -> !parts.replicas().isOffline(one.getKey()))
@@ -128,6 +134,16 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
         diskDelayMs,
         !parts.replicas().fullDirectories().isEmpty(),
         unreachable());
+  }
+
+  private void releaseClients() {
+    if (BrokersImage.of(parts.images().current()).isDemoted(parts.self())) {
+      for (int i = 0; i < loops.size(); i++) {
+        if (loops.get(i).delayMs() >= STUCK_MS) {
+          parts.onStuck().accept(parts.loops().get(i));
+        }
+      }
+    }
   }
 
   private Set<BrokerId> unreachable() {

@@ -106,10 +106,11 @@ class ArchitectureTest {
    * annotation.
    */
   @ArchTest
-  static final ArchRule akkas_private_api_stays_in_one_package =
+  static final ArchRule akkas_private_api_stays_in_one_package_per_artifact =
       noClasses()
           .that()
-          .resideOutsideOfPackage(inside("broker.akkainternal"))
+          .resideOutsideOfPackages(
+              inside("broker.akkainternal"), inside("client.internal.akkainternal"))
           .should()
           .dependOnClassesThat(
               resideInAPackage("akka..")

@@ -51,15 +51,25 @@ public final class JsonSerde<T> implements Serde<T> {
           .build();
 
   private final Type type;
+  private final ObjectMapper mapper;
+  private final boolean isStrict;
   private final ObjectReader reader;
   private final ObjectWriter writer;
   private final Serializer<T> serializer = this::write;
   private final Deserializer<T> deserializer = this::read;
 
-  private JsonSerde(Type type, ObjectMapper mapper) {
+  private JsonSerde(Type type, ObjectMapper mapper, boolean isStrict) {
     JavaType resolved = mapper.constructType(type);
     this.type = type;
-    this.reader = mapper.readerFor(resolved);
+    this.mapper = mapper;
+    this.isStrict = isStrict;
+    this.reader =
+        isStrict
+            ? mapper
+                .readerFor(resolved)
+                .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .withHandler(new DerivedProperties(mapper))
+            : mapper.readerFor(resolved);
     // A writer that is bound to a supertype would omit the fields of its subtypes.
     this.writer =
         resolved.isFinal() || resolved.isContainerType()
@@ -69,17 +79,25 @@ public final class JsonSerde<T> implements Serde<T> {
 
   /** A serde for a record or any other class that Jackson can map. */
   public static <T> JsonSerde<T> of(Class<T> type) {
-    return new JsonSerde<>(type, DEFAULT_MAPPER);
+    return new JsonSerde<>(type, DEFAULT_MAPPER, false);
   }
 
   /** A serde for a generic type, such as {@code List<Order>}. */
   public static <T> JsonSerde<T> of(TypeReference<T> type) {
-    return new JsonSerde<>(type.getType(), DEFAULT_MAPPER);
+    return new JsonSerde<>(type.getType(), DEFAULT_MAPPER, false);
   }
 
   /** A copy that uses your mapper, with its modules and features instead of the defaults. */
   public JsonSerde<T> withMapper(ObjectMapper mapper) {
-    return new JsonSerde<>(type, mapper);
+    return new JsonSerde<>(type, mapper, isStrict);
+  }
+
+  /**
+   * A copy that fails on unknown fields, whose contents would otherwise be lost. Rename a field
+   * with Jackson's {@code JsonAlias}, and drop one with {@code JsonIgnoreProperties}.
+   */
+  public JsonSerde<T> strict() {
+    return new JsonSerde<>(type, mapper, true);
   }
 
   /** Does nothing, because a serde owns no resources. */

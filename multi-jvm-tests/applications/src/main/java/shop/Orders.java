@@ -93,6 +93,7 @@ public final class Orders {
                 app.add(
                     app.source(orders)
                         .map(order -> order.withKey("all"))
+                        .via(app.repartition("all", orders.keys(), orders.values()))
                         .via(app.aggregate(count, () -> 0L, (sum, order) -> sum + 1))
                         .to(app.sink(counts))),
             system);

@@ -4,6 +4,8 @@ import akka.NotUsed;
 import akka.actor.ActorSystem;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
+import dev.ritsem.client.state.Aggregation;
+import dev.ritsem.client.state.JoinState;
 import dev.ritsem.client.state.JoinWindow;
 import dev.ritsem.client.state.Joined;
 import dev.ritsem.client.state.Keyed;
@@ -77,19 +79,15 @@ final class RitsemOperators {
               .via(app.repartition("rekeyed", TEXT, TEXT))
               .via(app.aggregate(STATE, () -> "", RitsemOperators::append));
       case TUMBLING, HOPPING ->
-          app.aggregate(
-                  STATE,
-                  new TimeWindows(size, advance, grace),
-                  () -> "",
-                  RitsemOperators::append,
+          app.aggregateWindows(
+                  TimeWindows.hopping(size, advance, grace),
+                  Aggregation.of(STATE, () -> "", RitsemOperators::append),
                   late(app))
               .map(RitsemOperators::showWindow);
       case SESSION ->
-          app.aggregate(
-                  STATE,
+          app.aggregateSessions(
                   new SessionWindows(size, grace),
-                  () -> "",
-                  RitsemOperators::append,
+                  Aggregation.of(STATE, () -> "", RitsemOperators::append),
                   String::concat,
                   late(app))
               .map(RitsemOperators::showWindow);
@@ -99,9 +97,8 @@ final class RitsemOperators {
           app.joinGlobalTable(RIGHT, (key, value) -> newKey(key), RitsemOperators::pair);
       case STREAM_INNER, STREAM_LEFT, STREAM_OUTER ->
           app.joinStream(
-                  STATE,
+                  new JoinState<>("state", TEXT, TEXT, TEXT),
                   app.source(RIGHT),
-                  TEXT,
                   new JoinWindow(size, grace),
                   late(app).contramap(RitsemOperators::showPair))
               .map(RitsemOperators::showPair);

@@ -11,6 +11,8 @@ import akka.stream.javadsl.Source;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.client.internal.settings.StateKeys;
+import dev.ritsem.client.state.Aggregation;
+import dev.ritsem.client.state.JoinState;
 import dev.ritsem.client.state.JoinWindow;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.State;
@@ -20,6 +22,7 @@ import dev.ritsem.client.state.TimeWindows;
 import dev.ritsem.client.state.Topic;
 import dev.ritsem.client.state.Topology;
 import dev.ritsem.client.state.TopologyDriver;
+import dev.ritsem.client.state.Windowed;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
@@ -93,8 +96,12 @@ class StateGuideTest {
     var late = app.sink(Topic.json("late-orders", Order.class));
     app.add(
         app.source(ORDERS)
-            .via(app.aggregate(SPENT, minutes, () -> 0L, (sum, order) -> sum + order.cents(), late))
-            .map(window -> window.withValue(window.value().result()))
+            .via(
+                app.aggregateWindows(
+                    minutes,
+                    Aggregation.of(SPENT, () -> 0L, (sum, order) -> sum + order.cents()),
+                    late))
+            .map(window -> window.mapValue(Windowed::result))
             .to(app.sink(TOTALS)));
   }
 
@@ -139,9 +146,8 @@ class StateGuideTest {
         app.source(ORDERS)
             .via(
                 app.joinStream(
-                    State.json("payments", Order.class),
+                    JoinState.json("payments", Order.class, Long.class),
                     app.source(payments),
-                    payments.values(),
                     new JoinWindow(Duration.ofMinutes(15), Duration.ofMinutes(1)),
                     Sink.foreach(late -> System.err.println("Too late: " + late))))
             .filter(joined -> joined.value().right().isEmpty());
@@ -152,6 +158,7 @@ class StateGuideTest {
   }
 
   private static void calls(Topology app) {
+    app.divertFailures(app.sink(Topic.ofBytes("failed-orders")));
     var orders = app.source(ORDERS, app.sink(Topic.ofBytes("unreadable-orders")));
     var taxes =
         orders.mapAsyncPartitioned(

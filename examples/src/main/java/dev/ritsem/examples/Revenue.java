@@ -1,12 +1,14 @@
 package dev.ritsem.examples;
 
 import akka.actor.ActorSystem;
+import dev.ritsem.client.state.Aggregation;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.StateSettings;
 import dev.ritsem.client.state.StatefulApplication;
 import dev.ritsem.client.state.TimeWindows;
 import dev.ritsem.client.state.Topic;
 import dev.ritsem.client.state.Topology;
+import dev.ritsem.client.state.Windowed;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -30,8 +32,10 @@ public final class Revenue {
     app.add(
         app.source(Topic.json("orders", Order.class))
             .via(app.joinTable(State.json("customers", Customer.class), customers, Revenue::sale))
-            .via(app.aggregate(sums, minutes, () -> new Sales("", 0), Sales::plus, late))
-            .map(minute -> minute.withValue(minute.value().result()))
+            .via(
+                app.aggregateWindows(
+                    minutes, Aggregation.of(sums, () -> new Sales("", 0), Sales::plus), late))
+            .map(minute -> minute.mapValue(Windowed::result))
             .to(app.sink(Topic.json("revenue", Sales.class))));
   }
 

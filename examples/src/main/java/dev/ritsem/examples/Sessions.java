@@ -1,5 +1,6 @@
 package dev.ritsem.examples;
 
+import dev.ritsem.client.state.Aggregation;
 import dev.ritsem.client.state.SessionWindows;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.Topic;
@@ -24,7 +25,9 @@ public final class Sessions {
     var late = app.sink(text("late-clicks"));
     app.add(
         app.source(CLICKS)
-            .via(app.aggregate(clicks, windows, () -> 0L, (n, page) -> n + 1, Long::sum, late))
+            .via(
+                app.aggregateSessions(
+                    windows, Aggregation.of(clicks, () -> 0L, (n, page) -> n + 1), Long::sum, late))
             .map(session -> session.withValue(describe(session.value())))
             .to(app.sink(SESSIONS)));
   }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.serialization.Serdes;
  * The name and the formats of an operator's state, like a state store in Kafka Streams.
  *
  * @param name unique in the application; an operator that is renamed starts with empty state
- * @param keys must produce the same bytes as the key serde of the operator's input topic
+ * @param values a {@link JsonSerde} is used {@linkplain JsonSerde#strict strictly}
  * @param timeToLive how long a value is kept after its last update, in stream time; empty to keep
  *     it forever
  */

@@ -29,7 +29,8 @@ public final class StatefulApplication {
    * system. A new application reads its inputs from the beginning.
    *
    * @param application called once, to build the graphs
-   * @throws IllegalArgumentException if the application is empty or uses a name twice
+   * @throws IllegalArgumentException if the application is empty, uses a name twice, or has a graph
+   *     that cannot run exactly once
    * @throws KafkaException if the store on disk cannot be opened
    */
   public static StatefulApplication start(
@@ -49,8 +50,9 @@ public final class StatefulApplication {
   }
 
   /**
-   * Completes when the instance has stopped. It fails if a graph fails, the topics or the state are
-   * unusable, or the cluster stays unreachable. Other instances then continue from the last commit.
+   * Completes when the instance has stopped. It fails if a graph fails, or if the topics or the
+   * state are unusable. Other instances then continue from the last commit. An instance waits for
+   * an unreachable cluster, unless {@code ritsem.client.broker.unavailable.max.ms} is set.
    */
   public CompletionStage<Done> completion() {
     return instance.completion();

@@ -6,14 +6,18 @@ import akka.stream.javadsl.RunnableGraph;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.DeadLetters;
+import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.Blueprint;
-import dev.ritsem.client.internal.state.Blueprint.Kind;
+import dev.ritsem.client.internal.state.GraphPlan;
 import dev.ritsem.client.internal.state.JoinSide;
+import dev.ritsem.client.internal.state.OperatorShape;
+import dev.ritsem.client.internal.state.OperatorShape.Kind;
 import dev.ritsem.client.internal.state.ProcessOperator;
 import dev.ritsem.client.internal.state.SessionOperator;
 import dev.ritsem.client.internal.state.StreamJoinOperator;
 import dev.ritsem.client.internal.state.TimeWindowOperator;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +35,12 @@ import org.apache.kafka.common.serialization.Serdes;
  * StreamsBuilder}. They compose with Akka's own operators.
  *
  * <p>The graph is materialized once per partition and transaction. Akka's stateful operators, such
- * as {@code scan}, {@code grouped} and {@code throttle}, therefore start afresh with every
- * transaction. Your functions run on several threads, and run again for the same record if its
- * transaction fails.
+ * as {@code scan} and {@code throttle}, would start afresh each time, and are rejected. Your
+ * functions run on several threads, and run again for the same record if its batch is repeated.
  *
- * <p>Windows, timers and expiry follow <em>stream time</em>: the highest timestamp that an operator
- * has seen in its partition. If no record arrives for {@code idle.timeout.ms}, stream time advances
- * with the clock.
+ * <p>Windows, timers and expiry follow <em>stream time</em>: the event time that all inputs of an
+ * operator have reached, in all tasks that feed it. An input without records for {@code
+ * idle.timeout.ms} follows the others. If all are idle, stream time advances with the clock.
  */
 public final class Topology {
   private final Blueprint blueprint;
@@ -48,7 +51,7 @@ public final class Topology {
 
   static Blueprint build(StateSettings settings, Consumer<Topology> application) {
     Blueprint blueprint =
-        new Blueprint(settings.applicationId(), settings.get(StateKeys.IDLE_TIMEOUT_MS));
+        new Blueprint(settings.applicationId(), settings.get(StateKeys.STATE_PARTITIONS));
     application.accept(new Topology(blueprint));
     blueprint.seal();
     return blueprint;
@@ -58,9 +61,24 @@ public final class Topology {
    * Adds a graph to the application. A transaction commits when every {@link #sink} has completed,
    * and also the graph's materialized value if that is a {@link CompletionStage}. It does not wait
    * for any other sink.
+   *
+   * @throws IllegalArgumentException if the graph has one of Akka's stateful operators
    */
   public void add(RunnableGraph<?> graph) {
     blueprint.add(graph);
+  }
+
+  /**
+   * Lets the application continue when a function throws for a record, or an operator rejects it,
+   * for example for a null key. Such a record has no effect on any state or output. Without this
+   * call, it stops the instance with an error that names it.
+   *
+   * @param failed receives the input records as they were read, with the headers of {@link
+   *     DeadLetters}
+   * @throws IllegalArgumentException if the application has such a sink already
+   */
+  public void divertFailures(Sink<Keyed<byte[], byte[]>, ?> failed) {
+    blueprint.divertFailures(failed);
   }
 
   /** The committed records of a topic. A record that cannot be deserialized stops the instance. */
@@ -93,7 +111,19 @@ public final class Topology {
   public <K, V> Flow<Keyed<K, V>, Keyed<K, V>, NotUsed> repartition(
       String name, Serde<K> keys, Serde<V> values) {
     StateArguments.checkName(name);
-    return blueprint.repartition(name, keys, values);
+    return blueprint.repartition(name, keys, values, Optional.empty());
+  }
+
+  /**
+   * The same with another partitioner than that of Kafka's Java producer, to match a topic that it
+   * is joined with.
+   *
+   * @param partitioner must be thread-safe, and choose by the key alone
+   */
+  public <K, V> Flow<Keyed<K, V>, Keyed<K, V>, NotUsed> repartition(
+      String name, Serde<K> keys, Serde<V> values, Partitioner partitioner) {
+    StateArguments.checkName(name);
+    return blueprint.repartition(name, keys, values, Optional.of(partitioner));
   }
 
   /**
@@ -122,8 +152,7 @@ public final class Topology {
       Function<KeyContext<K, S>, List<R>> onTimer) {
     return blueprint.operator(
         state,
-        Kind.VALUE,
-        List.of(),
+        new OperatorShape(Kind.VALUE, List.of(), Duration.ZERO),
         keyed -> new ProcessOperator<>(keyed, onRecord, onTimer),
         Sink.ignore());
   }
@@ -146,45 +175,43 @@ public final class Topology {
   }
 
   /**
-   * Aggregates the values of each key and window, and emits each result once, when its window
-   * closes. The result's timestamp is the window's last millisecond.
+   * Aggregates the values of each key and window, and emits each result when its window closes. The
+   * result's timestamp is the window's last millisecond.
    *
    * @param late receives a record if at least one of its windows has closed; its open windows still
    *     count it
    */
-  public <K, V, A> Flow<Keyed<K, V>, Keyed<K, Windowed<A>>, NotUsed> aggregate(
-      State<K, A> state,
-      TimeWindows windows,
-      Supplier<A> initial,
-      BiFunction<A, V, A> add,
-      Sink<Keyed<K, V>, ?> late) {
+  public <K, V, A> Flow<Keyed<K, V>, Keyed<K, Windowed<A>>, NotUsed> aggregateWindows(
+      TimeWindows windows, Aggregation<K, V, A> aggregation, Sink<Keyed<K, V>, ?> late) {
     return blueprint.operator(
-        state,
-        Kind.WINDOWS,
-        List.of(windows.size(), windows.advance(), windows.grace()),
-        keyed -> new TimeWindowOperator<>(keyed, windows, initial, add),
+        aggregation.state(),
+        new OperatorShape(
+            Kind.WINDOWS,
+            List.of(windows.size(), windows.advance(), windows.grace()),
+            windows.grace().plusMillis(1)),
+        keyed -> new TimeWindowOperator<>(keyed, windows, aggregation),
         late);
   }
 
   /**
-   * Aggregates the values of each key and session, and emits each result once, when its session
-   * closes. The result has the timestamp of the session's last record.
+   * Aggregates the values of each key and session, and emits each result when its session closes.
+   * The result has the timestamp of the session's last record.
    *
    * @param merge combines an earlier session with a later one when a record connects them
    * @param late receives a record whose session has closed
    */
-  public <K, V, A> Flow<Keyed<K, V>, Keyed<K, Windowed<A>>, NotUsed> aggregate(
-      State<K, A> state,
+  public <K, V, A> Flow<Keyed<K, V>, Keyed<K, Windowed<A>>, NotUsed> aggregateSessions(
       SessionWindows windows,
-      Supplier<A> initial,
-      BiFunction<A, V, A> add,
+      Aggregation<K, V, A> aggregation,
       BinaryOperator<A> merge,
       Sink<Keyed<K, V>, ?> late) {
     return blueprint.operator(
-        state,
-        Kind.SESSIONS,
-        List.of(windows.gap(), windows.grace()),
-        keyed -> new SessionOperator<>(keyed, windows, initial, add, merge),
+        aggregation.state(),
+        new OperatorShape(
+            Kind.SESSIONS,
+            List.of(windows.gap(), windows.grace()),
+            windows.gap().plus(windows.grace()).plusMillis(1)),
+        keyed -> new SessionOperator<>(keyed, windows, aggregation, merge),
         late);
   }
 
@@ -195,7 +222,7 @@ public final class Topology {
    */
   public <K, V, T, R> Flow<Keyed<K, V>, Keyed<K, R>, NotUsed> joinTable(
       State<K, T> rows, Source<Keyed<K, T>, ?> table, BiFunction<V, Optional<T>, R> joiner) {
-    return JoinSide.<K, V, T>merge(table)
+    return JoinSide.<K, V, T>merge(GraphPlan.asTable(table))
         .via(
             this.<K, JoinSide<V, T>, T, R>process(
                 rows,
@@ -227,22 +254,22 @@ public final class Topology {
    * <p>As in Kafka Streams, a partner that is out of order by more than the grace period can still
    * pair with a record that was already emitted alone.
    *
-   * @param state has the format of the left stream
    * @param late receives a record whose window has closed
    */
   public <K, L, R> Flow<Keyed<K, L>, Keyed<K, Joined<L, R>>, NotUsed> joinStream(
-      State<K, L> state,
+      JoinState<K, L, R> state,
       Source<Keyed<K, R>, ?> right,
-      Serde<R> rightValues,
       JoinWindow window,
       Sink<Keyed<K, Joined<L, R>>, ?> late) {
     return JoinSide.<K, L, R>merge(right)
         .via(
             blueprint.<K, JoinSide<L, R>, byte[], Joined<L, R>>operator(
-                new State<>(state.name(), state.keys(), Serdes.ByteArray(), state.timeToLive()),
-                Kind.JOIN,
-                List.of(window.difference(), window.grace()),
-                keyed -> new StreamJoinOperator<>(keyed, window, state.values(), rightValues),
-                late.contramap(record -> record.withValue(record.value().alone()))));
+                new State<>(state.name(), state.keys(), Serdes.ByteArray()),
+                new OperatorShape(
+                    Kind.JOIN,
+                    List.of(window.difference(), window.grace()),
+                    window.difference().plus(window.grace()).plusMillis(1)),
+                keyed -> new StreamJoinOperator<>(keyed, window, state.left(), state.right()),
+                late.contramap(record -> record.mapValue(JoinSide::alone))));
   }
 }

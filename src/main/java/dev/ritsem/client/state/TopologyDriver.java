@@ -3,15 +3,20 @@ package dev.ritsem.client.state;
 import akka.actor.ClassicActorSystemProvider;
 import akka.stream.Attributes;
 import akka.stream.Materializer;
+import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.ApplicationTopics;
-import dev.ritsem.client.internal.state.BatchResult;
+import dev.ritsem.client.internal.state.BatchRunner;
 import dev.ritsem.client.internal.state.Blueprint;
+import dev.ritsem.client.internal.state.ProcessedBatch;
 import dev.ritsem.client.internal.state.RawRecord;
+import dev.ritsem.client.internal.state.SchemaRetries;
 import dev.ritsem.client.internal.state.SourcePart;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.HeapStore;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.internal.store.StoreChanges;
+import dev.ritsem.client.internal.time.Cut;
+import dev.ritsem.client.internal.time.EventTime;
 import dev.ritsem.wire.record.LogRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,13 +46,11 @@ public final class TopologyDriver {
   private final Blueprint blueprint;
   private final ApplicationTopics topics;
   private final Materializer materializer;
-  private final long startMs;
+  private final EventTime time;
   private final Store store = new HeapStore();
   private final Map<String, Store> globalTables = new HashMap<>();
   private final Map<String, List<LogRecord>> logs = new HashMap<>();
-  private Map<String, List<LogRecord>> unprocessed = new HashMap<>();
-  private long elapsedMs;
-  private long nextTimerMs = Long.MAX_VALUE;
+  private long nowMs;
 
   /**
    * Builds an application.
@@ -63,7 +66,15 @@ public final class TopologyDriver {
     this.blueprint = Topology.build(settings, application);
     this.topics = blueprint.topics();
     this.materializer = Materializer.matFromSystem(system);
-    this.startMs = now.toEpochMilli();
+    this.nowMs = now.toEpochMilli();
+    this.time =
+        new EventTime(
+            topics.segments(),
+            0,
+            1,
+            settings.get(StateKeys.IDLE_TIMEOUT_MS),
+            Integer.MAX_VALUE,
+            Map.of());
     topics.globalTables().forEach(topic -> globalTables.put(topic, new HeapStore()));
   }
 
@@ -86,23 +97,24 @@ public final class TopologyDriver {
   }
 
   /**
-   * Processes the records that were sent, including those that pass a repartition step. A
-   * transaction that fails changes nothing, and the next call repeats it.
+   * Processes the records that were sent, including those that pass a repartition step, as if no
+   * input had any earlier ones. If a record fails, those before it take effect.
    *
    * @throws CompletionException if the graph fails or takes more than 30 seconds
    */
   public void commit() {
     for (int i = 0; i < TRANSACTIONS_PER_COMMIT_MAX; i++) {
-      TaskBatch batch = new TaskBatch(0, 1, unprocessed, store, startMs + elapsedMs, elapsedMs);
-      BatchResult result =
-          await(blueprint.run(batch, globalTables, Attributes.none(), materializer));
-      store.apply(result.changes());
-      nextTimerMs = result.nextTimerMs();
-      unprocessed = new HashMap<>();
-      result.output().forEach(this::append);
-      if (unprocessed.isEmpty() && nextTimerMs > elapsedMs) {
+      time.flush();
+      Cut cut = time.cut(Integer.MAX_VALUE, nowMs);
+      if (!time.hasEffect(cut)) {
         return;
       }
+      TaskBatch batch = new TaskBatch(0, 1, topic -> 1, cut, store);
+      ProcessedBatch done =
+          await(
+              new BatchRunner(blueprint, globalTables, Attributes.none(), materializer).run(batch));
+      store.apply(done.result().changes());
+      done.complete(time, nowMs).forEach(this::append);
     }
     throw new IllegalStateException(
         "The application is still busy after %s transactions"
@@ -113,15 +125,12 @@ public final class TopologyDriver {
    * Commits, then advances the clock without input. After the idle timeout, this closes windows and
    * fires timers.
    */
-  public void advance(Duration time) {
-    StateArguments.checkDuration("time", time, 0);
-    long untilMs = elapsedMs + time.toMillis();
+  public void advance(Duration duration) {
+    StateArguments.checkDuration("time", duration, 0);
     commit();
-    while (nextTimerMs <= untilMs) {
-      elapsedMs = nextTimerMs;
-      commit();
-    }
-    elapsedMs = untilMs;
+    nowMs += duration.toMillis();
+    topics.sources().forEach(topic -> time.onQuiet(topic, duration.toMillis(), true));
+    commit();
   }
 
   /** Returns all records of a topic so far. */
@@ -134,7 +143,9 @@ public final class TopologyDriver {
   /** Returns the committed state. */
   public QueryableState state() {
     return new QueryableState(
-        blueprint, query -> CompletableFuture.completedFuture(query.answer(store)), Runnable::run);
+        blueprint,
+        query -> CompletableFuture.completedFuture(query.answer(store, 0, 1)),
+        Runnable::run);
   }
 
   private void append(RawRecord record) {
@@ -142,7 +153,11 @@ public final class TopologyDriver {
     LogRecord appended = record.at(log.size());
     log.add(appended);
     if (topics.inputs().contains(record.topic())) {
-      unprocessed.computeIfAbsent(record.topic(), any -> new ArrayList<>()).add(appended);
+      withSchemas(
+          () -> {
+            time.add(record.topic(), appended, nowMs);
+            return appended;
+          });
     }
     Store table = globalTables.get(record.topic());
     if (table != null) {
@@ -154,7 +169,7 @@ public final class TopologyDriver {
 
   private <T> T withSchemas(Supplier<T> call) {
     return await(
-        Blueprint.withSchemas(
+        SchemaRetries.of(
             () -> CompletableFuture.completedFuture(call.get()), materializer.executionContext()));
   }
 

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
+import akka.NotUsed;
 import akka.actor.ActorSystem;
+import akka.japi.Pair;
 import akka.stream.ActorAttributes;
 import akka.stream.Supervision;
 import akka.stream.javadsl.Flow;
@@ -17,7 +19,10 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.DeadLetters;
 import dev.ritsem.client.serde.SchemaPendingException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +46,9 @@ class GraphSafetyTest {
 
   @Test
   void aCancelledSourceFails() {
-    assertFails("was cancelled", app -> app.add(app.source(IN).take(1).to(app.sink(OUT))));
+    assertFails(
+        "was cancelled",
+        app -> app.add(app.source(IN).takeWhile(record -> false).to(app.sink(OUT))));
   }
 
   @Test
@@ -60,8 +67,49 @@ class GraphSafetyTest {
   }
 
   @Test
-  void aForgottenGraphFails() {
+  void statefulStagesOfAkkaAreRejected() {
+    Flow<Keyed<String, Long>, Keyed<String, Long>, NotUsed> flow = Flow.create();
+    Map.of(
+            "throttle", flow.throttle(2, Duration.ofSeconds(1)),
+            "statefulMap",
+                flow.statefulMap(
+                    () -> 0, Pair::create, any -> Optional.<Keyed<String, Long>>empty()),
+            "statefulMapConcat", flow.<Keyed<String, Long>>statefulMapConcat(() -> List::of),
+            "zipWithIndex", flow.zipWithIndex().map(Pair::first),
+            "reduce", flow.reduce((one, other) -> other).async(),
+            "take", flow.take(1))
+        .forEach(
+            (name, stage) ->
+                assertRejected(name, app -> app.add(app.source(IN).via(stage).to(app.sink(OUT)))));
+  }
+
+  @Test
+  void aSegmentCannotWaitForItself() {
+    assertRejected(
+        "repartition step too",
+        app ->
+            app.add(
+                app.source(IN)
+                    .via(app.repartition("again", IN.keys(), IN.values()))
+                    .merge(app.source(IN))
+                    .to(app.sink(OUT))));
+  }
+
+  @Test
+  void anElementWithAnotherTimestampIsRejectedByAnOperator() {
     assertFails(
+        "Topic.withEventTime",
+        app ->
+            app.add(
+                app.source(IN)
+                    .map(record -> record.withTimestamp(0))
+                    .via(app.aggregate(SUMS, () -> 0L, Long::sum))
+                    .to(app.sink(OUT))));
+  }
+
+  @Test
+  void aForgottenGraphFails() {
+    assertRejected(
         "must be part of a graph",
         app -> {
           app.add(app.source(IN).to(app.sink(OUT)));
@@ -71,7 +119,7 @@ class GraphSafetyTest {
 
   @Test
   void aSinkInASubstreamFails() {
-    assertFails(
+    assertRejected(
         "outside of substreams",
         app ->
             app.add(app.source(IN).alsoTo(app.sink(OUT)).groupBy(9, Keyed::key).to(app.sink(OUT))));
@@ -81,12 +129,12 @@ class GraphSafetyTest {
   void aForeignSinkMustReportItsCompletion() {
     Sink<Keyed<String, Long>, CompletionStage<Done>> failing =
         Flow.<Keyed<String, Long>>create()
-            .fold(0, (count, record) -> count + 1)
+            .grouped(100)
             .async()
             .toMat(
                 Sink.foreachAsync(
                     1,
-                    count -> CompletableFuture.failedFuture(new IllegalStateException("injected"))),
+                    all -> CompletableFuture.failedFuture(new IllegalStateException("injected"))),
                 Keep.right());
     assertFails("cannot tell when", app -> app.add(app.source(IN).to(failing)));
     assertFails("injected", app -> app.add(app.source(IN).toMat(failing, Keep.right())));
@@ -103,7 +151,7 @@ class GraphSafetyTest {
 
   @Test
   void anOperatorInTwoGraphsFails() {
-    assertFails(
+    assertRejected(
         "appears twice",
         app -> {
           var sums = app.source(IN).via(app.aggregate(SUMS, () -> 0L, Long::sum));
@@ -179,6 +227,12 @@ class GraphSafetyTest {
     TopologyDriver driver = withInput(application);
     assertThatThrownBy(driver::commit).hasMessageContaining(message);
     assertThat(driver.output(OUT)).isEmpty();
+  }
+
+  private static void assertRejected(String message, Consumer<Topology> application) {
+    assertThatThrownBy(() -> withInput(application))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(message);
   }
 
   private static TopologyDriver withInput(Consumer<Topology> application) {

@@ -6,7 +6,6 @@ import static dev.ritsem.client.state.StateTestApplication.awaitTasks;
 import static dev.ritsem.client.state.StateTestApplication.get;
 import static dev.ritsem.client.state.TaskStatus.Phase.RUNNING;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import akka.stream.javadsl.Sink;
@@ -78,8 +77,7 @@ class HostileInputTest {
             test.settings,
             app ->
                 app.add(
-                    app.source(test.in)
-                        .map(record -> record.withTimestamp(record.value()))
+                    app.source(test.in.withEventTime(value -> value))
                         .via(app.repartition("keys", test.in.keys(), test.in.values()))
                         .via(app.aggregate(SUMS, () -> 0L, Long::sum))
                         .map(sum -> sum.withTimestamp(1))
@@ -114,9 +112,12 @@ class HostileInputTest {
                 app.add(
                     app.source(test.in)
                         .via(
-                            app.aggregate(
-                                SUMS, sessions, () -> 0L, Long::sum, Long::sum, Sink.ignore()))
-                        .map(session -> session.withValue(session.value().result()))
+                            app.aggregateSessions(
+                                sessions,
+                                Aggregation.of(SUMS, () -> 0L, Long::sum),
+                                Long::sum,
+                                Sink.ignore()))
+                        .map(session -> session.mapValue(Windowed::result))
                         .to(app.sink(test.out))));
     IntStream.range(0, 40_000).forEach(i -> driver.send(test.in, "a", 1L, 2L * i));
 
@@ -126,7 +127,7 @@ class HostileInputTest {
   }
 
   @Test
-  void aRepeatingTimerFarInThePastFailsInsteadOfFillingTheHeap() {
+  void aRepeatingTimerFarInThePastTakesManyTransactions() {
     TopologyDriver driver =
         driver(
             app ->
@@ -137,12 +138,14 @@ class HostileInputTest {
     driver.send(test.in, "a", 1L, 0);
     driver.send(test.in, "a", 1L, 1_100_000);
 
-    assertThatThrownBy(driver::commit).hasMessageContainingAll("timer of the key a", "'sums'");
+    driver.commit();
+
+    assertThat(driver.output(test.out)).extracting(Keyed::timestampMs).hasSize(1_100).isSorted();
   }
 
   private static List<Long> tick(KeyContext<String, Long> key) {
     key.setTimer(key.timestampMs() + 1);
-    return List.of();
+    return key.timestampMs() % 1_000 == 1 ? List.of(1L) : List.of();
   }
 
   private static void awaitSum(StatefulApplication instance, long sum) {

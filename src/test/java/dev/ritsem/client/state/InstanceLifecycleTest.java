@@ -17,6 +17,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.state.FaultyConnector.Fault;
 import dev.ritsem.client.state.FaultyConnector.Point;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,16 +57,17 @@ class InstanceLifecycleTest {
   /** Every poll of a core reads the clock. */
   private static final class CountingClock implements Clock {
     final AtomicLong reads = new AtomicLong();
+    final AtomicLong aheadMs = new AtomicLong();
 
     @Override
     public long nowMs() {
       reads.incrementAndGet();
-      return SystemClock.INSTANCE.nowMs();
+      return SystemClock.INSTANCE.nowMs() + aheadMs.get();
     }
 
     @Override
     public long nanoTime() {
-      return SystemClock.INSTANCE.nanoTime();
+      return SystemClock.INSTANCE.nanoTime() + TimeUnit.MILLISECONDS.toNanos(aheadMs.get());
     }
   }
 
@@ -191,7 +194,27 @@ class InstanceLifecycleTest {
   }
 
   @Test
-  void aLongOutageFailsTheInstance() {
+  void anInstanceWaitsForItsClusterAndSaysSo() {
+    StatefulApplication instance = test.start(settings, test::sums);
+    awaitTasks(instance, RUNNING, RUNNING);
+    try (CapturedLog log = new CapturedLog("dev.ritsem.client.internal.task.StartupWait")) {
+      outage.set(true);
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> {
+                clock.aheadMs.addAndGet(20_000);
+                return log.lines().stream().filter(line -> line.contains("No broker")).count() > 10;
+              });
+    }
+
+    outage.set(false);
+    test.send("a", 1);
+    assertThat(test.results(1)).containsExactly("a=1");
+  }
+
+  @Test
+  void anOutageBeyondAGivenLimitFailsTheInstance() {
     StatefulApplication instance =
         test.start(
             settings.withProperty("ritsem.client.broker.unavailable.max.ms", "1000"), test::sums);

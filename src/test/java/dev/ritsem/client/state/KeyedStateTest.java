@@ -97,7 +97,7 @@ class KeyedStateTest {
   }
 
   @Test
-  void aRecordDoesNotOvertakeTheTimersThatItsBatchHasPostponed() {
+  void timersThatDoNotFitInOneBatchKeepTheirOrder() {
     int keys = 21_000;
     TopologyDriver driver = new TopologyDriver(SETTINGS, KeyedStateTest::reminders, NOW, SYSTEM);
     IntStream.range(0, keys).forEach(key -> driver.send(IN, "k" + key, 1L, 0));
@@ -108,9 +108,7 @@ class KeyedStateTest {
     driver.commit();
 
     assertThat(results(driver)).hasSize(keys + 1);
-    assertThat(results(driver).indexOf("last 1@2"))
-        .as("fired before the postponed timers")
-        .isBetween(0, keys - 1);
+    assertThat(results(driver)).last().isEqualTo("last 1@2");
     assertThat(driver.state().get(SUMS, "last")).isCompletedWithValue(Optional.of(1L));
   }
 
@@ -141,9 +139,9 @@ class KeyedStateTest {
                           app.source(IN)
                               .via(
                                   app.joinStream(
-                                      SUMS,
+                                      new JoinState<>(
+                                          "pairs", IN.keys(), IN.values(), right.values()),
                                       app.source(right),
-                                      right.values(),
                                       window,
                                       Sink.ignore()))
                               .map(

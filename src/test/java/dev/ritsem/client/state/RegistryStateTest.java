@@ -85,9 +85,9 @@ class RegistryStateTest {
                     app.source(left)
                         .via(
                             app.joinStream(
-                                new State<>("pairs", left.keys(), left.values()),
+                                new JoinState<>(
+                                    "pairs", left.keys(), left.values(), right.values()),
                                 app.source(right),
-                                right.values(),
                                 new JoinWindow(Duration.ofSeconds(1), Duration.ZERO),
                                 Sink.ignore()))
                         .map(

@@ -112,7 +112,7 @@ public final class RevenueModel implements AutoCloseable {
     flush();
     read(service.invoices(), "read_committed", invoices.size());
     for (int customer = 0; customer < CUSTOMERS; customer++) {
-      order(customer, eventTimeMs + service.grace().toMillis() + 2 * WINDOW_MS);
+      order(customer, eventTimeMs + RevenueService.GRACE.toMillis() + 2 * WINDOW_MS);
     }
     flush();
     read(service.invoices(), "read_committed", invoices.size());

@@ -16,6 +16,9 @@ public record RevenueService(String id, boolean rekeyed) {
   public static final int PARTITIONS = 3;
   static final Duration WINDOW = Duration.ofMinutes(1);
 
+  /** Covers the disorder of the orders, and the pauses in which time runs on. */
+  static final Duration GRACE = Duration.ofMinutes(5);
+
   record Order(long id, String customer, long units) {}
 
   record Customer(long centsPerUnit) {}
@@ -47,16 +50,10 @@ public record RevenueService(String id, boolean rekeyed) {
     return List.of(orders().name(), customers().name(), invoices().name(), revenue().name());
   }
 
-  /** No order is ever late. Repartitioned orders are out of order by as long as a task was down. */
-  Duration grace() {
-    return rekeyed ? Duration.ofDays(30) : Duration.ofMinutes(10);
-  }
-
-  /** Settings for quick failovers, with which only orders close windows. */
+  /** Settings for quick failovers. */
   public StateSettings settings() {
     return StateSettings.create(id)
         .withProperty("heartbeat.interval.ms", "200")
-        .withProperty("idle.timeout.ms", String.valueOf(Duration.ofDays(1).toMillis()))
         .withProperty("state.cache.bytes", String.valueOf(4L << 20))
         .withProperty("retry.backoff.ms", "20");
   }
@@ -81,13 +78,14 @@ public record RevenueService(String id, boolean rekeyed) {
                             order.units() * customer.map(Customer::centsPerUnit).orElse(0L))))
             .alsoTo(app.sink(invoices()))
             .via(
-                app.aggregate(
-                    State.json("revenue", Long.class),
-                    TimeWindows.tumbling(WINDOW, grace()),
-                    () -> 0L,
-                    (Long sum, Invoice invoice) -> sum + invoice.cents(),
+                app.aggregateWindows(
+                    TimeWindows.tumbling(WINDOW, GRACE),
+                    Aggregation.of(
+                        State.json("revenue", Long.class),
+                        () -> 0L,
+                        (Long sum, Invoice invoice) -> sum + invoice.cents()),
                     Sink.ignore()))
-            .map(window -> window.withValue(window.value().result()))
+            .map(window -> window.mapValue(Windowed::result))
             .to(app.sink(revenue())));
   }
 }

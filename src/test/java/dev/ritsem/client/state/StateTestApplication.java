@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** One test's application on a shared node: its topics, and the instances that it has started. */
 final class StateTestApplication implements AutoCloseable {
@@ -38,7 +40,8 @@ final class StateTestApplication implements AutoCloseable {
         StateSettings.create("app-" + in.name())
             .withBootstrapServers(cluster.bootstrapServers())
             .withProperty("heartbeat.interval.ms", "100")
-            .withProperty("commit.interval.ms", "10");
+            .withProperty("commit.interval.ms", "10")
+            .withProperty("idle.timeout.ms", "500");
   }
 
   Topic<String, Long> topic(int partitions) {
@@ -69,12 +72,21 @@ final class StateTestApplication implements AutoCloseable {
   }
 
   <K, V> void send(Topic<K, V> topic, List<Keyed<K, V>> records) {
+    send(topic, records, key -> null);
+  }
+
+  <K, V> void send(
+      Topic<K, V> topic, List<Keyed<K, V>> records, Function<K, @Nullable Integer> partitions) {
     get(
         Source.from(records)
             .map(
                 record ->
                     new ProducerRecord<>(
-                        topic.name(), null, record.timestampMs(), record.key(), record.value()))
+                        topic.name(),
+                        partitions.apply(record.key()),
+                        record.timestampMs(),
+                        record.key(),
+                        record.value()))
             .runWith(
                 Producer.sink(
                     cluster.producerSettings(

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
@@ -153,14 +154,13 @@ class StatefulApplicationTest {
                             State.json("bonuses", Long.class),
                             app.source(bonuses),
                             (value, bonus) -> value + bonus.orElseThrow()))
-                    .via(app.aggregate(SUMS, windows, () -> 0L, Long::sum, app.sink(test.out)))
-                    .map(window -> window.withValue(window.value().result()))
+                    .via(
+                        app.aggregateWindows(
+                            windows, Aggregation.of(SUMS, () -> 0L, Long::sum), app.sink(test.out)))
+                    .map(window -> window.mapValue(Windowed::result))
                     .to(app.sink(test.out))));
 
-    // A task that starts late makes its record late, which sends it to the same topic.
-    List<String> first = test.results(1);
-    assertThat(first.contains("all=212") ? first : test.results(2).stream().sorted().toList())
-        .isIn(List.of("all=212"), List.of("all=11", "all=201"));
+    assertThat(test.results(1)).containsExactly("all=212");
   }
 
   @Test
@@ -239,7 +239,11 @@ class StatefulApplicationTest {
             app ->
                 app.add(
                     app.source(test.in)
-                        .via(app.aggregate(SUMS, windows, () -> 0L, Long::sum, app.sink(test.out)))
+                        .via(
+                            app.aggregateWindows(
+                                windows,
+                                Aggregation.of(SUMS, () -> 0L, Long::sum),
+                                app.sink(test.out)))
                         .toMat(Sink.ignore(), Keep.right()))),
         "choose a new state name");
   }
@@ -270,17 +274,6 @@ class StatefulApplicationTest {
             .deleteRecords(Map.of(new TopicPartition(test.in.name(), partitionOfA()), 2L)));
 
     assertFails(test.start(), "no longer exists", "reset the offsets");
-  }
-
-  @Test
-  void addedPartitionsAreAnErrorEvenIfTheInternalTopicsGrowToo() {
-    runOnce(test.settings, 1);
-    get(cluster.admin().createPartitions(test.in.name(), 3));
-    assertFails(test.start(), "expected 3, found 2", "choose a new application id");
-
-    get(cluster.admin().createPartitions(test.changelog(), 3));
-    get(cluster.admin().createPartitions(test.changelog().replace("changelog", "queries"), 3));
-    assertFails(test.start(), "written for 2 partitions, but there are now 3");
   }
 
   @Test
@@ -318,8 +311,8 @@ class StatefulApplicationTest {
   }
 
   @Test
-  void aFailingFunctionNamesTheOffsetsOfItsBatch() {
-    test.send("a", 0);
+  void aFailingFunctionNamesItsRecord() {
+    test.send(test.in, Stream.of(1L, 1L, 0L, 1L).map(value -> new Keyed<>("a", value, 1)).toList());
 
     assertFails(
         test.start(
@@ -330,7 +323,8 @@ class StatefulApplicationTest {
                         .map(record -> record.withValue(1 / record.value()))
                         .to(app.sink(test.out)))),
         "/ by zero",
-        test.in.name() + " at offsets 0 to 0");
+        "offset 2 of %s-%s with the key a".formatted(test.in.name(), partitionOfA()));
+    assertThat(test.results(2)).containsExactly("a=1", "a=1");
   }
 
   @Test

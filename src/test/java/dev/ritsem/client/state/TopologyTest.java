@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.NotUsed;
 import akka.actor.ActorSystem;
 import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Sink;
 import dev.ritsem.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,8 +17,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -48,7 +50,7 @@ class TopologyTest {
           Random random = Seeds.random(seed);
           TopologyDriver driver =
               sums(
-                  new TimeWindows(
+                  TimeWindows.hopping(
                       Duration.ofMillis(10), Duration.ofMillis(4), Duration.ofMillis(5)),
                   Flow.create());
           Map<String, Long> expected = new TreeMap<>();
@@ -95,7 +97,7 @@ class TopologyTest {
 
   @Test
   void aFailedTransactionLeavesNoTrace() {
-    Set<String> seen = ConcurrentHashMap.newKeySet();
+    AtomicBoolean isBroken = new AtomicBoolean(true);
     TopologyDriver driver =
         sums(
             TUMBLING,
@@ -103,16 +105,57 @@ class TopologyTest {
                 .mapAsync(
                     1,
                     result ->
-                        seen.add(result.key())
+                        isBroken.get()
                             ? CompletableFuture.failedFuture(new IllegalStateException("injected"))
                             : CompletableFuture.completedFuture(result)));
     driver.send(IN, "a", 1L, 3);
     driver.send(IN, "a", 2L, 20);
 
     assertThatThrownBy(driver::commit).hasRootCauseMessage("injected");
+    isBroken.set(false);
     driver.advance(Duration.ofSeconds(1));
 
     assertThat(results(driver)).containsExactly("a 0-10=1", "a 20-30=2");
+  }
+
+  @Test
+  void earlyResultsPrecedeTheFinalOneAndSurviveTheirSerde() {
+    Topic<String, Windowed<Long>> windows =
+        new Topic<>("windows", IN.keys(), Windowed.serde(IN.values()));
+    TopologyDriver driver =
+        driver(
+            app ->
+                app.add(
+                    app.source(IN.withEventTime(value -> value))
+                        .via(
+                            app.aggregateWindows(
+                                TUMBLING.withEarlyResults(),
+                                Aggregation.of(SUMS, () -> 0L, Long::sum),
+                                app.sink(LATE)))
+                        .to(app.sink(windows))));
+    driver.send(IN, "a", 3L, 500);
+    driver.send(IN, "a", 4L, 600);
+
+    driver.advance(Duration.ofSeconds(1));
+
+    assertThat(driver.output(windows))
+        .containsExactly(
+            new Keyed<>("a", new Windowed<>(0, 10, 3L, false), 3),
+            new Keyed<>("a", new Windowed<>(0, 10, 7L, false), 4),
+            new Keyed<>("a", new Windowed<>(0, 10, 7L, true), 9));
+  }
+
+  @Test
+  void aScanReadsAllPages() {
+    TopologyDriver driver = sums(TUMBLING, Flow.create());
+    IntStream.range(0, 12_000).forEach(key -> driver.send(IN, "k" + key, 1L, 3));
+    driver.commit();
+
+    assertThat(
+            StateTestApplication.get(driver.state().scanWindows(SUMS).runWith(Sink.seq(), SYSTEM)))
+        .extracting(Map.Entry::getKey)
+        .hasSize(12_000)
+        .doesNotHaveDuplicates();
   }
 
   @Test
@@ -124,8 +167,11 @@ class TopologyTest {
                 app.add(
                     app.source(IN)
                         .via(
-                            app.aggregate(
-                                SUMS, windows, () -> 0L, Long::sum, Long::sum, app.sink(LATE)))
+                            app.aggregateSessions(
+                                windows,
+                                Aggregation.of(SUMS, () -> 0L, Long::sum),
+                                Long::sum,
+                                app.sink(LATE)))
                         .map(TopologyTest::describe)
                         .to(app.sink(OUT))));
     for (long time : new long[] {0, 20, 10, 41, 19}) {
@@ -175,7 +221,9 @@ class TopologyTest {
                     .mapAsync(
                         4, group -> CompletableFuture.supplyAsync(() -> group, SYSTEM.dispatcher()))
                     .mapConcat(group -> group)
-                    .via(app.aggregate(SUMS, windows, () -> 0L, Long::sum, app.sink(LATE)))
+                    .via(
+                        app.aggregateWindows(
+                            windows, Aggregation.of(SUMS, () -> 0L, Long::sum), app.sink(LATE)))
                     .map(TopologyTest::describe)
                     .via(last)
                     .to(app.sink(OUT))));

@@ -142,11 +142,15 @@ public final class MetadataCore implements ClientCore {
     if (silentMs < limits.unavailableMaxMs()) {
       return null;
     }
+    return new BrokersUnavailableException(
+        "no broker could be reached for %s ms; tried %s".formatted(silentMs, outage()));
+  }
+
+  /** The addresses that have failed since the last response, with the reasons; null if none has. */
+  public @Nullable String outage() {
     List<String> tried = new ArrayList<>();
     failures.forEach((address, reason) -> tried.add(address + " (" + reason + ")"));
-    return new BrokersUnavailableException(
-        "no broker could be reached for %s ms; tried %s"
-            .formatted(silentMs, String.join(", ", tried)));
+    return tried.isEmpty() ? null : String.join(", ", tried);
   }
 
   @Override

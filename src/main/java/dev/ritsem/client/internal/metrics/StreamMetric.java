@@ -22,6 +22,18 @@ public enum StreamMetric {
   TRANSACTIONS_COMMITTED(Kind.COUNTER, "Committed transactions"),
   TRANSACTIONS_FAILED(
       Kind.COUNTER, "Transactions that were aborted or fenced, or whose outcome is unknown"),
+  STATE_WATERMARK(
+      Kind.GAUGE,
+      "The event time that an input has reached, in milliseconds since 1970, by topic and partition"),
+  STATE_RECORDS_WAITING(
+      Kind.GAUGE,
+      "Records that wait for an input that holds time back, by its topic and partition"),
+  STATE_RECORDS_LATE(Kind.COUNTER, "Records that missed a window, by state"),
+  STATE_RECORDS_FAILED(Kind.COUNTER, "Records that were diverted because their processing failed"),
+  STATE_RECORDS_RESTORED(Kind.COUNTER, "Changelog records that restores and standbys have applied"),
+  STATE_RESTORE_LAG(
+      Kind.GAUGE, "Changelog offsets that a restore or a standby still has to apply, by partition"),
+  STATE_BYTES(Kind.GAUGE, "Bytes of the keys and values in the state of a task, by partition"),
   REQUESTS(Kind.TIMER, "Request latency, by api"),
   REQUESTS_FAILED(Kind.COUNTER, "Requests that received no response, by api");
 

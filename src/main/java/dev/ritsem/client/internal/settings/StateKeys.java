@@ -54,7 +54,20 @@ public final class StateKeys {
       Setting.ofLong("idle.timeout.ms", 5_000L)
           .between(1L, KeyedState.TIME_MAX_MS)
           .documentation(
-              "How long an operator must receive no records, while its task is caught up, before its stream time runs on by itself.")
+              "How long an input partition must be without new records until it no longer holds back stream time.")
+          .addTo(DECLARED);
+
+  public static final Setting<Integer> STATE_PARTITIONS =
+      Setting.ofInt("state.partitions", 0)
+          .atLeast(0)
+          .documentation(
+              "The number of tasks that repartition steps send records to; 0 for all. Set it to the old number before you add partitions.")
+          .addTo(DECLARED);
+
+  public static final Setting<Boolean> START_AT_GROUP_OFFSETS =
+      Setting.ofBoolean("start.at.group.offsets", false)
+          .documentation(
+              "Whether a new application may start with empty state at offsets that its group already has.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> BATCH_INITIAL_RECORDS =
@@ -68,7 +81,7 @@ public final class StateKeys {
       Setting.ofInt("batch.max.bytes", 8_388_608)
           .atLeast(1)
           .documentation(
-              "Maximum heap size of the input of one transaction. A task holds up to two batches.")
+              "Maximum heap size of the input of one transaction, between two repartition steps.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> BATCH_TIMEOUT_MS =

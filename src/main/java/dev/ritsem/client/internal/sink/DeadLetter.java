@@ -46,7 +46,7 @@ public record DeadLetter(
 
   /** The headers with the record's origin and the exception. */
   public static Map<String, String> reasons(
-      String topic, @Nullable Integer partition, RuntimeException cause) {
+      String topic, @Nullable Integer partition, Throwable cause) {
     Map<String, String> reasons = new LinkedHashMap<>();
     reasons.put(TOPIC, topic);
     if (partition != null) {

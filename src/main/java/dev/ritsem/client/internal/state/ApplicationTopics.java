@@ -1,31 +1,46 @@
 package dev.ritsem.client.internal.state;
 
+import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
+import dev.ritsem.client.internal.time.Segment;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The topics of an application.
  *
- * @param inputs the topics that tasks read, including repartition topics, in the order of their
- *     declaration
+ * @param segments name the topics that tasks read
  * @param outputs the topics that sinks write
  */
 public record ApplicationTopics(
-    String applicationId,
-    List<String> inputs,
-    Set<String> outputs,
-    Set<String> repartitions,
-    Set<String> globalTables) {
+    String applicationId, List<Segment> segments, Set<String> outputs, Set<String> globalTables) {
   public String changelog() {
-    return applicationId + "-state-changelog";
+    return ApplicationGroup.changelog(applicationId);
   }
 
   public String queries() {
-    return applicationId + "-state-queries";
+    return ApplicationGroup.queries(applicationId);
   }
 
-  /** The inputs without the repartition topics, sorted. */
+  /** The sources and the repartition topics, sorted. */
+  public List<String> inputs() {
+    return inputs(input -> true);
+  }
+
   public List<String> sources() {
-    return inputs.stream().filter(topic -> !repartitions.contains(topic)).sorted().toList();
+    return inputs(input -> !input.isRepartition());
+  }
+
+  public List<String> repartitions() {
+    return inputs(Segment.Input::isRepartition);
+  }
+
+  private List<String> inputs(Predicate<Segment.Input> wanted) {
+    return segments.stream()
+        .flatMap(segment -> segment.inputs().stream())
+        .filter(wanted)
+        .map(Segment.Input::topic)
+        .sorted()
+        .toList();
   }
 }

@@ -2,30 +2,38 @@ package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.internal.store.StoreChanges;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a graph, or a part of it, has produced from a batch.
  *
- * @param nextTimerMs the {@linkplain TaskBatch#caughtUpMs caught-up time} at which the graph must
- *     run even without input; {@link Long#MAX_VALUE} for never
+ * @param nextTimersMs by segment, the progress at which it must run even without input
+ * @param lateRecords by the name of the state
  */
-public record BatchResult(List<RawRecord> output, StoreChanges changes, long nextTimerMs) {
+public record BatchResult(
+    List<RawRecord> output,
+    StoreChanges changes,
+    Map<Integer, Long> nextTimersMs,
+    Map<String, Long> lateRecords) {
   static BatchResult of(List<RawRecord> output) {
-    return new BatchResult(output, new StoreChanges(), StateTimers.NEVER);
+    return new BatchResult(output, new StoreChanges(), Map.of(), Map.of());
   }
 
   static BatchResult merge(List<BatchResult> parts) {
     List<RawRecord> output = new ArrayList<>();
     StoreChanges changes = new StoreChanges();
-    long nextTimerMs = StateTimers.NEVER;
+    Map<Integer, Long> nextTimersMs = new HashMap<>();
+    Map<String, Long> lateRecords = new HashMap<>();
     for (BatchResult part : parts) {
       output.addAll(part.output);
       changes.putAll(part.changes);
-      nextTimerMs = Math.min(nextTimerMs, part.nextTimerMs);
+      part.nextTimersMs.forEach((segment, atMs) -> nextTimersMs.merge(segment, atMs, Math::min));
+      lateRecords.putAll(part.lateRecords);
     }
-    return new BatchResult(output, changes, nextTimerMs);
+    return new BatchResult(output, changes, nextTimersMs, lateRecords);
   }
 
   /** The number of records to write. */

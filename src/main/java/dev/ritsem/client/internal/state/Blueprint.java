@@ -1,22 +1,18 @@
 package dev.ritsem.client.internal.state;
 
 import akka.NotUsed;
-import akka.stream.Attributes;
-import akka.stream.Materializer;
 import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.RunnableGraph;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.client.internal.store.Store;
-import dev.ritsem.client.serde.SchemaPendingException;
+import dev.ritsem.client.Partitioner;
+import dev.ritsem.client.internal.akkainternal.GraphWiring;
+import dev.ritsem.client.internal.akkainternal.StatefulStages;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.Topic;
-import dev.ritsem.client.state.Windowed;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,82 +20,109 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The graphs of an application, and the topics and state that they use. Immutable and thread-safe
  * once sealed.
  */
 public final class Blueprint {
-  /** How many schemas one batch or query may have to wait for. */
-  private static final int SCHEMA_WAITS_MAX = 1_000;
-
   private final String applicationId;
-  private final long idleTimeoutMs;
+  private final int statePartitions;
   private final List<RunnableGraph<?>> graphs = new ArrayList<>();
+  private final List<GraphWiring.Node> nodes = new ArrayList<>();
   private final List<GraphPartStage<?, ?, ?>> stages = new ArrayList<>();
-  private final Map<String, Kind> states = new TreeMap<>();
-  private final Set<String> inputs = new LinkedHashSet<>();
+  private final Map<String, StageRole.Operator> operators = new TreeMap<>();
   private final Set<String> outputs = new TreeSet<>();
   private final Set<String> repartitions = new TreeSet<>();
   private final Set<String> globalTables = new TreeSet<>();
-  private boolean isSealed;
+  private boolean divertsFailures;
 
-  /** What an operator stores for a key. The names are part of the stored state. */
-  public enum Kind {
-    VALUE,
-    WINDOWS,
-    SESSIONS,
-    JOIN
-  }
+  /** Null until the declarations have ended. */
+  private @Nullable GraphPlan plan;
 
-  public Blueprint(String applicationId, long idleTimeoutMs) {
+  /**
+   * @param statePartitions the tasks that repartition steps send to; 0 for all
+   */
+  public Blueprint(String applicationId, int statePartitions) {
     this.applicationId = applicationId;
-    this.idleTimeoutMs = idleTimeoutMs;
+    this.statePartitions = statePartitions;
   }
 
   public void add(RunnableGraph<?> graph) {
     checkOpen();
+    List<GraphWiring.Node> added = GraphWiring.of(graph);
+    for (GraphWiring.Node node : added) {
+      StatefulStages.find(node.stage())
+          .ifPresent(
+              found -> {
+                throw new IllegalArgumentException(
+                    "The graph uses Akka's %s, which would start afresh with every transaction. %s."
+                        .formatted(found.operator(), found.alternative()));
+              });
+    }
+    nodes.addAll(added);
     graphs.add(graph);
   }
 
-  /** Without a sink for unreadable records, such a record fails the batch. */
+  /** Without a sink for unreadable records, such a record fails. */
   public <K, V> Source<Keyed<K, V>, NotUsed> source(
       Topic<K, V> topic, Optional<Sink<Keyed<byte[], byte[]>, ?>> unreadable) {
-    inputs.add(topic.name());
     return Source.<Void>empty()
         .via(
             flow(
                 "source of topic " + topic.name(),
+                new StageRole.Reader(topic),
                 run -> new SourcePart<>(topic, run.batch(), unreadable.isPresent()),
                 unreadable.orElse(Sink.ignore())));
+  }
+
+  public void divertFailures(Sink<Keyed<byte[], byte[]>, ?> failed) {
+    if (divertsFailures) {
+      throw new IllegalArgumentException("The application has two sinks for failed records");
+    }
+    divertsFailures = true;
+    Flow<Void, Void, NotUsed> records =
+        flow(
+            "sink of failed records",
+            new StageRole.Plain(),
+            run -> new FailedRecordsPart(run.batch()),
+            failed);
+    add(Source.<Void>empty().via(records).toMat(Sink.ignore(), Keep.right()));
   }
 
   public <K, V> Sink<Keyed<K, V>, NotUsed> sink(Topic<K, V> topic) {
     outputs.add(topic.name());
     return this.<Keyed<K, V>, Void, Void>flow(
-            "sink of topic " + topic.name(), run -> run.open(topic), Sink.ignore())
+            "sink of topic " + topic.name(),
+            new StageRole.Plain(),
+            run -> run.open(topic),
+            Sink.ignore())
         .to(Sink.ignore());
   }
 
   public <K, V> Flow<Keyed<K, V>, Keyed<K, V>, NotUsed> repartition(
-      String name, Serde<K> keys, Serde<V> values) {
+      String name, Serde<K> keys, Serde<V> values, Optional<Partitioner> partitioner) {
     Topic<K, V> topic =
         new Topic<>("%s-%s-repartition".formatted(applicationId, name), keys, values);
     if (!repartitions.add(topic.name())) {
       throw new IllegalArgumentException("Two repartition steps are named '%s'".formatted(name));
     }
+    StageRole role = new StageRole.Writer(topic.name(), partitioner.isPresent());
     Flow<Keyed<K, V>, Void, NotUsed> write =
         flow(
             "repartition step '%s'".formatted(name),
-            run -> run.openRepartition(topic),
+            role,
+            run ->
+                new RepartitionPart<>(
+                    topic,
+                    partitioner,
+                    statePartitions(run.batch().tasks()),
+                    run.batch(),
+                    plan().placeOf(role)),
             Sink.ignore());
     return Flow.fromSinkAndSource(write.to(Sink.ignore()), source(topic, Optional.empty()));
   }
@@ -109,138 +132,86 @@ public final class Blueprint {
     globalTables.add(table.name());
     return flow(
         "join with topic " + table.name(),
+        new StageRole.Plain(),
         run -> new GlobalJoinPart<>(table, run.globalTable(table.name()), rowKey, joiner),
         Sink.ignore());
   }
 
-  /**
-   * Declares an operator.
-   *
-   * @param window the parameters that must not change while the state exists
-   */
   public <K, V, S, R> Flow<Keyed<K, V>, Keyed<K, R>, NotUsed> operator(
       State<K, S> state,
-      Kind kind,
-      List<Duration> window,
+      OperatorShape shape,
       Function<KeyedState<K, S>, KeyedOperator<K, V, S, R>> create,
       Sink<Keyed<K, V>, ?> late) {
-    if (kind != Kind.VALUE && state.timeToLive().isPresent()) {
+    if (shape.kind() != OperatorShape.Kind.VALUE && state.timeToLive().isPresent()) {
       throw new IllegalArgumentException(
           "The state '%s' cannot have a time to live, because its windows are deleted when they close"
               .formatted(state.name()));
     }
-    if (states.putIfAbsent(state.name(), kind) != null) {
+    StageRole.Operator role = new StageRole.Operator(state.name(), shape);
+    if (operators.putIfAbsent(state.name(), role) != null) {
       throw new IllegalArgumentException(
           "Two operators use the state name '%s'".formatted(state.name()));
     }
-    String definition = kind.name() + window;
+    StateFormat<K, S> format = format(state);
     return flow(
         "operator '%s'".formatted(state.name()),
-        run -> create.apply(run.open(state, definition)),
+        role,
+        run -> create.apply(new KeyedState<>(state, format, role, this, run.batch())),
         late);
   }
 
   private <I, O, D> Flow<I, O, NotUsed> flow(
-      String description, Function<GraphRun, GraphPart<I, O, D>> part, Sink<D, ?> diverted) {
+      String description,
+      StageRole role,
+      Function<GraphRun, GraphPart<I, O, D>> part,
+      Sink<D, ?> diverted) {
     checkOpen();
-    GraphPartStage<I, O, D> stage = new GraphPartStage<>(description, part);
+    GraphPartStage<I, O, D> stage = new GraphPartStage<>(description, role, part);
     stages.add(stage);
     return stage.divertingTo(diverted);
   }
 
   private void checkOpen() {
-    if (isSealed) {
+    if (plan != null) {
       throw new IllegalStateException("A Topology cannot change once its application has started");
     }
   }
 
   /** Ends the declarations. */
   public void seal() {
-    isSealed = true;
-    if (graphs.isEmpty() || repartitions.containsAll(inputs)) {
+    plan = new GraphPlan(nodes, stages);
+    if (plan.segments().isEmpty()) {
       throw new IllegalArgumentException(
           "The application is empty. Build a graph from Topology.source and pass it to Topology.add.");
     }
   }
 
   public ApplicationTopics topics() {
-    return new ApplicationTopics(
-        applicationId, List.copyOf(inputs), outputs, repartitions, globalTables);
+    return new ApplicationTopics(applicationId, plan().segments(), outputs, globalTables);
   }
 
-  long idleTimeoutMs() {
-    return idleTimeoutMs;
+  GraphPlan plan() {
+    return Objects.requireNonNull(plan);
   }
 
-  /** The topic name that a state's serdes see, from which registry serdes derive their subject. */
-  <K, S> Topic<K, S> format(State<K, S> state) {
-    return new Topic<>(applicationId + "-" + state.name(), state.keys(), state.values());
+  List<RunnableGraph<?>> graphs() {
+    return graphs;
   }
 
-  /** Runs the graphs for a batch. Nothing is changed until the caller commits the result. */
-  public CompletionStage<BatchResult> run(
-      TaskBatch batch,
-      Map<String, Store> tables,
-      Attributes attributes,
-      Materializer materializer) {
-    return withSchemas(
-        () -> new GraphRun(this, batch, tables).start(graphs, stages, attributes, materializer),
-        materializer.executionContext());
+  boolean divertsFailures() {
+    return divertsFailures;
   }
 
-  /**
-   * Asks for the values of a key.
-   *
-   * @throws IllegalArgumentException if the state is not of one of these kinds
-   */
-  public <K, S> CompletionStage<List<Windowed<S>>> query(
-      State<K, S> state,
-      Set<Kind> kinds,
-      K key,
-      Function<StateQuery, CompletionStage<byte[]>> owner,
-      Executor executor) {
-    Objects.requireNonNull(key, "key");
-    if (!states.containsKey(state.name()) || !kinds.contains(states.get(state.name()))) {
-      throw new IllegalArgumentException(
-          "This query does not apply to the state '%s'. Use get for a value, and windows for windows and sessions. The application has: %s"
-              .formatted(state.name(), states));
-    }
-    Topic<K, S> format = format(state);
-    return withSchemas(
-        () ->
-            owner
-                .apply(
-                    new StateQuery(
-                        state.name(), format.keys().serializer().serialize(format.name(), key)))
-                .handleAsync(
-                    (answer, failure) -> {
-                      if (failure != null) {
-                        throw new CompletionException(CompletionCause.of(failure));
-                      }
-                      return StateQuery.read(answer, format);
-                    },
-                    executor),
-        executor);
+  Map<String, StageRole.Operator> operators() {
+    return operators;
   }
 
-  /** Repeats an attempt whenever a serde has had to fetch a schema. */
-  public static <T> CompletionStage<T> withSchemas(
-      Supplier<CompletionStage<T>> attempt, Executor executor) {
-    return withSchemas(attempt, SCHEMA_WAITS_MAX, executor);
+  /** The number of tasks that repartition steps send to. */
+  int statePartitions(int tasks) {
+    return statePartitions == 0 ? tasks : Math.min(statePartitions, tasks);
   }
 
-  private static <T> CompletionStage<T> withSchemas(
-      Supplier<CompletionStage<T>> attempt, int waitsLeft, Executor executor) {
-    return CompletableFuture.completedFuture(attempt)
-        .thenCompose(Supplier::get)
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof SchemaPendingException pending
-                        && waitsLeft > 0
-                    ? pending
-                        .ready()
-                        .thenComposeAsync(
-                            ready -> withSchemas(attempt, waitsLeft - 1, executor), executor)
-                    : CompletableFuture.failedFuture(failure));
+  <K, S> StateFormat<K, S> format(State<K, S> state) {
+    return new StateFormat<>(applicationId + "-" + state.name(), state.keys(), state.values());
   }
 }

@@ -6,7 +6,6 @@ import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.Topic;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.apache.kafka.common.errors.SerializationException;
 
 /** The join of a stream with a table that every instance has in full. */
 final class GlobalJoinPart<K, V, G, T, R> extends GraphPart<Keyed<K, V>, Keyed<K, R>, Void> {
@@ -41,7 +40,7 @@ final class GlobalJoinPart<K, V, G, T, R> extends GraphPart<Keyed<K, V>, Keyed<K
     } catch (SchemaPendingException pending) {
       throw pending;
     } catch (RuntimeException cause) {
-      throw new SerializationException(
+      throw new ApplicationDefect(
           "Cannot deserialize the row %s of the global table %s. Overwrite or delete that row. Cause: %s"
               .formatted(key, table.name(), cause.getMessage()),
           cause);

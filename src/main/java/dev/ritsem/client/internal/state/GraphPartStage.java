@@ -29,14 +29,26 @@ final class GraphPartStage<I, O, D>
     extends AbstractGraphStageWithMaterializedValue<FanOutShape2<I, O, D>, GraphRun> {
   private final FanOutShape2<I, O, D> shape = new FanOutShape2<>("GraphPart");
   private final String description;
+  private final StageRole role;
   private final Function<GraphRun, GraphPart<I, O, D>> create;
 
   /** Marks the stages behind a second outlet. */
   private record Diverted() implements Attributes.Attribute {}
 
-  GraphPartStage(String description, Function<GraphRun, GraphPart<I, O, D>> create) {
+  GraphPartStage(
+      String description, StageRole role, Function<GraphRun, GraphPart<I, O, D>> create) {
     this.description = description;
+    this.role = role;
     this.create = create;
+  }
+
+  StageRole role() {
+    return role;
+  }
+
+  String misplaced() {
+    return "The %s must be part of a graph passed to Topology.add, outside of substreams and of lazy or restarting operators."
+        .formatted(description);
   }
 
   /** This stage with a sink attached to its second outlet. */
@@ -166,7 +178,7 @@ final class GraphPartStage<I, O, D>
       public void onDownstreamFinish(Throwable cause) {
         abort(
             cause instanceof SubscriptionWithCancelException.NonFailureCancellation
-                ? new IllegalStateException(
+                ? new ApplicationDefect(
                     "The %s was cancelled, which would drop records. Remove operators such as take from the graph."
                         .formatted(description))
                 : cause);

@@ -6,14 +6,11 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.RunnableGraph;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.client.internal.store.Store;
-import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.Topic;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +29,6 @@ public final class GraphRun implements Attributes.Attribute {
   /** The only thread that may change the fields below; null once materialization is over. */
   private volatile @Nullable Thread materializing = Thread.currentThread();
 
-  private final Set<GraphPartStage<?, ?, ?>> stages = new HashSet<>();
-  private final Set<String> claimed = new HashSet<>();
   private final List<CompletableFuture<BatchResult>> outcomes = new ArrayList<>();
   private int sinks;
   private boolean lastStageIsDiverted;
@@ -44,18 +39,12 @@ public final class GraphRun implements Attributes.Attribute {
     this.globalTables = globalTables;
   }
 
-  CompletionStage<BatchResult> start(
-      List<RunnableGraph<?>> graphs,
-      List<GraphPartStage<?, ?, ?>> declared,
-      Attributes attributes,
-      Materializer materializer) {
+  CompletionStage<BatchResult> start(Attributes attributes, Materializer materializer) {
     try {
-      graphs.forEach(graph -> start(graph.addAttributes(attributes.and(this)), materializer));
-      for (GraphPartStage<?, ?, ?> stage : declared) {
-        if (!stages.contains(stage)) {
-          throw misplaced(stage);
-        }
-      }
+      application
+          .graphs()
+          .forEach(graph -> start(graph.addAttributes(attributes.and(this)), materializer));
+
       Callbacks.onSuccess(
           CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new)),
           () ->
@@ -72,7 +61,7 @@ public final class GraphRun implements Attributes.Attribute {
     sinks = 0;
     Object materialized = graph.run(materializer);
     if (sinks == 0 && !(materialized instanceof CompletionStage)) {
-      throw new IllegalStateException(
+      throw new ApplicationDefect(
           "A transaction cannot tell when this graph has finished. End it in Topology.sink, or keep the CompletionStage of its sink with toMat(sink, Keep.right()).");
     }
     alsoAwait(materialized);
@@ -89,10 +78,10 @@ public final class GraphRun implements Attributes.Attribute {
   /** Returns the future that a stage completes with its outcome. */
   CompletableFuture<BatchResult> register(GraphPartStage<?, ?, ?> stage, boolean isDiverted) {
     if (!Thread.currentThread().equals(materializing)) {
-      result.completeExceptionally(misplaced(stage));
-      throw misplaced(stage);
+      ApplicationDefect misplaced = new ApplicationDefect(stage.misplaced());
+      result.completeExceptionally(misplaced);
+      throw misplaced;
     }
-    stages.add(stage);
     lastStageIsDiverted = isDiverted;
     CompletableFuture<BatchResult> outcome = new CompletableFuture<>();
     await(outcome);
@@ -110,34 +99,10 @@ public final class GraphRun implements Attributes.Attribute {
         });
   }
 
-  private static IllegalStateException misplaced(GraphPartStage<?, ?, ?> stage) {
-    return new IllegalStateException(
-        "The %s must be part of a graph passed to Topology.add, outside of substreams and of lazy or restarting operators."
-            .formatted(stage));
-  }
-
-  <K, S> KeyedState<K, S> open(State<K, S> state, String definition) {
-    claim("operator '" + state.name() + "'");
-    return new KeyedState<>(state, definition, application, batch);
-  }
-
   <K, V> SinkPart<K, V> open(Topic<K, V> sink) {
     // A sink for late or unreadable records says nothing about the rest of its graph.
     sinks += lastStageIsDiverted ? 0 : 1;
     return new SinkPart<>(sink);
-  }
-
-  <K, V> SinkPart<K, V> openRepartition(Topic<K, V> topic) {
-    claim("repartition topic " + topic.name());
-    return new SinkPart<>(topic);
-  }
-
-  /** A second copy of an operator or a repartition step would process every record twice. */
-  private void claim(String part) {
-    if (!claimed.add(part)) {
-      throw new IllegalStateException(
-          "The %s appears twice in the application. Share its output with alsoTo.".formatted(part));
-    }
   }
 
   TaskBatch batch() {

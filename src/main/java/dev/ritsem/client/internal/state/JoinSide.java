@@ -5,7 +5,6 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.state.Joined;
 import dev.ritsem.client.state.Keyed;
-import java.util.Comparator;
 import java.util.Optional;
 
 /** A value from one of the two inputs of a join. */
@@ -14,15 +13,12 @@ public sealed interface JoinSide<L, R> {
 
   record Right<L, R>(R value) implements JoinSide<L, R> {}
 
-  /** Merges two inputs by timestamp, with the right one first on a tie. */
+  /** Merges two inputs in any order, which the operator restores. */
   static <K, L, R> Flow<Keyed<K, L>, Keyed<K, JoinSide<L, R>>, NotUsed> merge(
       Source<Keyed<K, R>, ?> right) {
-    Comparator<Keyed<K, JoinSide<L, R>>> byTime = Comparator.comparingLong(Keyed::timestampMs);
     return Flow.<Keyed<K, L>>create()
         .map(record -> record.<JoinSide<L, R>>withValue(new Left<>(record.value())))
-        .mergeSorted(
-            right.map(record -> record.<JoinSide<L, R>>withValue(new Right<>(record.value()))),
-            byTime.thenComparing(record -> record.value() instanceof Left));
+        .merge(right.map(record -> record.<JoinSide<L, R>>withValue(new Right<>(record.value()))));
   }
 
   /** This value without a partner. */

@@ -9,9 +9,6 @@ import java.util.function.Function;
 
 /** One value per key, with a timer for the application and a timer for the value's expiry. */
 public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R> {
-  /** These timers fire in one transaction, so their output must fit in memory. */
-  private static final int OVERDUE_TIMERS_MAX = 1_000_000;
-
   private final BiFunction<KeyContext<K, S>, V, List<R>> onRecord;
   private final Function<KeyContext<K, S>, List<R>> onTimer;
 
@@ -31,32 +28,10 @@ public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R>
 
   @Override
   void onRecord(byte[] key, Keyed<K, V> record) {
-    if (state.timers.isDue(state.streamTimeMs())) {
-      fireOverdue(StateSlot.of(key), timerSlot(key));
-    }
+
     try (Call call = new Call(key, record.key(), record.timestampMs(), 0)) {
       onRecord.apply(call, record.value()).forEach(result -> output.add(record.withValue(result)));
     }
-  }
-
-  /** A record never overtakes the timers of its own key. */
-  private void fireOverdue(StateSlot expiry, StateSlot timer) {
-    for (int fired = 0; fired < OVERDUE_TIMERS_MAX; fired++) {
-      StateSlot first =
-          state.timers.deadlineMs(expiry) <= state.timers.deadlineMs(timer) ? expiry : timer;
-      long atMs = state.timers.deadlineMs(first);
-      if (atMs > state.streamTimeMs()) {
-        return;
-      }
-      onTimer(first, atMs);
-    }
-    throw new IllegalStateException(
-        "The timer of the key %s in the state '%s' has fired %s times without reaching the stream time %s. Filter records with very old timestamps, or stop repeating the timer."
-            .formatted(
-                state.keyOf(timer),
-                state.declared.name(),
-                OVERDUE_TIMERS_MAX,
-                state.streamTimeMs()));
   }
 
   @Override
@@ -65,7 +40,7 @@ public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R>
     if (slot.equals(timerSlot(slot.key()))) {
       K key = state.keyOf(slot);
       try (Call call = new Call(slot.key(), key, atMs, atMs + 1)) {
-        onTimer.apply(call).forEach(result -> output.add(new Keyed<>(key, result, atMs)));
+        onTimer.apply(call).forEach(result -> emit(key, result, atMs));
       }
     } else if (state.declared.timeToLive().isPresent()) {
       state.values.delete(slot);

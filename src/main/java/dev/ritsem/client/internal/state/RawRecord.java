@@ -11,10 +11,15 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** A serialized record to write. */
+/**
+ * A serialized record to write.
+ *
+ * @param partition null to choose it by the key
+ */
 @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
 public record RawRecord(
     String topic,
+    @Nullable Integer partition,
     byte @Nullable [] key,
     byte @Nullable [] value,
     long timestampMs,
@@ -32,12 +37,24 @@ public record RawRecord(
     List<RecordHeader> written = new ArrayList<>();
     headers.forEach(
         header -> written.add(new RecordHeader(header.key(), Utils.wrapNullable(header.value()))));
-    return new RawRecord(name, key, value, record.timestampMs(), written);
+    return new RawRecord(name, null, key, value, record.timestampMs(), written);
   }
 
   /** The record as a consumer would fetch it. */
   public LogRecord at(long offset) {
     return new LogRecord(
         offset, timestampMs, Utils.wrapNullable(key), Utils.wrapNullable(value), headers);
+  }
+
+  RawRecord to(int target, RecordHeader last) {
+    List<RecordHeader> all = new ArrayList<>(headers.size() + 1);
+    all.addAll(headers);
+    all.add(last);
+    return new RawRecord(topic, target, key, value, timestampMs, all);
+  }
+
+  /** What its receiver will need for it. */
+  long bytesInMemory() {
+    return at(0).bytesInMemory();
   }
 }

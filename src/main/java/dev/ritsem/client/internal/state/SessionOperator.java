@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.state;
 
+import dev.ritsem.client.state.Aggregation;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.SessionWindows;
 import dev.ritsem.client.state.Windowed;
@@ -11,16 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
-import java.util.function.Supplier;
 
 /** Session windows. A result has the timestamp of its session's last record. */
 public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windowed<A>> {
   private final long gapMs;
   private final long graceMs;
-  private final Supplier<A> initial;
-  private final BiFunction<A, V, A> add;
+  private final boolean earlyResults;
+  private final Aggregation<K, V, A> aggregation;
   private final BinaryOperator<A> merge;
 
   /**
@@ -32,14 +31,13 @@ public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windo
   public SessionOperator(
       KeyedState<K, A> state,
       SessionWindows windows,
-      Supplier<A> initial,
-      BiFunction<A, V, A> add,
+      Aggregation<K, V, A> aggregation,
       BinaryOperator<A> merge) {
     super(state);
     this.gapMs = windows.gap().toMillis();
     this.graceMs = windows.grace().toMillis();
-    this.initial = initial;
-    this.add = add;
+    this.earlyResults = windows.earlyResults();
+    this.aggregation = aggregation;
     this.merge = merge;
   }
 
@@ -59,12 +57,16 @@ public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windo
       state.timers.cancel(other, closesMs(other));
     }
     if (isOpen(session)) {
-      state.values.put(
-          session, add.apply(parts.stream().reduce(merge).orElseGet(initial), record.value()));
+      A before = parts.stream().reduce(merge).orElseGet(aggregation.initial());
+      A result = aggregation.add().apply(before, record.value());
+      state.values.put(session, result);
+      if (earlyResults) {
+        output.add(record.withValue(session.with(result, /* isClosed= */ false)));
+      }
       state.timers.set(session, closesMs(session));
       known.put(session.startMs(), session);
     } else {
-      diverted.add(record);
+      onLate(record);
     }
   }
 
@@ -105,6 +107,9 @@ public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windo
 
   @Override
   void onTimer(StateSlot session, long atMs) {
-    output.add(state.close(session, session.endMs()));
+    emit(
+        state.keyOf(session),
+        session.with(state.values.take(session), /* isClosed= */ true),
+        session.endMs());
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 final class SinkPart<K, V> extends GraphPart<Keyed<K, V>, Void, Void> {
   private final Topic<K, V> topic;
   private final List<RawRecord> records = new ArrayList<>();
+  private final RecordFailures failures = new RecordFailures();
 
   SinkPart(Topic<K, V> topic) {
     this.topic = topic;
@@ -16,11 +17,16 @@ final class SinkPart<K, V> extends GraphPart<Keyed<K, V>, Void, Void> {
 
   @Override
   void onElement(Keyed<K, V> record) {
-    records.add(RawRecord.of(topic, record));
+    try {
+      records.add(RawRecord.of(topic, record));
+    } catch (RuntimeException e) {
+      failures.add(record.origin(), e);
+    }
   }
 
   @Override
   BatchResult finish() {
+    failures.throwIfAny();
     return BatchResult.of(records);
   }
 }

@@ -1,31 +1,52 @@
 package dev.ritsem.client.internal.state;
 
-import dev.ritsem.client.DeadLetters;
-import dev.ritsem.client.internal.sink.DeadLetter;
+import dev.ritsem.client.internal.time.InputRecord;
+import dev.ritsem.client.internal.time.Watermark;
 import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.Topic;
 import dev.ritsem.wire.record.LogRecord;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.ListIterator;
-import org.apache.kafka.common.errors.SerializationException;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** A source, which deserializes one topic's records of a batch. */
 public final class SourcePart<K, V> extends GraphPart<Void, Keyed<K, V>, Keyed<byte[], byte[]>> {
   private final Topic<K, V> topic;
-  private final int partition;
-  private final ListIterator<LogRecord> records;
+  private final TaskBatch batch;
   private final boolean divertsUnreadable;
+  private final RecordFailures failures = new RecordFailures();
+  private int index;
 
   SourcePart(Topic<K, V> topic, TaskBatch batch, boolean divertsUnreadable) {
     this.topic = topic;
-    this.partition = batch.partition();
-    this.records = batch.records().getOrDefault(topic.name(), List.of()).listIterator();
+    this.batch = batch;
     this.divertsUnreadable = divertsUnreadable;
+  }
+
+  /** A record whose time cannot be read makes no progress, and fails when it is processed. */
+  static <V> ToLongFunction<LogRecord> eventTimeOf(Topic<?, V> topic) {
+    if (topic.eventTime().isEmpty()) {
+      return LogRecord::timestamp;
+    }
+    return record -> {
+      try {
+        return eventTimeMs(topic, deserialize(topic, record));
+      } catch (SchemaPendingException pending) {
+        throw pending;
+      } catch (RuntimeException unreadable) {
+        return Watermark.START;
+      }
+    };
+  }
+
+  private static <V> long eventTimeMs(Topic<?, V> topic, Keyed<?, V> record) {
+    return topic.eventTime().isEmpty() || record.value() == null
+        ? record.timestampMs()
+        : topic.eventTime().get().applyAsLong(record.value());
   }
 
   @Override
@@ -41,37 +62,42 @@ public final class SourcePart<K, V> extends GraphPart<Void, Keyed<K, V>, Keyed<b
 
   @Override
   boolean emitMore() {
-    if (!records.hasNext()) {
+    if (index == batch.cut().records().size()) {
+      failures.throwIfAny();
       return false;
     }
-    LogRecord record = records.next();
-    try {
-      output.add(deserialize(topic, record));
-    } catch (SchemaPendingException pending) {
-      records.previous();
-      throw pending;
-    } catch (RuntimeException cause) {
-      onUnreadable(record, cause);
+    InputRecord input = batch.cut().records().get(index);
+    if (input.topic().equals(topic.name()) && !batch.failed().containsKey(index)) {
+      emit(input);
     }
+    index++;
     return true;
   }
 
-  private void onUnreadable(LogRecord record, RuntimeException cause) {
-    if (!divertsUnreadable) {
-      throw new SerializationException(
-          "Cannot deserialize the record at offset %s of %s-%s. To continue past such records, pass a sink for them to Topology.source. Cause: %s"
-              .formatted(record.offset(), topic.name(), partition, cause.getMessage()),
-          cause);
+  private void emit(InputRecord input) {
+    try {
+      Keyed<K, V> read = deserialize(topic, input.record());
+      long timeMs = eventTimeMs(topic, read);
+      output.add(
+          new Keyed<>(
+              read.key(),
+              read.value(),
+              timeMs,
+              read.headers(),
+              lineage(input, read.key(), timeMs)));
+    } catch (SchemaPendingException pending) {
+      throw pending;
+    } catch (RuntimeException cause) {
+      if (divertsUnreadable) {
+        diverted.add(FailedRecordsPart.letter(input, batch.partition(), cause));
+      } else {
+        failures.add(lineage(input, null, Watermark.START), cause);
+      }
     }
-    Keyed<byte[], byte[]> raw = deserialize(Topic.ofBytes(topic.name()), record);
-    Headers headers = new RecordHeaders(raw.headers());
-    DeadLetter.reasons(topic.name(), partition, cause)
-        .forEach((name, text) -> headers.add(name, text.getBytes(StandardCharsets.UTF_8)));
-    headers.add(
-        DeadLetters.OFFSET, Long.toString(record.offset()).getBytes(StandardCharsets.UTF_8));
-    diverted.add(
-        new Keyed<>(
-            raw.key(), raw.value(), Math.max(0, raw.timestampMs()), List.of(headers.toArray())));
+  }
+
+  private Lineage lineage(InputRecord input, @Nullable K key, long timeMs) {
+    return new Lineage(input, batch.partition(), input.progressMs(), index, key, timeMs);
   }
 
   public static <K, V> Keyed<K, V> deserialize(Topic<K, V> topic, LogRecord record) {

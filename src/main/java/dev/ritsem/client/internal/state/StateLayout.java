@@ -30,6 +30,16 @@ final class StateLayout {
     return slot.write(prefix(VALUE, slot.sizeInBytes())).array();
   }
 
+  /** A key just before all values. */
+  byte[] valuesFrom() {
+    return prefix(VALUE, 0).array();
+  }
+
+  /** A key just after all values. */
+  byte[] valuesTo() {
+    return prefix(TIMER, 0).array();
+  }
+
   /** The key under which a movable timer keeps its current time. */
   byte[] deadline(StateSlot slot) {
     return slot.write(prefix(DEADLINE, slot.sizeInBytes())).array();

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.state;
 
+import dev.ritsem.client.state.Windowed;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -8,7 +9,7 @@ import java.util.Arrays;
  * a value without a window.
  */
 @SuppressWarnings("ArrayRecordComponent") // Never modified, and compared by content.
-record StateSlot(byte[] key, long startMs, long endMs) {
+public record StateSlot(byte[] key, long startMs, long endMs) {
   static StateSlot of(byte[] key) {
     return new StateSlot(key, 0, 0);
   }
@@ -17,6 +18,10 @@ record StateSlot(byte[] key, long startMs, long endMs) {
     byte[] key = new byte[bytes.getInt()];
     bytes.get(key);
     return new StateSlot(key, bytes.getLong(), bytes.getLong());
+  }
+
+  <A> Windowed<A> with(A result, boolean isClosed) {
+    return new Windowed<>(startMs, endMs, result, isClosed);
   }
 
   int sizeInBytes() {

@@ -1,7 +1,6 @@
 package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.internal.store.StoreBuffer;
-import dev.ritsem.client.state.Topic;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,7 @@ final class StateValues<S> {
 
   private final StateLayout layout;
   private final StoreBuffer buffer;
-  private final Topic<?, S> format;
+  private final StateFormat<?, S> format;
   private final Map<StateSlot, Cell<S>> cells = new HashMap<>();
 
   private static final class Cell<S> {
@@ -26,7 +25,7 @@ final class StateValues<S> {
     boolean dirty;
   }
 
-  StateValues(StateLayout layout, StoreBuffer buffer, Topic<?, S> format) {
+  StateValues(StateLayout layout, StoreBuffer buffer, StateFormat<?, S> format) {
     this.layout = layout;
     this.buffer = buffer;
     this.format = format;
@@ -74,10 +73,7 @@ final class StateValues<S> {
       cell = new Cell<>();
       byte[] stored = buffer.get(layout.value(slot));
       // A deserializer may return the array itself, which the application may then modify.
-      cell.value =
-          stored == null
-              ? null
-              : format.values().deserializer().deserialize(format.name(), stored.clone());
+      cell.value = stored == null ? null : format.read(stored.clone());
       cells.put(slot, cell);
     }
     return cell;
@@ -87,9 +83,7 @@ final class StateValues<S> {
     cells.forEach(
         (slot, cell) -> {
           if (cell.dirty) {
-            buffer.put(
-                layout.value(slot),
-                format.values().serializer().serialize(format.name(), cell.value));
+            buffer.put(layout.value(slot), format.write(cell.value));
           }
         });
   }

@@ -3,7 +3,6 @@ package dev.ritsem.client.internal.state;
 import dev.ritsem.client.state.JoinWindow;
 import dev.ritsem.client.state.Joined;
 import dev.ritsem.client.state.Keyed;
-import dev.ritsem.client.state.Topic;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -26,24 +25,25 @@ public final class StreamJoinOperator<K, L, R>
 
   private final long differenceMs;
   private final long graceMs;
-  private final Topic<K, L> leftFormat;
-  private final Topic<K, R> rightFormat;
+  private final StateFormat<K, L> leftFormat;
+  private final StateFormat<K, R> rightFormat;
 
   public StreamJoinOperator(
       KeyedState<K, byte[]> state, JoinWindow window, Serde<L> leftFormat, Serde<R> rightFormat) {
     super(state);
     this.differenceMs = window.difference().toMillis();
     this.graceMs = window.grace().toMillis();
-    this.leftFormat = new Topic<>(state.format.name() + "-left", state.format.keys(), leftFormat);
+    this.leftFormat =
+        new StateFormat<>(state.format.name() + "-left", state.format.keys(), leftFormat);
     this.rightFormat =
-        new Topic<>(state.format.name() + "-right", state.format.keys(), rightFormat);
+        new StateFormat<>(state.format.name() + "-right", state.format.keys(), rightFormat);
   }
 
   @Override
   void onRecord(byte[] key, Keyed<K, JoinSide<L, R>> record) {
     long timeMs = record.timestampMs();
     if (closesMs(timeMs) <= state.streamTimeMs()) {
-      diverted.add(record);
+      onLate(record);
       return;
     }
     Joined<L, R> own = record.value().alone();
@@ -56,7 +56,7 @@ public final class StreamJoinOperator<K, L, R>
     for (StateSlot partner : partners) {
       Joined<L, R> other = read(partner);
       Joined<L, R> pair = new Joined<>(own.left().or(other::left), own.right().or(other::right));
-      output.add(record.withValue(pair).withTimestamp(Math.max(timeMs, timestampMs(partner))));
+      emit(record, pair, Math.max(timeMs, timestampMs(partner)));
       markMatched(partner);
     }
     StateSlot slot = new StateSlot(key, side + timeMs, state.recordNumber());
@@ -76,7 +76,7 @@ public final class StreamJoinOperator<K, L, R>
       return;
     }
     if (stored(slot)[0] == UNMATCHED) {
-      output.add(new Keyed<>(state.keyOf(slot), read(slot), timestampMs(slot)));
+      emit(state.keyOf(slot), read(slot), timestampMs(slot));
     }
     state.timers.set(slot, atMs + differenceMs + 1);
   }
@@ -91,13 +91,8 @@ public final class StreamJoinOperator<K, L, R>
 
   private byte[] serialize(Joined<L, R> own) {
     return own.left()
-        .map(value -> leftFormat.values().serializer().serialize(leftFormat.name(), value))
-        .or(
-            () ->
-                own.right()
-                    .map(
-                        value ->
-                            rightFormat.values().serializer().serialize(rightFormat.name(), value)))
+        .map(leftFormat::write)
+        .or(() -> own.right().map(rightFormat::write))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -109,13 +104,8 @@ public final class StreamJoinOperator<K, L, R>
     byte[] stored = stored(slot);
     byte[] value = Arrays.copyOfRange(stored, 1, stored.length);
     return slot.startMs() < RIGHT
-        ? new Joined<>(
-            Optional.of(leftFormat.values().deserializer().deserialize(leftFormat.name(), value)),
-            Optional.empty())
-        : new Joined<>(
-            Optional.empty(),
-            Optional.of(
-                rightFormat.values().deserializer().deserialize(rightFormat.name(), value)));
+        ? new Joined<>(Optional.of(leftFormat.read(value)), Optional.empty())
+        : new Joined<>(Optional.empty(), Optional.of(rightFormat.read(value)));
   }
 
   private byte[] stored(StateSlot slot) {

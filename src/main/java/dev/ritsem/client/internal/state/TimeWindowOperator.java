@@ -1,28 +1,27 @@
 package dev.ritsem.client.internal.state;
 
+import dev.ritsem.client.state.Aggregation;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.TimeWindows;
 import dev.ritsem.client.state.Windowed;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /** Tumbling and hopping windows. A result has its window's last millisecond as the timestamp. */
 public final class TimeWindowOperator<K, V, A> extends KeyedOperator<K, V, A, Windowed<A>> {
   private final long sizeMs;
   private final long advanceMs;
   private final long graceMs;
-  private final Supplier<A> initial;
-  private final BiFunction<A, V, A> add;
+  private final boolean earlyResults;
+  private final Aggregation<K, V, A> aggregation;
 
   public TimeWindowOperator(
-      KeyedState<K, A> state, TimeWindows windows, Supplier<A> initial, BiFunction<A, V, A> add) {
+      KeyedState<K, A> state, TimeWindows windows, Aggregation<K, V, A> aggregation) {
     super(state);
     this.sizeMs = windows.size().toMillis();
     this.advanceMs = windows.advance().toMillis();
     this.graceMs = windows.grace().toMillis();
-    this.initial = initial;
-    this.add = add;
+    this.earlyResults = windows.earlyResults();
+    this.aggregation = aggregation;
   }
 
   @Override
@@ -33,7 +32,7 @@ public final class TimeWindowOperator<K, V, A> extends KeyedOperator<K, V, A, Wi
         start -= advanceMs) {
       long closesMs = start + sizeMs + graceMs;
       if (closesMs <= state.streamTimeMs()) {
-        diverted.add(record);
+        onLate(record);
         return;
       }
       StateSlot window = new StateSlot(key, start, start + sizeMs);
@@ -41,12 +40,19 @@ public final class TimeWindowOperator<K, V, A> extends KeyedOperator<K, V, A, Wi
       if (before.isEmpty()) {
         state.timers.set(window, closesMs);
       }
-      state.values.put(window, add.apply(before.orElseGet(initial), record.value()));
+      A result = aggregation.add().apply(before.orElseGet(aggregation.initial()), record.value());
+      state.values.put(window, result);
+      if (earlyResults) {
+        output.add(record.withValue(window.with(result, /* isClosed= */ false)));
+      }
     }
   }
 
   @Override
   void onTimer(StateSlot window, long atMs) {
-    output.add(state.close(window, window.endMs() - 1));
+    emit(
+        state.keyOf(window),
+        window.with(state.values.take(window), /* isClosed= */ true),
+        window.endMs() - 1);
   }
 }

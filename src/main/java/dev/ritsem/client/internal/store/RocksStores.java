@@ -94,7 +94,7 @@ public final class RocksStores implements Stores {
   }
 
   private KafkaException failure(Exception cause) {
-    return new KafkaException(
+    return new StoreException(
         "Cannot use the state store in %s: %s. Each instance needs its own state.dir. If the store is corrupt, delete the directory; the changelog restores it."
             .formatted(directory, cause),
         cause);

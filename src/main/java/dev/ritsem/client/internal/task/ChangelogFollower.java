@@ -5,6 +5,8 @@ import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.Position;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.store.StoreChanges;
 import dev.ritsem.wire.record.LogRecord;
 import java.util.Optional;
@@ -27,6 +29,7 @@ final class ChangelogFollower extends CompositeCore {
   private final TaskStore store;
   private FetchCore fetch;
   private long lastRecordOffset = -1;
+  private long restoredRecords;
   private int partitions;
 
   ChangelogFollower(CoreFactory cores, int partition, TaskStore store, long nowMs) {
@@ -68,9 +71,10 @@ final class ChangelogFollower extends CompositeCore {
     for (LogRecord record = records.next(); record != null; record = records.next()) {
       changes.put(changelog, record);
       lastRecordOffset = record.offset();
+      restoredRecords++;
     }
     fetch.onConsumed(records);
-    store.apply(changes, store.checksumAfter(changes), fetch.progress(changelog).position());
+    store.apply(changes, store.totalsAfter(changes), fetch.progress(changelog).position());
   }
 
   void startOver(String reason, long nowMs) {
@@ -84,6 +88,11 @@ final class ChangelogFollower extends CompositeCore {
     fetch.metadata().want(changelog.topic());
     poll.accept(fetch);
     rethrow(fetch.failure());
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    sample.add(StreamMetric.STATE_RECORDS_RESTORED, restoredRecords);
   }
 
   TopicPartition changelog() {

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.task;
 
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.internal.cluster.MetadataLimits;
 import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchLimits;
 import dev.ritsem.client.internal.consumer.Position;
@@ -40,6 +41,15 @@ record CoreFactory(
     return config.get(ProducerKeys.MAX_BLOCK_MS);
   }
 
+  /** An application waits for its cluster, unless the user has set a limit. */
+  MetadataLimits metadataLimits(boolean autoCreateTopics) {
+    ClientConfig patient =
+        config.isGiven(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS)
+            ? config
+            : config.with(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS, Long.MAX_VALUE);
+    return patient.metadataLimits(autoCreateTopics);
+  }
+
   Backoff backoff() {
     return new Backoff(backoffMs(), backoffMaxMs(), random);
   }
@@ -61,10 +71,10 @@ record CoreFactory(
             reset,
             /* readCommitted= */ true,
             /* checkCrcs= */ true,
-            maxBlockMs(),
+            /* apiTimeoutMs= */ Long.MAX_VALUE / 2,
             backoffMs(),
             backoffMaxMs(),
-            config.metadataLimits(false)),
+            metadataLimits(false)),
         random,
         nowMs);
   }
@@ -101,7 +111,7 @@ record CoreFactory(
         backoffMs(),
         backoffMaxMs(),
         /* ignoreKeys= */ false,
-        config.metadataLimits(false));
+        metadataLimits(false));
   }
 
   private long backoffMs() {

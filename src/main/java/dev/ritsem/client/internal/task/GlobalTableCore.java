@@ -63,6 +63,7 @@ final class GlobalTableCore extends CompositeCore {
     rethrow(fetch.failure());
     if (!loaded) {
       String obstacle = obstacle();
+      waiting.outage(fetch.metadata().outage(), nowMs);
       waiting.update(obstacle, nowMs);
       loaded = obstacle == null;
     }

@@ -4,9 +4,7 @@ import dev.ritsem.client.internal.state.ApplicationTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
@@ -50,22 +48,11 @@ final class GroupTopology {
         new Subtopology()
             .setSubtopologyId(SUBTOPOLOGY)
             .setSourceTopics(topics.sources())
-            .setRepartitionSinkTopics(List.copyOf(topics.repartitions()))
+            .setRepartitionSinkTopics(topics.repartitions())
             .setRepartitionSourceTopics(
                 topics.repartitions().stream().map(name -> topic(name, REPARTITION)).toList())
             .setStateChangelogTopics(
                 List.of(topic(topics.changelog(), CHANGELOG), topic(topics.queries(), QUERIES)));
-    // With a repartition step, different partition counts can be intended. Operators check every
-    // key in any case.
-    if (topics.repartitions().isEmpty()) {
-      all.copartitionGroups()
-          .add(
-              new CopartitionGroup()
-                  .setSourceTopics(
-                      IntStream.range(0, topics.sources().size())
-                          .mapToObj(index -> (short) index)
-                          .toList()));
-    }
     return new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(all));
   }
 

@@ -10,7 +10,6 @@ import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.wire.record.LogRecord;
-import dev.ritsem.wire.routing.KeyPartitioner;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * partition that it picks at random. A question is repeated until it is answered, which covers lost
  * messages and moving tasks. Keys of local tasks skip the topic.
  *
- * <p>A question has the record key {@code id:replyPartition:state} and the state key as its value.
- * An answer has the record key {@code id}.
+ * <p>A question has the record key {@code id:replyPartition:state} and the rest of the query as its
+ * value. An answer has the record key {@code id}.
  */
 final class QueryCore extends CompositeCore {
   private static final Logger LOG = LoggerFactory.getLogger(QueryCore.class);
@@ -186,17 +185,17 @@ final class QueryCore extends CompositeCore {
           .answer()
           .completeExceptionally(
               new TimeoutException(
-                  "No instance answered a query of the state '%s' within %s. The key's task may be restoring or unassigned."
+                  "No instance answered a query of the state '%s' within %s. A task may be restoring or unassigned."
                       .formatted(query.state(), StateKeys.QUERY_TIMEOUT_MS.name()),
                   failure()));
       return;
     }
     attempts.add(new Attempt(id, Math.min(nowMs + REPEAT_MS, waiting.deadlineMs())));
     if (partitions() > 0) {
-      int partition = KeyPartitioner.partitionOf(query.key(), partitions());
+      int partition = query.task() % partitions();
       LocalTask local = running.get(partition);
       if (local == null) {
-        send(partition, id + ":" + replyPartition() + ":" + query.state(), query.key(), nowMs);
+        send(partition, id + ":" + replyPartition() + ":" + query.state(), query.toBytes(), nowMs);
       } else {
         local.ask(query, answer -> answer.ifPresent(bytes -> onAnswer(id, bytes)));
       }
@@ -225,10 +224,13 @@ final class QueryCore extends CompositeCore {
     LocalTask local = running.get(partition);
     if (!question.matches()) {
       onAnswer(key, value);
-    } else if (local != null) {
+      return;
+    }
+    Optional<StateQuery> query = StateQuery.read(question.group(3), value);
+    if (local != null && query.isPresent()) {
       lookups++;
       local.ask(
-          new StateQuery(question.group(3), value),
+          query.get(),
           answer -> {
             lookups--;
             answer.ifPresent(

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded wait of an instance that cannot get tasks yet, which tells the user what it is waiting
- * for.
+ * The wait of an instance that cannot work, which tells the user what it is waiting for. It is
+ * bounded unless no broker responds.
  */
 final class StartupWait {
   private static final Logger LOG = LoggerFactory.getLogger(StartupWait.class);
@@ -19,6 +19,7 @@ final class StartupWait {
   private @Nullable String reason;
   private long sinceMs;
   private long reportAtMs;
+  private @Nullable String outage;
 
   StartupWait(CoreFactory cores) {
     this.applicationId = cores.topics().applicationId();
@@ -31,7 +32,9 @@ final class StartupWait {
    * @throws TimeoutException if it has not changed for {@code max.block.ms}
    */
   void update(@Nullable String current, long nowMs) {
-    if (reason == null) {
+    if (outage != null) {
+      return;
+    } else if (reason == null) {
       reportAtMs = nowMs + FIRST_REPORT_MS;
     }
     if (current == null || !current.equals(reason)) {
@@ -42,8 +45,24 @@ final class StartupWait {
       throw new TimeoutException(
           "The application %s gave up after %s ms: %s".formatted(applicationId, timeoutMs, reason));
     }
-    if (reason != null && nowMs >= reportAtMs) {
-      LOG.warn("The application {} is waiting: {}", applicationId, reason);
+    report(reason, nowMs);
+  }
+
+  /** Notes the failed attempts to reach a broker, or null if the last one has succeeded. */
+  void outage(@Nullable String attempts, long nowMs) {
+    if (outage == null && attempts != null) {
+      reportAtMs = Math.max(reportAtMs, nowMs + FIRST_REPORT_MS);
+    }
+    outage = attempts;
+    if (attempts != null) {
+      sinceMs = nowMs;
+      report("No broker responds; tried " + attempts, nowMs);
+    }
+  }
+
+  private void report(@Nullable String obstacle, long nowMs) {
+    if (obstacle != null && nowMs >= reportAtMs) {
+      LOG.warn("The application {} is waiting: {}", applicationId, obstacle);
       reportAtMs = nowMs + REPORT_INTERVAL_MS;
     }
   }

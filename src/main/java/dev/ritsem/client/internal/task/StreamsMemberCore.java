@@ -57,7 +57,7 @@ final class StreamsMemberCore implements ClientCore {
     this.memberId = memberId;
     this.onAssignment = onAssignment;
     this.metadata =
-        new MetadataCore(cores.bootstrap(), config.metadataLimits(true), cores.random(), nowMs);
+        new MetadataCore(cores.bootstrap(), cores.metadataLimits(true), cores.random(), nowMs);
     this.lookup =
         new CoordinatorLookup(
             CoordinatorType.GROUP, topics.applicationId(), metadata, cores.backoff(), this);
@@ -100,6 +100,7 @@ final class StreamsMemberCore implements ClientCore {
   @Override
   public void poll(long nowMs, Consumer<OutgoingRequest> out) {
     CompositeCore.rethrow(metadata.unavailability(nowMs));
+    waiting.outage(metadata.outage(), nowMs);
     metadata.poll(nowMs, out);
     lookup.poll(nowMs, out);
     if (!outputsExist) {
@@ -216,8 +217,8 @@ final class StreamsMemberCore implements ClientCore {
       byte code = status.statusCode();
       if (code == Status.INCORRECTLY_PARTITIONED_TOPICS.code()) {
         throw new IllegalStateException(
-            "The topics of %s are not co-partitioned. %s. If the inputs differ, use Topology.repartition or a global table. If partitions were added, keys have moved away from their state: choose a new application id."
-                .formatted(topics.applicationId(), status.statusDetail()));
+            "The number of tasks of %s has changed. %s. To keep the state, set state.partitions to the old number, repartition the inputs that have grown, and add the same partitions to the internal topics. To start over, run: ritsem groups --reset-application --group %s"
+                .formatted(topics.applicationId(), status.statusDetail(), topics.applicationId()));
       }
       if (code == Status.MISSING_SOURCE_TOPICS.code()
           || code == Status.MISSING_INTERNAL_TOPICS.code()) {

@@ -1,36 +1,38 @@
 package dev.ritsem.client.internal.task;
 
-import dev.ritsem.client.internal.state.TaskBatch;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The last changelog record of each transaction, which describes the state after it.
  *
  * @param checksum of all entries of the state
- * @param partitions the number of tasks, which decides where each key belongs
- * @param caughtUpMs see {@link TaskBatch#caughtUpMs}
+ * @param time see {@link EventTime#save}
  * @param offsets the next offset to process in each input
  */
 record TaskCheckpoint(
-    long checksum, int partitions, long caughtUpMs, Map<TopicIdPartition, Long> offsets) {
+    long checksum, Map<String, ByteBuffer> time, Map<TopicIdPartition, Long> offsets) {
+  static final TaskCheckpoint NONE = new TaskCheckpoint(0, Map.of(), Map.of());
+
   /** The version of all formats in the changelog. */
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
 
   static TaskCheckpoint read(byte[] stored) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored))) {
       int version = in.readByte();
       if (version != VERSION) {
         throw new IllegalStateException(
-            "The changelog has the format version %s, but this client reads version %s. Upgrade the client."
+            "The changelog has the format version %s, but this client reads version %s. Use a matching client, or reset the application."
                 .formatted(version, VERSION));
       }
       Map<TopicIdPartition, Long> offsets = new HashMap<>();
@@ -40,7 +42,11 @@ record TaskCheckpoint(
                 new Uuid(in.readLong(), in.readLong()), in.readInt(), in.readUTF()),
             in.readLong());
       }
-      return new TaskCheckpoint(in.readLong(), in.readInt(), in.readLong(), offsets);
+      Map<String, ByteBuffer> time = new HashMap<>();
+      for (int left = in.readInt(); left > 0; left--) {
+        time.put(in.readUTF(), ByteBuffer.wrap(in.readNBytes(in.readInt())));
+      }
+      return new TaskCheckpoint(in.readLong(), time, offsets);
     } catch (IOException e) {
       throw new UncheckedIOException("The checkpoint in the changelog is malformed", e);
     }
@@ -59,9 +65,13 @@ record TaskCheckpoint(
         out.writeUTF(input.topic());
         out.writeLong(offset.getValue());
       }
+      out.writeInt(time.size());
+      for (var input : time.entrySet()) {
+        out.writeUTF(input.getKey());
+        out.writeInt(input.getValue().remaining());
+        out.write(Utils.toArray(input.getValue()));
+      }
       out.writeLong(checksum);
-      out.writeInt(partitions);
-      out.writeLong(caughtUpMs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

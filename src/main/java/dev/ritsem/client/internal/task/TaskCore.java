@@ -4,6 +4,7 @@ import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.RetiredCounters;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.TaskStatus;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,9 @@ final class TaskCore extends CompositeCore {
   private final RetiredCounters formerOwners = new RetiredCounters();
   private ChangelogFollower follower;
   private boolean assigned;
+
+  /** Their number, once this one has been active. */
+  private int tasks;
 
   /** Null for a standby. Otherwise, exactly one of the next two fields is set. */
   private @Nullable TaskWriter writer;
@@ -94,13 +99,22 @@ final class TaskCore extends CompositeCore {
 
   /** Empty unless the task is running: a standby can be in the middle of a transaction. */
   Optional<byte[]> answer(StateQuery query) {
-    return active == null ? Optional.empty() : Optional.of(query.answer(store.entries()));
+    return active == null
+        ? Optional.empty()
+        : Optional.of(query.answer(store.entries(), partition, tasks));
   }
 
   @Override
   public void report(MetricSample sample) {
     formerOwners.report(sample);
     reportOwner(sample);
+    follower.report(sample);
+    String task = Integer.toString(partition);
+    sample.add(StreamMetric.STATE_BYTES, store.bytes(), "partition", task);
+    if (active == null && follower.endOffset() >= 0) {
+      long lag = Math.max(0, follower.endOffset() - store.position());
+      sample.add(StreamMetric.STATE_RESTORE_LAG, lag, "partition", task);
+    }
   }
 
   private void reportOwner(MetricSample sample) {
@@ -131,7 +145,8 @@ final class TaskCore extends CompositeCore {
       TaskCheckpoint start = takeover.start();
       if (start != null) {
         LOG.info("Task {} of {} is running", partition, cores.topics().applicationId());
-        active = new ActiveTask(cores, partition, store, owner, start, graph, nowMs);
+        tasks = follower.partitions();
+        active = new ActiveTask(cores, partition, tasks, store, owner, start, graph, nowMs);
         takeover = null;
       }
     }
@@ -158,6 +173,7 @@ final class TaskCore extends CompositeCore {
   private void becomeStandby(long nowMs) {
     if (active != null) {
       failures = active.hasCommitted() ? 0 : failures;
+      formerOwners.add(follower::report);
       follower = new ChangelogFollower(cores, partition, store, nowMs);
     }
     formerOwners.add(this::reportOwner);
@@ -184,7 +200,9 @@ final class TaskCore extends CompositeCore {
   }
 
   private void onWriteFailed(RuntimeException failure) {
-    if (isPermanent(failure) || ++failures >= FAILURES_MAX) {
+    // An outage may last, and each attempt is logged.
+    failures += failure instanceof RetriableException ? 0 : 1;
+    if (isPermanent(failure) || failures >= FAILURES_MAX) {
       throw failure;
     }
     LOG.warn(

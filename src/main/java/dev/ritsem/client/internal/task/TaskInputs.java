@@ -6,16 +6,17 @@ import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.Position;
+import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
-import dev.ritsem.client.internal.settings.StateKeys;
-import dev.ritsem.client.internal.state.TaskBatch;
+import dev.ritsem.client.internal.time.EventTime;
+import dev.ritsem.client.internal.time.Segment;
+import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.wire.record.LogRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,73 +28,90 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The inputs of an active task, merged by timestamp into the next batch. While an input has records
- * at the broker but none here, the others wait for it (KIP-695).
+ * Fetches the inputs of an active task for its {@link EventTime}, and measures for how long each
+ * has been quiet. That time advances only while responses keep showing the end of the input, so it
+ * stands still during a backlog, an outage, a pause, or an open transaction upstream.
  */
 final class TaskInputs extends CompositeCore {
   private static final Logger LOG = LoggerFactory.getLogger(TaskInputs.class);
 
-  /**
-   * A longer gap between two responses is an outage or a pause, during which producers may have
-   * been held up too.
-   */
-  private static final long CAUGHT_UP_STEP_MAX_MS = 2L * CoreFactory.FETCH_WAIT_MS;
+  /** A longer gap between two responses is not quiet time, and an older response proves nothing. */
+  private static final long RESPONSE_GAP_MAX_MS = 2L * CoreFactory.FETCH_WAIT_MS;
+
+  /** After such a gap producers may have been held up too, so the quiet time starts anew. */
+  private static final long OUTAGE_MS = 5_000;
+
+  private static final long SCHEMA_RETRY_MS = 20;
 
   private final String applicationId;
   private final FetchCore fetch;
-  private final List<Input> inputs;
+  private final EventTime time;
+  private final List<Input> inputs = new ArrayList<>();
   private final Map<TopicIdPartition, Long> startOffsets;
-  private final long bytesMax;
-  private int records;
-  private long bytes;
-  private long recordsTaken;
-  private long caughtUpMs;
-  private long lastCaughtUpAtMs = -1;
+  private long fillAgainAtMs = Long.MAX_VALUE;
 
   private static final class Input {
     final TopicPartition partition;
-    List<LogRecord> batch = new ArrayList<>();
+    final int graph;
+
+    /** Of the topic; 0 while it is unknown. */
+    int partitions;
 
     /** Null while the topic is unknown or has too few partitions for this task. */
     @Nullable TopicIdPartition id;
 
-    /** The next record, which is fetched but not in the batch. */
+    /** The next record, if it is fetched but waits for a schema. */
     @Nullable LogRecord head;
 
-    Input(TopicPartition partition) {
+    /** When it was last seen at its end; -1 if it has had records since. */
+    long atEndMs = -1;
+
+    boolean isSteady;
+
+    Input(TopicPartition partition, int graph) {
       this.partition = partition;
+      this.graph = graph;
     }
   }
 
-  TaskInputs(CoreFactory cores, int partition, TaskCheckpoint start, long nowMs) {
+  TaskInputs(
+      CoreFactory cores,
+      int partition,
+      EventTime time,
+      Map<TopicIdPartition, Long> startOffsets,
+      long nowMs) {
     this.applicationId = cores.topics().applicationId();
     this.fetch = cores.fetcher(Set.of(), Optional.empty(), nowMs);
-    this.inputs =
-        cores.topics().inputs().stream()
-            .map(topic -> new Input(new TopicPartition(topic, partition)))
-            .toList();
-    this.startOffsets = start.offsets();
-    this.caughtUpMs = start.caughtUpMs();
-    this.bytesMax = cores.config().get(StateKeys.BATCH_MAX_BYTES);
-    cores.topics().inputs().forEach(fetch.metadata()::want);
+    this.time = time;
+    this.startOffsets = startOffsets;
+    for (Segment segment : cores.topics().segments()) {
+      for (Segment.Input input : segment.inputs()) {
+        inputs.add(new Input(new TopicPartition(input.topic(), partition), segment.graph()));
+        fetch.metadata().want(input.topic());
+      }
+    }
   }
 
   MetadataCore metadata() {
     return fetch.metadata();
   }
 
-  /** Moves fetched records into the batch. */
-  void fill(int recordsMax) {
-    boolean more = inputs.stream().allMatch(this::resolve);
-    while (more && !isFull(recordsMax)) {
-      more = addNext();
-    }
+  /**
+   * Follows changes of the topics; not while a batch is being processed.
+   *
+   * @return whether all are known
+   */
+  boolean resolve() {
+    return inputs.stream().allMatch(this::resolve);
   }
 
   private boolean resolve(Input input) {
     TopicMetadata topic = metadata().current().usable(input.partition.topic());
-    if (topic != null
-        && topic.partition(input.partition.partition()) != null
+    if (topic == null) {
+      return false;
+    }
+    input.partitions = topic.partitions().size();
+    if (input.partition.partition() < input.partitions
         && (input.id == null || !input.id.topicId().equals(topic.id()))) {
       if (input.id != null) {
         LOG.warn(
@@ -102,37 +120,44 @@ final class TaskInputs extends CompositeCore {
       input.id = new TopicIdPartition(topic.id(), input.partition);
       input.head = null;
       Long offset = startOffsets.get(input.id);
+      if (offset == null) {
+        time.restart(topic.name());
+      }
       fetch.unassign(input.partition);
       fetch.assign(
           input.partition, offset == null ? Position.earliest() : new Position.Known(offset));
     }
-    return topic != null;
+    return true;
   }
 
-  /** On a tie the input declared last comes first, which is the table of a join. */
-  private boolean addNext() {
-    Input first = null;
-    long firstMs = Long.MAX_VALUE;
+  /** Hands the fetched records on, as far as there is room for them. */
+  void fill(long nowMs) {
+    fillAgainAtMs = Long.MAX_VALUE;
     for (Input input : inputs) {
-      LogRecord head = head(input);
-      if (head == null && input.id != null && fetch.lag(input.partition) != 0) {
-        return false;
-      }
-      if (head != null && head.timestamp() <= firstMs) {
-        first = input;
-        firstMs = head.timestamp();
+      if (input.id != null) {
+        drain(input, nowMs);
+        boolean isAtEnd = input.head == null && fetch.lag(input.partition) == 0;
+        measure(input, isAtEnd ? fetch.progress(input.partition).caughtUpAtMs() : -1, nowMs);
+      } else if (input.partitions > 0) {
+        measure(input, nowMs, nowMs);
+        fillAgainAtMs = Math.min(fillAgainAtMs, nowMs + CoreFactory.FETCH_WAIT_MS);
       }
     }
-    if (first == null) {
-      onCaughtUp();
-      return false;
+  }
+
+  private void drain(Input input, long nowMs) {
+    String topic = input.partition.topic();
+    long room = time.room(topic);
+    try {
+      for (LogRecord record = head(input); record != null && room > 0; record = head(input)) {
+        time.add(topic, record, nowMs);
+        input.head = null;
+        input.atEndMs = -1;
+        room -= record.bytesInMemory();
+      }
+    } catch (SchemaPendingException pending) {
+      fillAgainAtMs = nowMs + SCHEMA_RETRY_MS;
     }
-    LogRecord record = Objects.requireNonNull(first.head);
-    first.head = null;
-    first.batch.add(record);
-    records++;
-    bytes += record.bytesInMemory();
-    return true;
   }
 
   private @Nullable LogRecord head(Input input) {
@@ -149,46 +174,39 @@ final class TaskInputs extends CompositeCore {
     return input.head;
   }
 
-  private void onCaughtUp() {
-    long atMs =
-        inputs.stream()
-            .filter(input -> input.id != null)
-            .mapToLong(input -> fetch.progress(input.partition).caughtUpAtMs())
-            .min()
-            .orElse(-1);
-    if (lastCaughtUpAtMs >= 0 && atMs > lastCaughtUpAtMs) {
-      caughtUpMs += Math.min(atMs - lastCaughtUpAtMs, CAUGHT_UP_STEP_MAX_MS);
-    }
-    lastCaughtUpAtMs = atMs;
-  }
-
   /**
-   * Discounts the time that a slow batch took, because its records for repartition topics were held
-   * up meanwhile.
+   * @param atEndMs when the end was last confirmed; -1 if the input is not there
    */
-  void onCommitted(long batchCaughtUpMs) {
-    caughtUpMs = Math.min(caughtUpMs, batchCaughtUpMs + CAUGHT_UP_STEP_MAX_MS);
+  private void measure(Input input, long atEndMs, long nowMs) {
+    String topic = input.partition.topic();
+    long gapMs = input.atEndMs < 0 || atEndMs < 0 ? 0 : Math.max(0, atEndMs - input.atEndMs);
+    if (gapMs > OUTAGE_MS) {
+      time.onOutage(topic);
+    }
+    if (gapMs > 0) {
+      input.isSteady = gapMs <= RESPONSE_GAP_MAX_MS;
+    }
+    input.atEndMs = atEndMs;
+    time.onQuiet(
+        topic,
+        Math.min(gapMs, RESPONSE_GAP_MAX_MS),
+        atEndMs >= 0 && input.isSteady && nowMs - atEndMs <= RESPONSE_GAP_MAX_MS);
   }
 
-  boolean isFull(int recordsMax) {
-    return records >= recordsMax || bytes >= bytesMax;
+  /** By topic. */
+  Map<String, Integer> partitionCounts() {
+    Map<String, Integer> counts = new HashMap<>();
+    inputs.forEach(input -> counts.put(input.partition.topic(), input.partitions));
+    return counts;
   }
 
-  int size() {
-    return records;
-  }
-
-  /** See {@link TaskBatch#caughtUpMs}. */
-  long caughtUpMs() {
-    return caughtUpMs;
-  }
-
-  /** The offsets that follow the records in the batch. */
+  /** The first offset of each input that is not processed. */
   Map<TopicIdPartition, Long> offsets() {
     Map<TopicIdPartition, Long> offsets = new HashMap<>();
     for (Input input : inputs) {
-      long offset =
+      long next =
           input.head == null ? fetch.progress(input.partition).position() : input.head.offset();
+      long offset = time.firstHeldOffset(input.partition.topic()).orElse(next);
       if (input.id != null && offset >= 0) {
         offsets.put(input.id, offset);
       }
@@ -196,27 +214,45 @@ final class TaskInputs extends CompositeCore {
     return offsets;
   }
 
-  /** Returns the batch by topic, and begins the next. */
-  Map<String, List<LogRecord>> take() {
-    Map<String, List<LogRecord>> batch = new HashMap<>();
+  /** What is committed with the offsets. */
+  Map<TopicIdPartition, String> offsetMetadata() {
+    Map<TopicIdPartition, String> metadata = new HashMap<>();
     for (Input input : inputs) {
-      batch.put(input.partition.topic(), input.batch);
-      input.batch = new ArrayList<>();
+      if (input.id != null) {
+        long progressMs = time.progressMs(input.partition.topic());
+        metadata.put(input.id, new ApplicationGroup.Progress(input.graph, progressMs).metadata());
+      }
     }
-    recordsTaken += records;
-    records = 0;
-    bytes = 0;
-    return batch;
+    return metadata;
   }
 
   @Override
   public void report(MetricSample sample) {
     fetch.report(sample);
-    sample.add(StreamMetric.CONSUMER_RECORDS, recordsTaken);
+    for (Input input : inputs) {
+      String topic = input.partition.topic();
+      if (input.id != null && time.progressMs(topic) >= 0) {
+        add(
+            sample,
+            StreamMetric.STATE_WATERMARK,
+            time.progressMs(topic),
+            topic,
+            input.id.partition());
+      }
+    }
+    for (EventTime.Wait wait : time.waits()) {
+      add(sample, StreamMetric.STATE_RECORDS_WAITING, wait.records(), wait.topic(), wait.origin());
+    }
+  }
+
+  private static void add(
+      MetricSample sample, StreamMetric metric, long value, String topic, int partition) {
+    sample.add(metric, value, "topic", topic, "partition", Integer.toString(partition));
   }
 
   @Override
   void advance(long nowMs, Consumer<ClientCore> poll) {
+    wakeAt(fillAgainAtMs);
     poll.accept(fetch);
     if (gap().isEmpty()) {
       rethrow(fetch.failure());

@@ -1,20 +1,17 @@
 package dev.ritsem.client.internal.task;
 
 import dev.ritsem.base.concurrent.Callbacks;
-import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
-import dev.ritsem.client.internal.state.BatchResult;
+import dev.ritsem.client.internal.state.BatchRunner;
+import dev.ritsem.client.internal.state.ProcessedBatch;
 import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.TaskStatus;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /** The shell of a {@link TaskCore}, which materializes the application's graph for each batch. */
@@ -41,43 +38,22 @@ final class TaskStage extends InstanceStage<TaskCore> {
     return new TaskCore(cores, partition, store, this::process, nowMs());
   }
 
-  private void process(TaskBatch batch, Consumer<BatchResult> done) {
+  private void process(TaskBatch batch, Consumer<ProcessedBatch> done) {
+    BatchRunner runner =
+        new BatchRunner(
+            instance.blueprint(),
+            instance.globalTables(),
+            instance.storeAccess(),
+            instance.materializer());
     Callbacks.onComplete(
-        instance
-            .blueprint()
-            .run(batch, instance.globalTables(), instance.storeAccess(), instance.materializer()),
+        runner.run(batch),
         (result, failure) -> {
           if (failure == null) {
             tell(core -> done.accept(result));
           } else {
-            tell(core -> stop(failed(batch, CompletionCause.of(failure))));
+            tell(core -> stop(failure));
           }
         });
-  }
-
-  /** Names the input, so that the user can find or skip the record. */
-  private KafkaException failed(TaskBatch batch, Throwable cause) {
-    List<String> input = new ArrayList<>();
-    batch
-        .records()
-        .forEach(
-            (topic, records) -> {
-              if (!records.isEmpty()) {
-                input.add(
-                    "%s at offsets %s to %s"
-                        .formatted(
-                            topic,
-                            records.get(0).offset(),
-                            records.get(records.size() - 1).offset()));
-              }
-            });
-    return new KafkaException(
-        "The graph of partition %s failed on %s: %s"
-            .formatted(
-                partition,
-                input.isEmpty() ? "a batch without input" : String.join(" and ", input),
-                cause),
-        cause);
   }
 
   void onHeartbeat(Optional<GroupMemberIdentity> member, boolean isActive) {

@@ -24,19 +24,26 @@ final class TaskStore {
   static final byte[] CHECKPOINT = reserved("checkpoint");
   private static final byte[] POSITION = reserved("position");
 
+  private static final int POSITION_BYTES = 5 * Long.BYTES;
+
   private final Store store;
   private Uuid changelogId = Uuid.ZERO_UUID;
   private long position;
-  private long checksum;
+  private Totals totals = Totals.EMPTY;
+
+  /** Sums over the entries of the operators. */
+  record Totals(long checksum, long bytes) {
+    static final Totals EMPTY = new Totals(0, 0);
+  }
 
   TaskStore(Store store) {
     this.store = store;
     byte[] stored = store.get(POSITION);
-    if (stored != null) {
+    if (stored != null && stored.length == POSITION_BYTES) {
       ByteBuffer bytes = ByteBuffer.wrap(stored);
       changelogId = new Uuid(bytes.getLong(), bytes.getLong());
       position = bytes.getLong();
-      checksum = bytes.getLong();
+      totals = new Totals(bytes.getLong(), bytes.getLong());
     }
   }
 
@@ -58,19 +65,37 @@ final class TaskStore {
   }
 
   long checksum() {
-    return checksum;
+    return totals.checksum();
   }
 
   Optional<TaskCheckpoint> checkpoint() {
     return Optional.ofNullable(store.get(CHECKPOINT)).map(TaskCheckpoint::read);
   }
 
-  long checksumAfter(StoreChanges changes) {
-    return checksum + changes.sum((key, value) -> crc(key, value) - crc(key, store.get(key)));
+  /** The size of the keys and values. */
+  long bytes() {
+    return totals.bytes();
+  }
+
+  Totals totalsAfter(StoreChanges changes) {
+    long[] sums = {totals.checksum(), totals.bytes()};
+    changes.forEach(
+        (key, value) -> {
+          if (key.length == 0 || key[0] != RESERVED) {
+            byte[] old = store.get(key);
+            sums[0] += crc(key, value) - crc(key, old);
+            sums[1] += sizeOf(key, value) - sizeOf(key, old);
+          }
+        });
+    return new Totals(sums[0], sums[1]);
+  }
+
+  private static long sizeOf(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) key.length + value.length;
   }
 
   private static long crc(byte[] key, byte @Nullable [] value) {
-    if (value == null || (key.length > 0 && key[0] == RESERVED)) {
+    if (value == null) {
       return 0;
     }
     CRC32C crc = new CRC32C();
@@ -80,16 +105,17 @@ final class TaskStore {
   }
 
   /** Applies committed changes, which are consumed. */
-  void apply(StoreChanges changes, long checksumAfter, long nextOffset) {
+  void apply(StoreChanges changes, Totals after, long nextOffset) {
     position = nextOffset;
-    checksum = checksumAfter;
+    totals = after;
     changes.put(
         POSITION,
-        ByteBuffer.allocate(4 * Long.BYTES)
+        ByteBuffer.allocate(POSITION_BYTES)
             .putLong(changelogId.getMostSignificantBits())
             .putLong(changelogId.getLeastSignificantBits())
             .putLong(position)
-            .putLong(checksum)
+            .putLong(totals.checksum())
+            .putLong(totals.bytes())
             .array());
     store.apply(changes);
   }
@@ -98,6 +124,6 @@ final class TaskStore {
     store.clear();
     changelogId = newChangelogId;
     position = 0;
-    checksum = 0;
+    totals = Totals.EMPTY;
   }
 }

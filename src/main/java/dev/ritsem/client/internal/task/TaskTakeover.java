@@ -1,6 +1,8 @@
 package dev.ritsem.client.internal.task;
 
 import dev.ritsem.client.internal.cluster.ClientCore;
+import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
+import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.store.StoreChanges;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -39,6 +41,7 @@ final class TaskTakeover extends CompositeCore {
   private final TaskWriter writer;
   private final GroupOffsetsFetch group;
   private final long maxBlockMs;
+  private final boolean startsAtGroupOffsets;
   private long lastPosition;
   private long progressMs;
   private long reportAtMs;
@@ -60,6 +63,7 @@ final class TaskTakeover extends CompositeCore {
     this.writer = writer;
     this.group = new GroupOffsetsFetch(cores, follower.changelog().partition(), writer.metadata());
     this.maxBlockMs = cores.maxBlockMs();
+    this.startsAtGroupOffsets = cores.config().get(StateKeys.START_AT_GROUP_OFFSETS);
     this.progressMs = nowMs;
     this.reportAtMs = nowMs + FIRST_REPORT_MS;
   }
@@ -81,7 +85,7 @@ final class TaskTakeover extends CompositeCore {
     } else if (!marked) {
       StoreChanges marker = new StoreChanges();
       marker.put(TaskStore.OWNER, memberId.getBytes(StandardCharsets.UTF_8));
-      writer.write(List.of(), marker, Map.of(), nowMs);
+      writer.write(List.of(), marker, Map.of(), Map.of(), nowMs);
       marked = true;
     } else if (store.position() > writer.lastOffset()) {
       verify(offsets, nowMs);
@@ -120,19 +124,12 @@ final class TaskTakeover extends CompositeCore {
           nowMs);
       return;
     }
-    TaskCheckpoint last =
-        store.checkpoint().orElse(new TaskCheckpoint(0, follower.partitions(), 0, Map.of()));
-    if (last.partitions() != follower.partitions()) {
-      throw unusable(
-          "it was written for %s partitions, but there are now %s, so keys have moved away from their state"
-              .formatted(last.partitions(), follower.partitions()));
-    } else if (last.checksum() == store.checksum()) {
-      start =
-          new TaskCheckpoint(
-              last.checksum(),
-              last.partitions(),
-              last.caughtUpMs(),
-              reconcile(last.offsets(), offsets));
+    TaskCheckpoint last = store.checkpoint().orElse(TaskCheckpoint.NONE);
+    if (last.checksum() == store.checksum()) {
+      if (store.checkpoint().isEmpty() && !startsAtGroupOffsets) {
+        refuseInherited(offsets);
+      }
+      start = new TaskCheckpoint(last.checksum(), last.time(), reconcile(last.offsets(), offsets));
     } else if (restoresEverything) {
       throw unusable(
           "it does not match its checksum, so changelog records were deleted or another producer wrote to the changelog");
@@ -142,6 +139,25 @@ final class TaskTakeover extends CompositeCore {
           "it does not match the checksum, for example because tombstones expired before it saw them",
           nowMs);
     }
+  }
+
+  private static boolean isForeign(OffsetAndMetadata offset) {
+    return ApplicationGroup.Progress.of(offset.metadata()).isEmpty();
+  }
+
+  private void refuseInherited(Map<TopicIdPartition, OffsetAndMetadata> offsets) {
+    offsets.forEach(
+        (input, offset) -> {
+          if (isForeign(offset) && offset.offset() > 0) {
+            throw new IllegalStateException(
+                "The group %1$s has the offset %2$s in %3$s, but the application has no state, so its results would lack the earlier records. To read the input from the beginning, choose another application id, or run: ritsem groups --reset-application --group %1$s. To start there with empty state, set %4$s to true."
+                    .formatted(
+                        applicationId,
+                        offset.offset(),
+                        input.topicPartition(),
+                        StateKeys.START_AT_GROUP_OFFSETS.name()));
+          }
+        });
   }
 
   /**
@@ -155,7 +171,7 @@ final class TaskTakeover extends CompositeCore {
     committed.forEach(
         (input, offset) -> {
           long inState = checkpointed.getOrDefault(input, 0L);
-          if (!offset.metadata().equals(TaskWriter.OFFSET_METADATA)) {
+          if (isForeign(offset)) {
             LOG.info(
                 "The offset of {} in group {} was reset to {}; the state includes the records before offset {}",
                 input.topicPartition(),
@@ -174,7 +190,7 @@ final class TaskTakeover extends CompositeCore {
 
   private IllegalStateException unusable(String reason) {
     return new IllegalStateException(
-        "Cannot use the state in %s: %s. To rebuild it from the input, choose a new application id."
-            .formatted(follower.changelog(), reason));
+        "Cannot use the state in %s: %s. To rebuild it from the input, run: ritsem groups --reset-application --group %s"
+            .formatted(follower.changelog(), reason, applicationId));
   }
 }

@@ -27,18 +27,13 @@ import org.jspecify.annotations.Nullable;
  * at a time.
  */
 final class TaskWriter extends CompositeCore {
-  /**
-   * Marks the group offsets that were committed together with state, unlike those that an operator
-   * has reset.
-   */
-  static final String OFFSET_METADATA = "ritsem-state";
-
   private final CoreFactory cores;
   private final String changelog;
   private final int partition;
   private final TransactionalProducerCore transactions;
   private final Queue<RawRecord> unsent = new ArrayDeque<>();
   private Map<TopicIdPartition, Long> offsets = Map.of();
+  private Map<TopicIdPartition, String> offsetMetadata = Map.of();
   private GroupMemberIdentity member;
   private @Nullable PendingProducerBatch lastBatch;
   private int lastIndex;
@@ -77,11 +72,14 @@ final class TaskWriter extends CompositeCore {
       List<RawRecord> output,
       StoreChanges changes,
       Map<TopicIdPartition, Long> consumed,
+      Map<TopicIdPartition, String> metadata,
       long nowMs) {
     unsent.addAll(output);
     changes.forEach(
-        (key, value) -> unsent.add(new RawRecord(changelog, key, value, nowMs, List.of())));
+        (key, value) ->
+            unsent.add(new RawRecord(changelog, partition, key, value, nowMs, List.of())));
     offsets = consumed;
+    offsetMetadata = metadata;
     blockedUntilMs = Clock.later(nowMs, cores.maxBlockMs());
   }
 
@@ -122,7 +120,7 @@ final class TaskWriter extends CompositeCore {
         unsent.remove();
         if (unsent.isEmpty()) {
           transactions.commit(
-              List.of(new TransactionOffsets(member, offsets, OFFSET_METADATA)), nowMs);
+              List.of(new TransactionOffsets(member, offsets, offsetMetadata)), nowMs);
         }
       }
     } catch (RecordTooLargeException e) {
@@ -141,13 +139,12 @@ final class TaskWriter extends CompositeCore {
   }
 
   private boolean append(RawRecord record, long nowMs) {
-    Integer target = record.topic().equals(changelog) ? partition : null;
     PendingProducerBatch batch =
         transactions
             .producer()
             .append(
                 record.topic(),
-                target,
+                record.partition(),
                 record.timestampMs(),
                 record.key(),
                 record.value(),

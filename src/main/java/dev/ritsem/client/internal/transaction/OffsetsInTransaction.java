@@ -14,7 +14,7 @@ final class OffsetsInTransaction {
   /** The offsets of one group. */
   static final class OfGroup {
     final Map<TopicIdPartition, Long> offsets;
-    final String metadata;
+    final Map<TopicIdPartition, String> metadata;
     private GroupMemberIdentity member;
     private boolean stale;
     private boolean registered;

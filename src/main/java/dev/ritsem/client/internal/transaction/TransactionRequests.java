@@ -119,7 +119,7 @@ final class TransactionRequests {
                     new TxnOffsetCommitRequestPartition()
                         .setPartitionIndex(partition.partition())
                         .setCommittedOffset(offset)
-                        .setCommittedMetadata(group.metadata)));
+                        .setCommittedMetadata(group.metadata.getOrDefault(partition, ""))));
     ProducerIdAndEpoch producer = scope.producer();
     GroupMemberIdentity member = group.member();
     return request(

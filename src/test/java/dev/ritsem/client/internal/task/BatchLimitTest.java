@@ -7,6 +7,7 @@ import dev.ritsem.client.internal.state.RawRecord;
 import dev.ritsem.client.internal.store.StoreChanges;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BatchLimitTest {
@@ -20,11 +21,12 @@ class BatchLimitTest {
 
   /** Runs a fast graph with one output record per input record. */
   private int settle(int recordBytes) {
-    RawRecord record = new RawRecord("out", null, new byte[recordBytes], 0, List.of());
+    RawRecord record = new RawRecord("out", null, null, new byte[recordBytes], 0, List.of());
     for (int batch = 0; batch < 10; batch++) {
       limit.onProcessed(
           limit.records(),
-          new BatchResult(Collections.nCopies(limit.records(), record), new StoreChanges(), 0),
+          new BatchResult(
+              Collections.nCopies(limit.records(), record), new StoreChanges(), Map.of(), Map.of()),
           1);
     }
     return limit.records();

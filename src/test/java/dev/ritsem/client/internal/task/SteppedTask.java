@@ -9,6 +9,7 @@ import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.ApplicationTopics;
 import dev.ritsem.client.internal.state.BatchResult;
+import dev.ritsem.client.internal.state.ProcessedBatch;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.HeapStore;
 import dev.ritsem.client.internal.store.StoreChanges;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 
 /**
  * A {@link TaskCore} that talks to a real node on the test's thread, in simulated time. Its graph
- * counts records, and has one timer, like a window that waits for idle time.
+ * counts records, and has one timer, like a window of the first segment that waits for idle time.
  */
 final class SteppedTask implements AutoCloseable {
   static final long TIMER_MS = 15_000;
@@ -62,14 +63,19 @@ final class SteppedTask implements AutoCloseable {
             nowMs);
   }
 
-  private void process(TaskBatch batch, Consumer<BatchResult> done) {
-    records += batch.records().values().stream().mapToInt(List::size).sum();
-    timerFired |= batch.caughtUpMs() >= TIMER_MS;
+  private void process(TaskBatch batch, Consumer<ProcessedBatch> done) {
+    records += batch.cut().records().size();
+    timerFired |= batch.cut().ends().get(0).progressMs() >= TIMER_MS;
     results.add(
         () ->
             done.accept(
-                new BatchResult(
-                    List.of(), new StoreChanges(), timerFired ? Long.MAX_VALUE : TIMER_MS)));
+                new ProcessedBatch(
+                    batch,
+                    new BatchResult(
+                        List.of(),
+                        new StoreChanges(),
+                        timerFired ? Map.of() : Map.of(0, TIMER_MS),
+                        Map.of()))));
   }
 
   int records() {

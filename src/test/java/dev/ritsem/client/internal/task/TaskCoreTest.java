@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.state.ApplicationTopics;
+import dev.ritsem.client.internal.time.Activity;
+import dev.ritsem.client.internal.time.RepartitionHeaders;
+import dev.ritsem.client.internal.time.Segment;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
+import dev.ritsem.wire.record.RecordHeader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,11 +46,18 @@ class TaskCoreTest {
     repartition = cluster.createTopic(1);
     ApplicationTopics topics =
         new ApplicationTopics(
-            "app-" + source, List.of(source, repartition), Set.of(), Set.of(repartition), Set.of());
+            "app-" + source,
+            List.of(
+                new Segment(0, List.of(new Segment.Input(source, false, record -> 0)), List.of()),
+                new Segment(
+                    1, List.of(new Segment.Input(repartition, true, record -> 0)), List.of())),
+            Set.of(),
+            Set.of());
     cluster.createTopic(topics.changelog(), 1, 0, Map.of());
     task = new SteppedTask(cluster, topics);
     successor = new SteppedTask(cluster, topics);
     task.takeOver();
+    process(task, source);
     task.awaitCommit();
   }
 
@@ -74,7 +86,7 @@ class TaskCoreTest {
   @Test
   void aBacklogInOneInputIsNotIdleTime() {
     send(source, 60);
-    task.runUntil(() -> task.records() == 60);
+    task.runUntil(() -> task.records() == 61);
 
     assertTimerFiresOnlyLater();
   }
@@ -86,22 +98,10 @@ class TaskCoreTest {
       upstream.beginTransaction();
       send(upstream, source);
       task.run(3 * TIMER_MS);
-      assertThat(task.records()).isZero();
+      assertThat(task.records()).isOne();
       upstream.commitTransaction();
     }
-    task.runUntil(() -> task.records() == 1);
-
-    assertTimerFiresOnlyLater();
-  }
-
-  /** The transaction may contain records for the task's own repartition topic. */
-  @Test
-  void aSlowTransactionOfTheTaskIsNotIdleTime() {
-    task.lose(request -> request.api() == ApiKeys.PRODUCE);
-    process(task, source);
-    task.run(3 * TIMER_MS);
-    task.lose(request -> false);
-    task.awaitCommit();
+    task.runUntil(() -> task.records() == 2);
 
     assertTimerFiresOnlyLater();
   }
@@ -118,6 +118,7 @@ class TaskCoreTest {
     process(task, repartition);
     task.handOver();
     task.takeOver();
+    task.awaitCommit();
     task.lose(request -> request.api() == ApiKeys.END_TXN);
     process(task, repartition);
     task.run(PURGE_MS);
@@ -151,7 +152,7 @@ class TaskCoreTest {
 
     task.takeOver();
     process(task, repartition);
-    assertThat(task.records()).isEqualTo(1);
+    assertThat(task.records()).isEqualTo(2);
   }
 
   private void process(SteppedTask owner, String topic) {
@@ -169,8 +170,10 @@ class TaskCoreTest {
   }
 
   private static void send(KafkaProducer<String, String> producer, String topic) {
-    assertThat(producer.send(new ProducerRecord<>(topic, "value")))
-        .succeedsWithin(Duration.ofMinutes(1));
+    ProducerRecord<String, String> record = new ProducerRecord<>(topic, "value");
+    RecordHeader progress = RepartitionHeaders.ofRecord(0, 0, Activity.ACTIVE);
+    record.headers().add(progress.key(), Utils.toNullableArray(progress.value()));
+    assertThat(producer.send(record)).succeedsWithin(Duration.ofMinutes(1));
   }
 
   private KafkaProducer<String, String> producer(Map<String, Object> extra) {

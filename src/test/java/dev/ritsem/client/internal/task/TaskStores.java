@@ -15,6 +15,6 @@ public final class TaskStores {
     assertThat(store.position()).as("the position that the last run left on disk").isPositive();
     StoreChanges changes = new StoreChanges();
     changes.put(key, key);
-    store.apply(changes, store.checksumAfter(changes), store.position());
+    store.apply(changes, store.totalsAfter(changes), store.position());
   }
 }

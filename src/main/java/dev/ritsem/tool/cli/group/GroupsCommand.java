@@ -52,6 +52,8 @@ import picocli.CommandLine.Option;
       "  ritsem groups --reset-offsets --group billing --from-file FILE --execute",
       "  ritsem groups --delete-offsets --group billing --topic rides",
       "  ritsem groups --delete --group billing",
+      "  ritsem groups --watermarks --group shop",
+      "  ritsem groups --reset-application --group shop --execute",
       "  ritsem groups --remove-member ID --group billing",
       "",
       "Exit codes: 0 success; 1 failed for at least one group, or a node did not respond; 2 invalid",
@@ -113,6 +115,17 @@ public final class GroupsCommand extends RitsemCommand {
     private boolean resetOffsets;
 
     @Option(
+        names = "--watermarks",
+        description =
+            "Show the event time of a stateful application's inputs, and which hold it back.")
+    private boolean watermarks;
+
+    @Option(
+        names = "--reset-application",
+        description = "Delete the state and the offsets of a stopped stateful application.")
+    private boolean resetApplication;
+
+    @Option(
         names = "--delete-offsets",
         description = "Delete a group's offsets for the given topics.")
     private boolean deleteOffsets;
@@ -145,6 +158,12 @@ public final class GroupsCommand extends RitsemCommand {
       if (action.resetOffsets) {
         return new OffsetResetting(session, scope, output, out(), err()).run(reset, effect, export);
       }
+      if (action.watermarks || action.resetApplication) {
+        var application = new ApplicationActions(session, scope.onlyGroup(), output, out(), err());
+        return action.watermarks
+            ? application.watermarks()
+            : application.reset(effect != null && effect.executes());
+      }
       if (action.deleteOffsets) {
         return deleteOffsets(session);
       }
@@ -158,9 +177,14 @@ public final class GroupsCommand extends RitsemCommand {
   /** Refuses options that a user would trust to limit a deletion. */
   private void checkOptions() {
     if (!action.resetOffsets
-        && (reset != null || export || (effect != null && effect.isDryRun()))) {
+        && (reset != null
+            || export
+            || (effect != null && effect.isDryRun() && !action.resetApplication))) {
       throw new ToolException(
           ExitCode.USAGE, "--dry-run, --export and reset targets require --reset-offsets");
+    }
+    if (action.resetApplication && scope.namesTopics()) {
+      throw new ToolException(ExitCode.USAGE, "--reset-application applies to all topics");
     }
     if (action.delete && scope.namesTopics()) {
       throw new ToolException(

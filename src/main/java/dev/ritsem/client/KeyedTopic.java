@@ -129,8 +129,21 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
   }
 
   /**
+   * Erases the key's records up to a sequence number, in a topic with {@code
+   * ritsem.erasure.lag.ms}. Reads omit them at once, and the brokers remove them from their disks
+   * after that time. The key and its last sequence number remain.
+   *
+   * @param toSequence inclusive. If it is above the last sequence number, it becomes the last one
+   * @return fails like {@link #append}
+   */
+  public CompletionStage<Done> erase(K key, long expectedSequence, long toSequence) {
+    return withSchemas(() -> client.erase(serializeKey(key), expectedSequence, toSequence));
+  }
+
+  /**
    * The key's records within a range of sequence numbers, in order. The source includes every
-   * append that was acknowledged before it started, and completes at the key's last record.
+   * append that was acknowledged before it started, and completes at the key's last record. It
+   * omits erased records, also those that are erased while it runs.
    *
    * @param fromSequence inclusive
    * @param toSequence inclusive; {@link Long#MAX_VALUE} for all records
@@ -155,12 +168,12 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
                 Optional.of(
                     Pair.create(
                         new Unread(
-                            unread.from() + page.records().size(),
+                            Math.max(unread.from(), page.erasedTo() + 1) + page.records().size(),
                             Math.min(unread.to(), page.lastSequence())),
                         page.records())));
   }
 
-  /** The key's last record; empty if it has none. */
+  /** The key's last record; empty if it has none, or all are erased. */
   public CompletionStage<Optional<Stored<V>>> last(K key) {
     return query(key, new KeyQuery(1, Long.MAX_VALUE, 1, true))
         .thenApply(page -> page.records().stream().findFirst())
@@ -170,6 +183,11 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
   /** The sequence number of the key's last record; 0 if it has none. */
   public CompletionStage<Long> lastSequence(K key) {
     return query(key, KeyQuery.LAST_SEQUENCE).thenApply(page -> page.lastSequence());
+  }
+
+  /** The sequence number up to which the key's records are erased; 0 if none is. */
+  public CompletionStage<Long> erasedTo(K key) {
+    return query(key, KeyQuery.LAST_SEQUENCE).thenApply(page -> page.erasedTo());
   }
 
   private CompletionStage<KeyQuery.Found> query(K key, KeyQuery query) {

@@ -153,7 +153,7 @@ record ClusterScenario(
   /** All periodic work happens several times in a run, or in some seeds never. */
   private static Settings settings(Random random, boolean flushBeforeAck) {
     Map<Setting<?>, String> values = new LinkedHashMap<>();
-    values.put(ReplicationSettings.FLUSH_BEFORE_ACK, String.valueOf(flushBeforeAck));
+    values.put(LogSettings.FLUSH_BEFORE_ACK, String.valueOf(flushBeforeAck));
     values.put(ReplicationSettings.LAG_TIME_MAX_MS, "2000");
     values.put(ReplicationSettings.FETCH_BYTES_MAX, "900");
     values.put(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, interval(random));

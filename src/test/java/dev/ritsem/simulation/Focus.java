@@ -130,7 +130,7 @@ enum Focus {
   private Map<Setting<?>, String> settings() {
     return switch (this) {
       case MISSED_DELETIONS -> Map.of(LogSettings.CLEANER_DELETE_RETENTION_MS, "100");
-      case CRASH_HEADER_DAMAGE -> Map.of(ReplicationSettings.FLUSH_BEFORE_ACK, "false");
+      case CRASH_HEADER_DAMAGE -> Map.of(LogSettings.FLUSH_BEFORE_ACK, "false");
       case QUIET_FAILOVER ->
           Map.of(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "60000");
       default -> Map.of();

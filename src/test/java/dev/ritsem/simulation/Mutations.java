@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
@@ -19,7 +20,6 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Replicas;
-import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTarget;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
@@ -215,7 +215,7 @@ final class Mutations {
           Set.of(),
           drawn
               .settings()
-              .overriddenBy(Map.of(ReplicationSettings.FLUSH_BEFORE_ACK, "false"), "the mutation"));
+              .overriddenBy(Map.of(LogSettings.FLUSH_BEFORE_ACK, "false"), "the mutation"));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.calls.KeyCondition;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.BatchRejected;
@@ -9,11 +10,13 @@ import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The conditions of a batch for a topic with a key index. */
 public final class ConditionalBatch {
@@ -29,15 +32,19 @@ public final class ConditionalBatch {
   private static final int MALFORMED_NAMED_MAX = 100;
 
   private static final String MALFORMED =
-      "A record of a topic with %s=true needs a key of at most %s bytes, and one header %s with the key's last sequence number in decimal digits (0 for a new key)"
+      "A record of a topic with %s=true needs a key of at most %s bytes, and one header %s with the key's last sequence number in decimal digits (0 for a new key). A record with the header %s needs a positive number there, and no value"
           .formatted(
-              KeySequences.TOPIC_CONFIG, KeySequences.KEY_BYTES_MAX, KeySequences.EXPECTED_HEADER);
+              KeySequences.TOPIC_CONFIG,
+              KeySequences.KEY_BYTES_MAX,
+              KeySequences.EXPECTED_HEADER,
+              KeySequences.ERASED_HEADER);
 
   private static final String NOT_CONSECUTIVE =
       "The records of one key in a batch must expect consecutive sequence numbers";
 
   private final List<KeyHash> keyOfRecord = new ArrayList<>();
   private final Map<KeyHash, Advance> advances = new LinkedHashMap<>();
+  private boolean erases;
 
   /** The last sequence number of a key before and after the batch. */
   public record Advance(long expected, long last) {}
@@ -90,7 +97,7 @@ public final class ConditionalBatch {
           throw tooLarge(
               "%s characters of header names per record".formatted(HEADER_NAME_CHARS_MAX));
         }
-        add(KeyEntry.of(record), errors);
+        add(record, errors);
       }
     }
     if (!errors.isEmpty()) {
@@ -101,19 +108,28 @@ public final class ConditionalBatch {
     }
   }
 
-  private void add(KeyEntry entry, List<RecordError> errors) {
-    long expected = entry.sequence() - 1;
-    Advance earlier = advances.get(entry.key());
-    if (expected < 0) {
+  private void add(LogRecord record, List<RecordError> errors) {
+    KeyCondition condition = KeyCondition.of(record);
+    KeyHash key =
+        KeyHash.of(Objects.requireNonNullElseGet(record.key(), () -> ByteBuffer.allocate(0)));
+    Advance earlier = advances.get(key);
+    if (condition == null) {
       errors.add(new RecordError(keyOfRecord.size(), MALFORMED));
-    } else if (earlier != null && earlier.last() != expected) {
+    } else if (earlier != null && earlier.last() != condition.expected()) {
       errors.add(new RecordError(keyOfRecord.size(), NOT_CONSECUTIVE));
     } else {
+      erases |= condition.isMarker();
       advances.put(
-          entry.key(),
-          new Advance(earlier == null ? expected : earlier.expected(), entry.sequence()));
+          key,
+          new Advance(
+              earlier == null ? condition.expected() : earlier.expected(), condition.last()));
     }
-    keyOfRecord.add(entry.key());
+    keyOfRecord.add(key);
+  }
+
+  /** Whether the batch has an erasure marker. */
+  boolean erases() {
+    return erases;
   }
 
   private static BatchRejected tooLarge(String limit) {

@@ -1,10 +1,9 @@
 package dev.ritsem.broker.keyindex;
 
-import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.calls.KeyCondition;
 import dev.ritsem.wire.record.LogRecord;
-import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** The index entry of one record. Entries are ordered by key, and then by sequence number. */
 public record KeyEntry(KeyHash key, long sequence, long offset) implements Comparable<KeyEntry> {
@@ -12,47 +11,24 @@ public record KeyEntry(KeyHash key, long sequence, long offset) implements Compa
 
   private static final KeyHash NO_KEY = new KeyHash(0, 0);
 
-  /** Any number with this many digits fits in a long. */
-  private static final int DIGITS_MAX = 18;
-
-  /** A record without a key or a valid header, such as a transaction marker, gets sequence 0. */
+  /**
+   * A record without a key or valid headers, such as a transaction marker, gets sequence 0. An
+   * erasure marker is indexed under {@link KeyHash#markers}, with the number that it erases to.
+   */
   public static KeyEntry of(LogRecord record) {
-    ByteBuffer key = record.key();
-    long expected = -1;
-    int headers = 0;
-    for (RecordHeader header : record.headers()) {
-      if (header.key().equals(KeySequences.EXPECTED_HEADER)) {
-        expected = parse(header.value());
-        headers++;
-      }
+    KeyCondition condition = KeyCondition.of(record);
+    if (condition == null) {
+      return blank(record.offset());
     }
-    return key == null
-            || key.remaining() > KeySequences.KEY_BYTES_MAX
-            || headers != 1
-            || expected < 0
-        ? blank(record.offset())
-        : new KeyEntry(KeyHash.of(key), expected + 1, record.offset());
+    KeyHash key = KeyHash.of(Objects.requireNonNull(record.key()));
+    return condition.isMarker()
+        ? new KeyEntry(key.markers(), condition.erasedTo(), record.offset())
+        : new KeyEntry(key, condition.last(), record.offset());
   }
 
   /** The entry of an offset that belongs to no key. */
   public static KeyEntry blank(long offset) {
     return new KeyEntry(NO_KEY, 0, offset);
-  }
-
-  /** Returns -1 for anything but decimal digits. */
-  private static long parse(@Nullable ByteBuffer text) {
-    if (text == null || !text.hasRemaining() || text.remaining() > DIGITS_MAX) {
-      return -1;
-    }
-    long number = 0;
-    for (int at = text.position(); at < text.limit(); at++) {
-      int digit = text.get(at) - '0';
-      if (digit < 0 || digit > 9) {
-        return -1;
-      }
-      number = 10 * number + digit;
-    }
-    return number;
   }
 
   static KeyEntry at(ByteBuffer block, int index) {

@@ -17,6 +17,11 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     return new KeyHash(hash.getLong(), hash.getLong());
   }
 
+  /** Stands for the key's erasure markers, which are next to its records in the index. */
+  KeyHash markers() {
+    return new KeyHash(high, ~low);
+  }
+
   private static MessageDigest newDigest() {
     try {
       return MessageDigest.getInstance("SHA-256");

@@ -13,11 +13,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,7 +137,17 @@ public final class KeyIndex implements LogAttachment {
 
   /** The sequence number of each key's last committed record; 0 for a key without records. */
   public long[] lastSequences(List<KeyHash> keys) {
-    return query(view -> runs.lastSequences(keys));
+    return query(
+        view -> {
+          long[] erased = erasedTo(keys);
+          long[] last = runs.lastSequences(keys);
+          Arrays.setAll(last, i -> Math.max(last[i], erased[i]));
+          return last;
+        });
+  }
+
+  private long[] erasedTo(List<KeyHash> keys) throws IOException {
+    return log.config().erases() ? runs.erasedTo(keys) : new long[keys.size()];
   }
 
   /** Locates a page of a key's committed records. */
@@ -147,12 +157,13 @@ public final class KeyIndex implements LogAttachment {
 
   private LocatedPage locate(KeyRead read, LogView view) throws IOException {
     KeyHash key = KeyHash.of(ByteBuffer.wrap(read.key()));
-    long last = runs.lastSequences(List.of(key))[0];
-    long from = Math.max(1, read.fromSequence());
+    long erasedTo = erasedTo(List.of(key))[0];
+    long last = Math.max(erasedTo, runs.lastSequences(List.of(key))[0]);
+    long from = Math.max(erasedTo + 1, read.fromSequence());
     long to = Math.max(0, Math.min(last, read.toSequence()));
     long count = Math.min(to - from + 1, Math.min(read.maxRecords(), PAGE_RECORDS_MAX));
     if (count <= 0) {
-      return new LocatedPage(log, view, last, 0, List.of());
+      return new LocatedPage(log, view, last, erasedTo, 0, List.of());
     }
     long lowest = read.newestFirst() ? to - count + 1 : from;
     List<KeyEntry> entries = runs.entries(key, lowest, lowest + count - 1);
@@ -165,7 +176,7 @@ public final class KeyIndex implements LogAttachment {
         && Math.abs(entries.get(consecutive).sequence() - first) == consecutive) {
       consecutive++;
     }
-    return new LocatedPage(log, view, last, first, entries.subList(0, consecutive));
+    return new LocatedPage(log, view, last, erasedTo, first, entries.subList(0, consecutive));
   }
 
   private <T> T query(Operation<T> query) {
@@ -254,18 +265,40 @@ public final class KeyIndex implements LogAttachment {
 
   private void addEntries(RecordBatch batch, List<KeyEntry> entries) {
     long next = runs.endOffset() + entries.size();
-    if (batch.isEmpty() && batch.baseOffset() <= next && next < batch.nextOffset()) {
-      // It replaces any number of records whose loss an operator has accepted.
-      LongStream.range(next, batch.nextOffset())
-          .limit(RUN_RECORDS)
-          .forEach(offset -> entries.add(KeyEntry.blank(offset)));
-    } else if (batch.baseOffset() == next && batch.nextOffset() == next + batch.recordsCount()) {
+    if (next >= batch.nextOffset()
+        || !(batch.isEmpty() ? reaches(batch, next) : fits(batch, next))) {
+      throw LocatedPage.damaged(log, next);
+    }
+    // An empty batch replaces any number of erased records, or of those whose loss was accepted.
+    long firstRecord = batch.isEmpty() ? batch.nextOffset() : batch.baseOffset();
+    addBlanks(entries, Math.min(firstRecord, next + RUN_RECORDS));
+    if (!batch.isEmpty() && firstRecord <= next + RUN_RECORDS) {
       try (RecordIterator records = RecordIterator.bounded(batch)) {
-        records.forEachRemaining(record -> entries.add(KeyEntry.of(record)));
+        records.forEachRemaining(
+            record -> {
+              addBlanks(entries, record.offset());
+              entries.add(KeyEntry.of(record));
+            });
         tailBytes += RecordBatch.HEADER_BYTES + records.readBytes();
       }
-    } else {
-      throw LocatedPage.damaged(log, next);
+      addBlanks(entries, batch.nextOffset());
+    }
+  }
+
+  /** Only erasure leaves gaps between batches. */
+  private boolean reaches(RecordBatch batch, long next) {
+    return batch.baseOffset() <= next || log.config().erases();
+  }
+
+  private boolean fits(RecordBatch batch, long next) {
+    return log.config().erases()
+        ? batch.baseOffset() >= next
+        : batch.baseOffset() == next && batch.nextOffset() == next + batch.recordsCount();
+  }
+
+  private void addBlanks(List<KeyEntry> entries, long endOffset) {
+    for (long offset = runs.endOffset() + entries.size(); offset < endOffset; offset++) {
+      entries.add(KeyEntry.blank(offset));
     }
   }
 

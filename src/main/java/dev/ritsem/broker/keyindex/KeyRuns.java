@@ -199,6 +199,19 @@ public final class KeyRuns {
     return last;
   }
 
+  /** For each key, the highest number of its erasure markers, which are in no particular order. */
+  long[] erasedTo(List<KeyHash> keys) throws IOException {
+    long[] erased = new long[keys.size()];
+    searchNewestFirst(
+        entries -> {
+          for (int i = 0; i < erased.length; i++) {
+            erased[i] = Math.max(erased[i], lastSequence(entries, keys.get(i).markers()));
+          }
+          return true;
+        });
+    return erased;
+  }
+
   private static long lastSequence(SortedEntries entries, KeyHash key) throws IOException {
     long count = entries.countUpTo(key, Long.MAX_VALUE);
     KeyEntry last = count == 0 ? null : entries.get(count - 1);

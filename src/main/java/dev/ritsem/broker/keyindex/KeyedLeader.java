@@ -122,6 +122,12 @@ final class KeyedLeader {
       }
       leader.checkCanCommit();
       ConditionalBatch conditions = ConditionalBatch.of(append.request().batches());
+      if (conditions.erases() && !log.config().erases()) {
+        throw new BatchRejected(
+            ErrorCode.INVALID_RECORD,
+            "Records can be erased only in a topic that was created with "
+                + KeySequences.ERASURE_CONFIG);
+      }
       int records = append.request().batches().recordCount();
       if (queuedRecords >= PENDING_RECORDS_MAX
           || !appendMemory.growTo(pendingRecords() + records)) {

@@ -31,6 +31,7 @@ public final class LocatedPage {
   private final Log log;
   private final LogView view;
   private final long lastSequence;
+  private final long erasedTo;
 
   /** The sequence number with which the page must begin; 0 if it must be empty. */
   private final long firstSequence;
@@ -39,10 +40,16 @@ public final class LocatedPage {
   private final List<KeyEntry> entries;
 
   LocatedPage(
-      Log log, LogView view, long lastSequence, long firstSequence, List<KeyEntry> entries) {
+      Log log,
+      LogView view,
+      long lastSequence,
+      long erasedTo,
+      long firstSequence,
+      List<KeyEntry> entries) {
     this.log = log;
     this.view = view;
     this.lastSequence = lastSequence;
+    this.erasedTo = erasedTo;
     this.firstSequence = firstSequence;
     this.entries = entries;
   }
@@ -60,7 +67,7 @@ public final class LocatedPage {
               .formatted(firstSequence, log.id().topicPartition()));
     }
     try {
-      return new KeyPage(lastSequence, view.highWatermark(), readRecords());
+      return new KeyPage(lastSequence, erasedTo, view.highWatermark(), readRecords());
     } catch (IOException | UncheckedIOException | LogIoException | WireException e) {
       throw new WireException(
           ErrorCode.KAFKA_STORAGE_ERROR, "The key's records cannot be read: " + e.getMessage());
@@ -107,12 +114,18 @@ public final class LocatedPage {
             .sorted()
             .toArray();
     try (RecordIterator records = RecordIterator.bounded(batch)) {
+      // A record has moved forward by at most the number of erased ones.
+      long erased = batch.nextOffset() - batch.baseOffset() - batch.recordsCount();
       for (long offset : offsets) {
-        records.skipTo((int) (offset - batch.baseOffset()));
-        if (!records.hasNext()) {
-          throw damaged(log, offset);
-        }
-        found.put(offset, records.next());
+        records.skipTo((int) (offset - batch.baseOffset() - erased));
+        LogRecord record;
+        do {
+          if (!records.hasNext()) {
+            throw damaged(log, offset);
+          }
+          record = records.next();
+        } while (record.offset() < offset);
+        found.put(offset, record);
       }
       return Math.max(batch.sizeInBytes(), records.readBytes());
     }

@@ -34,14 +34,6 @@ public final class ReplicationSettings {
                   + " returned.")
           .build();
 
-  public static final Setting<Boolean> FLUSH_BEFORE_ACK =
-      Setting.ofBoolean("ritsem.flush.before.ack", false)
-          .documentation(
-              "Whether leaders and followers flush records to disk (fsync) before the records are"
-                  + " considered replicated. Acknowledged records then survive a power failure of"
-                  + " all nodes, at the cost of higher latency.")
-          .build();
-
   private ReplicationSettings() {}
 
   /** All of them, for the node's table of declared settings. */
@@ -50,7 +42,6 @@ public final class ReplicationSettings {
         HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS,
         BACKGROUND_THREADS,
         LAG_TIME_MAX_MS,
-        FETCH_BYTES_MAX,
-        FLUSH_BEFORE_ACK);
+        FETCH_BYTES_MAX);
   }
 }

@@ -62,6 +62,9 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
       json.writeStartObject();
       json.writeNumberField("partition", read.partition());
       json.writeNumberField("last_sequence", page.lastSequence());
+      if (page.erasedTo() > 0) {
+        json.writeNumberField("erased_to", page.erasedTo());
+      }
       json.writeArrayFieldStart("records");
       long reached = page.lastSequence();
       for (int i = 0; i < page.records().size() && body.size() < PAGE_BYTES; i++) {

@@ -30,6 +30,15 @@ public final class KeySequences {
   /** The header with the expected last sequence number of the record's key; 0 for a new key. */
   public static final String EXPECTED_HEADER = "ritsem.expected.sequence";
 
+  /**
+   * The topic config that allows erasure markers, and bounds the time until they take effect on
+   * disk.
+   */
+  public static final String ERASURE_CONFIG = "ritsem.erasure.lag.ms";
+
+  /** The header of an erasure marker, with the last sequence number that it erases. */
+  public static final String ERASED_HEADER = "ritsem.erased.to";
+
   /** Every key must fit in a {@link KeyRead}. */
   public static final int KEY_BYTES_MAX = 4096;
 

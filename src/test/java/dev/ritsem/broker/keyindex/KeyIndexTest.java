@@ -64,7 +64,7 @@ class KeyIndexTest extends LogFixture {
     assertThat(KeyedBatches.values(read("a", Long.MIN_VALUE, Long.MAX_VALUE, false)))
         .containsExactly("a1");
     assertThat(read("a", Long.MAX_VALUE, Long.MIN_VALUE, true))
-        .isEqualTo(new KeyPage(1, 1, List.of()));
+        .isEqualTo(new KeyPage(1, 0, 1, List.of()));
     assertThat(read("b", 1, 1, false).lastSequence()).isZero();
   }
 

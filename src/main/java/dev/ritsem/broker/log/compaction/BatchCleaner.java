@@ -25,12 +25,14 @@ import org.jspecify.annotations.Nullable;
  *       transaction, and then until its own delete horizon.
  *   <li>The last five batches of each active producer and the last one of each segment stay, if
  *       necessary without records: a replay needs them to recognize retries, and the segment's end.
+ *   <li>In a topic whose records can be erased, {@link Erasure} replaces the first two rules.
  * </ul>
  *
  * Pure function of the batches.
  */
 final class BatchCleaner {
   private final OffsetMap newest;
+  private final boolean erases;
   private final CleanedTransactions transactions = new CleanedTransactions();
   private final ActiveProducers producers;
   private final CompressionLevels levels;
@@ -46,12 +48,14 @@ final class BatchCleaner {
    */
   BatchCleaner(
       OffsetMap newest,
+      boolean erases,
       ActiveProducers producers,
       CompressionLevels levels,
       long nowMs,
       long deleteRetentionMs,
       boolean deletionsExpire) {
     this.newest = newest;
+    this.erases = erases;
     this.producers = producers;
     this.levels = levels;
     this.expiredUpToMs = deletionsExpire ? nowMs : Long.MIN_VALUE;
@@ -86,12 +90,18 @@ final class BatchCleaner {
       return batch;
     }
     BatchFilter filter =
-        BatchFilter.apply(batch, (offset, key, tombstone) -> keeps(batch, offset, key, tombstone));
+        erases
+            ? Erasure.filter(batch, newest)
+            : BatchFilter.apply(
+                batch, (offset, key, tombstone) -> keeps(batch, offset, key, tombstone));
     inflatedBytes += Math.max(0, filter.readBytes() - batch.sizeInBytes());
     if (filter.keepsNone()) {
       return mustStay ? emptied(batch) : null;
     }
-    if (filter.keepsTombstones() && !batch.hasDeleteHorizon() && !hasUnscannedTombstone) {
+    if (!erases
+        && filter.keepsTombstones()
+        && !batch.hasDeleteHorizon()
+        && !hasUnscannedTombstone) {
       return filter.writeWithHorizon(levels, deleteHorizonMs);
     }
     return filter.keepsAll() ? batch : filter.write(levels);

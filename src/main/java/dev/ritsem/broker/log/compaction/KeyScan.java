@@ -17,6 +17,7 @@ final class KeyScan {
   private final PublishedView view;
   private final CleanableLog target;
   private final OffsetMap newest;
+  private final boolean erases;
   private final ByteBuffer buffer;
   private final MarkerScan markers;
   private final CleanedTransactions transactions = new CleanedTransactions();
@@ -28,7 +29,13 @@ final class KeyScan {
   private boolean full;
   private boolean finished;
 
-  KeyScan(PublishedView view, CleanableLog target, OffsetMap newest, SegmentCopy.Buffers buffers) {
+  KeyScan(
+      PublishedView view,
+      CleanableLog target,
+      OffsetMap newest,
+      boolean erases,
+      SegmentCopy.Buffers buffers) {
+    this.erases = erases;
     this.view = view;
     this.target = target;
     this.newest = newest;
@@ -101,6 +108,9 @@ final class KeyScan {
     long bytes = batch.sizeInBytes();
     if (batch.isControl()) {
       transactions.meet(batch, EndTransactionMarker.in(batch));
+    } else if (erases) {
+      newest.advanceTo(target.firstDirtyOffset() - 1);
+      full = !Erasure.note(batch, newest);
     } else if (!transactions.isAborted(batch)) {
       BatchFilter read =
           BatchFilter.apply(

@@ -188,7 +188,7 @@ public final class LogCompaction implements LogWork {
             ByteBuffer.allocate(limits.bufferBytes()),
             ByteBuffer.allocate(limits.bufferBytes()),
             ByteBuffer.allocate(limits.bufferBytes()));
-    KeyScan begun = new KeyScan(view, target, map, all);
+    KeyScan begun = new KeyScan(view, target, map, config.erases(), all);
     newest = map;
     buffers = all;
     markers = new MarkerScan(view, view.segments().get(0).baseOffset(), all.readAhead());
@@ -198,10 +198,13 @@ public final class LogCompaction implements LogWork {
 
   private void plan() {
     OffsetMap map = offsets();
-    groups.addAll(SegmentGroups.of(view, map.latestOffset() + 1, config.segmentBytes()));
+    if (!config.erases() || map.size() > 0) {
+      groups.addAll(SegmentGroups.of(view, map.latestOffset() + 1, config.segmentBytes()));
+    }
     cleaner =
         new BatchCleaner(
             map,
+            config.erases(),
             producers,
             config.batchRules().levels(),
             nowMs,

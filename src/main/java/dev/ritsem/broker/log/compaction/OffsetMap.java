@@ -62,6 +62,11 @@ final class OffsetMap {
    * @return false if the map is full; nothing was put
    */
   boolean put(ByteBuffer key, long offset) {
+    return put(key, offset, offset);
+  }
+
+  /** The same with another value than the offset, for {@link Erasure}. */
+  boolean put(ByteBuffer key, long value, long offset) {
     int slot = find(key);
     boolean known = slots[slot + 2] != 0;
     if (!known) {
@@ -72,7 +77,7 @@ final class OffsetMap {
       slots[slot + 1] = hashLongs.getLong(Long.BYTES);
       size++;
     }
-    slots[slot + 2] = offset + 1;
+    slots[slot + 2] = value + 1;
     advanceTo(offset);
     return true;
   }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The conditions for topics with a key index, which must keep every record. */
+/** The conditions for topics with a key index, which must keep every record until it is erased. */
 public final class KeyIndexRules {
   /** These must keep their defaults, which no broker config can change. */
   private static final List<TopicSetting<?>> DISABLED =
@@ -26,6 +26,10 @@ public final class KeyIndexRules {
     return TopicSettings.own(TopicSettings.KEY_INDEX, configs);
   }
 
+  private static boolean erases(Map<String, String> configs) {
+    return TopicSettings.own(TopicSettings.ERASURE_LAG_MS, configs) >= 0;
+  }
+
   /**
    * The configs to store for a topic.
    *
@@ -33,6 +37,11 @@ public final class KeyIndexRules {
    */
   public static Map<String, String> complete(String topic, Map<String, String> given) {
     if (!isIndexed(given)) {
+      if (erases(given)) {
+        throw refused(
+            "%s requires %s=true."
+                .formatted(TopicSettings.ERASURE_LAG_MS, TopicSettings.KEY_INDEX));
+      }
       return given;
     }
     if (SystemTopics.isManagedByBrokers(topic)) {
@@ -56,7 +65,7 @@ public final class KeyIndexRules {
   }
 
   /**
-   * Validates that the index is neither added nor removed.
+   * Validates that neither the index nor erasure is added or removed.
    *
    * @throws WireException INVALID_CONFIG
    */
@@ -65,6 +74,10 @@ public final class KeyIndexRules {
       throw refused(
           "%s cannot be changed after a topic is created. Create another topic instead."
               .formatted(TopicSettings.KEY_INDEX));
+    } else if (erases(before) != erases(after)) {
+      throw refused(
+          "%s cannot be switched on or off after a topic is created."
+              .formatted(TopicSettings.ERASURE_LAG_MS));
     }
   }
 

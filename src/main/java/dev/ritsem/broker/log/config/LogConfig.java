@@ -54,7 +54,8 @@ public final class LogConfig {
     this.segmentMs = value(TopicSettings.SEGMENT_MS);
     this.indexIntervalBytes = value(TopicSettings.INDEX_INTERVAL_BYTES);
     this.segmentIndexBytes = value(TopicSettings.SEGMENT_INDEX_BYTES);
-    this.flushMessages = value(TopicSettings.FLUSH_MESSAGES);
+    this.flushMessages =
+        value(TopicSettings.FLUSH_BEFORE_ACK) ? 1 : value(TopicSettings.FLUSH_MESSAGES);
     this.flushMs = value(TopicSettings.FLUSH_MS);
     this.logAppendTime = value(TopicSettings.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
     this.maxMessageBytes = value(TopicSettings.MAX_MESSAGE_BYTES);
@@ -176,9 +177,14 @@ public final class LogConfig {
     return cleanupPolicy().contains("delete");
   }
 
-  /** Whether records that a newer one of the same key replaces are removed. */
+  /** Whether records are removed from the middle of the log: replaced ones, or erased ones. */
   public boolean compacts() {
-    return cleanupPolicy().contains("compact");
+    return erases() || cleanupPolicy().contains("compact");
+  }
+
+  /** Whether a key's records can be erased. Compaction then removes no others. It never changes. */
+  public boolean erases() {
+    return value(TopicSettings.ERASURE_LAG_MS) >= 0;
   }
 
   public List<String> cleanupPolicy() {
@@ -255,12 +261,12 @@ public final class LogConfig {
 
   /** Minimum age of a record for compaction. */
   public long minCompactionLagMs() {
-    return value(TopicSettings.MIN_COMPACTION_LAG_MS);
+    return erases() ? 0 : value(TopicSettings.MIN_COMPACTION_LAG_MS);
   }
 
   /** Maximum age of a record that is not compacted, independent of the share of dirty bytes. */
   public long maxCompactionLagMs() {
-    return value(TopicSettings.MAX_COMPACTION_LAG_MS);
+    return value(erases() ? TopicSettings.ERASURE_LAG_MS : TopicSettings.MAX_COMPACTION_LAG_MS);
   }
 
   /** How long tombstones stay readable after the log was compacted. */

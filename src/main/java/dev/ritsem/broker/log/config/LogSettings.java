@@ -221,6 +221,14 @@ public final class LogSettings {
           .documentation("Number of records after which a partition is flushed.")
           .addTo(DECLARED);
 
+  public static final Setting<Boolean> FLUSH_BEFORE_ACK =
+      Setting.ofBoolean("ritsem.flush.before.ack", false)
+          .documentation(
+              "Whether leaders and followers flush records to disk (fsync) before the records are"
+                  + " considered replicated. Acknowledged records then survive a power failure of"
+                  + " all nodes, at the cost of higher latency.")
+          .addTo(DECLARED);
+
   static final Setting<Long> FLUSH_INTERVAL_MS =
       Setting.ofLong("log.flush.interval.ms")
           .dynamic()

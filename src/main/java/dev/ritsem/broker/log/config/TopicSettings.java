@@ -200,9 +200,23 @@ public final class TopicSettings {
       TopicSetting.of(Setting.ofBoolean(KeySequences.TOPIC_CONFIG), false)
           .documentation(
               "Whether records are appended conditionally and can be read by key. Every record then"
-                  + " needs the ritsem.expected.sequence header and is kept forever. It can only"
+                  + " needs the ritsem.expected.sequence header and is kept until it is erased. It can only"
                   + " be set when the topic is created. Only Ritsem has this setting.")
           .build();
+
+  /** A setting of Ritsem only. */
+  public static final TopicSetting<Long> ERASURE_LAG_MS =
+      TopicSetting.of(Setting.ofLong(KeySequences.ERASURE_CONFIG), -1L)
+          .atLeast(-1L)
+          .documentation(
+              "For a topic with a key index: how long erased records stay on disk until their removal"
+                  + " begins, or -1 if records cannot be erased. Whether it is -1 cannot be changed."
+                  + " Only Ritsem has this setting.")
+          .build();
+
+  /** A setting of Ritsem only. */
+  public static final TopicSetting<Boolean> FLUSH_BEFORE_ACK =
+      TopicSetting.like(LogSettings.FLUSH_BEFORE_ACK, LogSettings.FLUSH_BEFORE_ACK.name());
 
   /** A setting of Ritsem only. */
   public static final TopicSetting<String> MANAGED_BY =
@@ -281,6 +295,8 @@ public final class TopicSettings {
           RETENTION_BYTES,
           RETENTION_MS,
           DELAYED_DELIVERY,
+          ERASURE_LAG_MS,
+          FLUSH_BEFORE_ACK,
           KEY_INDEX,
           KEY_SCHEMA_VALIDATION,
           MANAGED_BY,

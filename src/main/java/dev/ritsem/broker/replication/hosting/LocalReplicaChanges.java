@@ -5,12 +5,10 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.config.LogConfig;
-import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import dev.ritsem.broker.replication.ReplicationSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,9 +146,6 @@ final class LocalReplicaChanges {
   }
 
   private LogConfig readConfigOf(TopicImage topic) {
-    LogConfig config = LogConfig.of(topic.configs(), inForce).withTieredEpoch(topic.tieredEpoch());
-    return inForce.get(ReplicationSettings.FLUSH_BEFORE_ACK)
-        ? config.with(TopicSettings.FLUSH_MESSAGES, 1L)
-        : config;
+    return LogConfig.of(topic.configs(), inForce).withTieredEpoch(topic.tieredEpoch());
   }
 }

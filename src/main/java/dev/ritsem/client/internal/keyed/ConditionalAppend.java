@@ -79,7 +79,7 @@ final class ConditionalAppend implements KeyOperation {
 
   private void onWinner(KeyQuery.Found found) {
     if (found.records().isEmpty()) {
-      fail(new IllegalStateException("the broker did not return the conflicting record"));
+      fail(new IllegalStateException("the conflicting record is erased or lost"));
       return;
     }
     Stored<byte[]> winner = found.records().get(0);

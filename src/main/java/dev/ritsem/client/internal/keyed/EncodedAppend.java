@@ -44,6 +44,18 @@ record EncodedAppend(
     return new EncodedAppend(ByteBuffer.wrap(key), expected, id, records, bytes);
   }
 
+  static EncodedAppend marker(byte[] key, long expected, long id, long erasedTo) {
+    RecordBody record =
+        new RecordBody(
+            key,
+            null,
+            List.of(
+                new RecordHeader(KeySequences.EXPECTED_HEADER, KeySequences.headerValue(expected)),
+                new RecordHeader(KeySequences.ERASED_HEADER, KeySequences.headerValue(erasedTo))));
+    return new EncodedAppend(
+        ByteBuffer.wrap(key), expected, id, List.of(record), record.sizeInBytesMax());
+  }
+
   private static List<Header> headers(Entry<byte[]> entry, long expected) {
     List<Header> headers = new ArrayList<>();
     for (Header header : entry.headers()) {

@@ -16,8 +16,8 @@ public record KeyQuery(long fromSequence, long toSequence, int maxRecords, boole
     implements LeaderQuery<KeyQuery.Found> {
   public static final KeyQuery LAST_SEQUENCE = new KeyQuery(1, Long.MAX_VALUE, 0, false);
 
-  /** The key's last sequence number, and the records of the page. */
-  public record Found(long lastSequence, List<Stored<byte[]>> records) {}
+  /** The key's last sequence number, the last erased one, and the records of the page. */
+  public record Found(long lastSequence, long erasedTo, List<Stored<byte[]>> records) {}
 
   @Override
   public ApiMessage request(TopicMetadata topic, int partition, byte[] key) {
@@ -31,6 +31,7 @@ public record KeyQuery(long fromSequence, long toSequence, int maxRecords, boole
     KeyPage page = RitsemCalls.READ_KEY.result((EnvelopeResponseData) response);
     return new Found(
         page.lastSequence(),
+        page.erasedTo(),
         page.records().stream().map(record -> stored(partition, record)).toList());
   }
 

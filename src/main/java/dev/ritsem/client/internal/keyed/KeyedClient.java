@@ -94,17 +94,29 @@ public final class KeyedClient {
   }
 
   public CompletionStage<Appended> append(byte[] key, long expected, List<Entry<byte[]>> entries) {
-    if (expected < 0) {
-      throw new IllegalArgumentException("the expected sequence number is negative: " + expected);
-    }
     if (entries.isEmpty() || entries.size() > KeySequences.BATCH_RECORDS_MAX) {
       throw new IllegalArgumentException(
           "an append must have 1 to %s records, but has %s"
               .formatted(KeySequences.BATCH_RECORDS_MAX, entries.size()));
     }
-    EncodedAppend append = EncodedAppend.of(key, expected, appendIds.getAndIncrement(), entries);
+    return send(EncodedAppend.of(key, expected, appendIds.getAndIncrement(), entries));
+  }
+
+  public CompletionStage<Done> erase(byte[] key, long expected, long to) {
+    if (to < 1) {
+      throw new IllegalArgumentException("sequence numbers begin at 1, not " + to);
+    }
+    return send(EncodedAppend.marker(key, expected, appendIds.getAndIncrement(), to))
+        .thenApply(stored -> Done.getInstance());
+  }
+
+  private CompletionStage<Appended> send(EncodedAppend append) {
+    if (append.expected() < 0) {
+      throw new IllegalArgumentException(
+          "the expected sequence number is negative: " + append.expected());
+    }
     return call(
-        append.sizeInBytes() + (long) OVERHEAD_BYTES * entries.size(),
+        append.sizeInBytes() + (long) OVERHEAD_BYTES * append.records().size(),
         (core, result) -> core.append(append, clock.nowMs(), result),
         cause -> cause instanceof AbortedException ? new UnknownOutcomeException(cause) : cause);
   }

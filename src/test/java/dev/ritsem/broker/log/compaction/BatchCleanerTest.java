@@ -205,6 +205,7 @@ class BatchCleanerTest {
   private BatchCleaner cleaner(long nowMs) {
     return new BatchCleaner(
         newest,
+        false,
         ActiveProducers.of(producers),
         CompressionLevels.DEFAULTS,
         nowMs,

@@ -76,7 +76,7 @@ class IdlingTest {
           Stream.concat(LogSettings.all().stream(), ReplicationSettings.all().stream()).toList(),
           Map.of(
               LogSettings.RETENTION_CHECK_INTERVAL_MS.name(), new Settings.Given("2", "a test"),
-              ReplicationSettings.FLUSH_BEFORE_ACK.name(), new Settings.Given("true", "a test")));
+              LogSettings.FLUSH_BEFORE_ACK.name(), new Settings.Given("true", "a test")));
 
   @Test
   void nothingIsLostWhileLogsAreClosedAndOpened() {

@@ -254,8 +254,7 @@ class ReplicationTest {
     Settings durable =
         Settings.of(
             ReplicationSettings.all(),
-            Map.of(
-                ReplicationSettings.FLUSH_BEFORE_ACK.name(), new Settings.Given("true", "a test")));
+            Map.of(LogSettings.FLUSH_BEFORE_ACK.name(), new Settings.Given("true", "a test")));
     try (ReplicationTestCluster cluster = ReplicationTestCluster.start(home, durable, Map.of())) {
       Partition leader = cluster.leader(FIRST);
       for (int i = 0; i < 20; i++) {

@@ -273,6 +273,7 @@ class KeyedCoreTest {
       return RitsemCalls.READ_KEY.response(
           new KeyPage(
               all.size(),
+              0,
               endOffset,
               all.stream().skip(read.fromSequence() - 1).limit(read.maxRecords()).toList()));
     }

@@ -3,6 +3,7 @@ package dev.ritsem.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import akka.Done;
 import akka.NotUsed;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -10,6 +11,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.japi.Pair;
 import akka.persistence.query.Offset;
 import akka.persistence.query.typed.EventEnvelope;
 import akka.persistence.typed.PersistenceId;
@@ -18,6 +20,7 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.RetentionCriteria;
+import akka.projection.Projection;
 import akka.projection.ProjectionBehavior;
 import akka.projection.ProjectionId;
 import akka.projection.eventsourced.javadsl.EventSourcedProvider;
@@ -31,8 +34,10 @@ import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
 import dev.ritsem.client.KeyedTopic;
 import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.persistence.RitsemPersistence;
 import dev.ritsem.client.persistence.RitsemReadJournal;
+import dev.ritsem.client.projection.persistence.SliceSourceProvider;
 import dev.ritsem.docs.ProjectionGuideTest.OrderSession;
 import dev.ritsem.node.HostedNode;
 import dev.ritsem.node.RitsemNode;
@@ -46,8 +51,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -65,6 +73,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EventSourcingGuideTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String DATABASE = "jdbc:h2:mem:event-sourcing-guide";
+  private static final String RESCALED = "jdbc:h2:mem:rescaled;DB_CLOSE_DELAY=-1";
   private static final String CONFIG =
       """
       akka.persistence.journal.plugin = "ritsem.persistence.journal"
@@ -77,6 +86,8 @@ class EventSourcingGuideTest {
 
   private static ActorSystem<Void> system;
   private static RitsemNode node;
+
+  private final Queue<String> projected = new ConcurrentLinkedQueue<>();
 
   record Add(String item, ActorRef<Integer> replyTo) {}
 
@@ -186,6 +197,85 @@ class EventSourcingGuideTest {
         TestProbe.create(system).expectTerminated(projection, TIMEOUT);
       }
     }
+  }
+
+  @Test
+  void anEntityIsErased() throws Exception {
+    addWithNewInstance("43", List.of("tea", "milk"));
+
+    CompletionStage<Done> erased =
+        RitsemPersistence.erase(system, RitsemPersistence.JOURNAL, Set.of("Cart|43"));
+
+    get(erased);
+    assertThat(addWithNewInstance("43", List.of("tea"))).isOne();
+  }
+
+  @Test
+  @Tag("pre-merge")
+  void projectionsChangeTheirRangesAndReportTheirLag() throws Exception {
+    try (Admin admin =
+        Admin.create(AdminSettings.create().withConnector(node.inProcess()), system)) {
+      get(JdbcProjection.createTablesIfNotExists(this::session, system));
+      List<String> added = new ArrayList<>();
+      // Sixteen ranges divide the partitions, so the ranges after them begin at mixed offsets.
+      for (int ranges : List.of(16, 2, 4)) {
+        var running =
+            RitsemReadJournal.get(system).sliceRanges(ranges).stream()
+                .map(slices -> spawn(ProjectionBehavior.create(rescaled(ranges, slices))))
+                .toList();
+        for (int i = 0; i < 40; i++) {
+          added.add("rescaled " + ranges + " " + i);
+          addWithNewInstance("rescaled-" + i * 7919, added.subList(added.size() - 1, added.size()));
+        }
+        await().atMost(TIMEOUT).until(() -> projected.containsAll(added));
+        if (ranges == 4) {
+          await().atMost(TIMEOUT).untilAsserted(() -> assertNoLag(admin, "carts-0-255"));
+        }
+        for (var projection : running) {
+          projection.tell(ProjectionBehavior.stopMessage());
+          TestProbe.create(system).expectTerminated(projection, TIMEOUT);
+        }
+      }
+      assertThat(projected).filteredOn(item -> item.startsWith("rescaled")).hasSameSizeAs(added);
+    }
+  }
+
+  private static void assertNoLag(Admin admin, String group) throws Exception {
+    var committed = get(admin.listConsumerGroupOffsets(group));
+    assertThat(committed).hasSize(2);
+    for (var offset : committed.entrySet()) {
+      var end = get(admin.listOffsets(Map.of(offset.getKey(), OffsetQuery.latest())));
+      assertThat(end.values())
+          .singleElement()
+          .matches(last -> last.offset() == offset.getValue().offset());
+    }
+  }
+
+  private Projection<EventEnvelope<String>> rescaled(int ranges, Pair<Integer, Integer> slices) {
+    var provider =
+        SliceSourceProvider.<String>create(system, RitsemReadJournal.IDENTIFIER, "Cart", slices)
+            .reportingLagAs("carts-" + slices.first() + "-" + slices.second());
+    if (ranges != 16) {
+      provider = provider.continuing(16, this::projection);
+    }
+    return projection(slices, ranges == 4 ? provider.continuing(2, this::projection) : provider);
+  }
+
+  Projection<EventEnvelope<String>> projection(
+      Pair<Integer, Integer> slices, SourceProvider<Offset, EventEnvelope<String>> provider) {
+    ProjectionId id = ProjectionId.of("carts", slices.first() + "-" + slices.second());
+    return JdbcProjection.exactlyOnce(id, provider, this::session, this::handler, system);
+  }
+
+  private OrderSession session() {
+    return OrderSession.connect(RESCALED);
+  }
+
+  private JdbcHandler<EventEnvelope<String>, OrderSession> handler() {
+    return JdbcHandler.fromFunction(
+        (session, envelope) -> {
+          projected.add(envelope.event());
+        });
   }
 
   @Test

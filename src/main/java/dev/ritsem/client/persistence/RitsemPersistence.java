@@ -1,12 +1,33 @@
 package dev.ritsem.client.persistence;
 
+import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
 import dev.ritsem.client.Connector;
+import dev.ritsem.client.internal.persistence.EntityErasure;
 import dev.ritsem.client.internal.persistence.JournalConnections;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
-/** Programmatic setup of the persistence plugins, for applications that embed a node. */
+/** What the persistence plugins offer beyond Akka's interfaces. */
 public final class RitsemPersistence {
+  /** The plugin ID of the journal. */
+  public static final String JOURNAL = "ritsem.persistence.journal";
+
   private RitsemPersistence() {}
+
+  /**
+   * Erases all events and snapshots of stopped entities. They are unreadable at once, and the
+   * brokers remove them from their disks within the topics' erasure lag. The persistence IDs and
+   * the highest sequence numbers remain. Each call reads all snapshots once, so pass many IDs
+   * together.
+   *
+   * @param pluginId usually {@link #JOURNAL}
+   * @return if it fails, repeat the call
+   */
+  public static CompletionStage<Done> erase(
+      ClassicActorSystemProvider system, String pluginId, Set<String> persistenceIds) {
+    return EntityErasure.erase(system.classicSystem(), pluginId, Set.copyOf(persistenceIds));
+  }
 
   /**
    * Connects all persistence plugins of an actor system through a connector, such as {@code

@@ -12,9 +12,10 @@ import akka.persistence.query.typed.javadsl.EventsBySliceQuery;
  * The queries of the journal. Not intended to be implemented by applications.
  *
  * <p>Queries by persistence ID omit deleted events. Queries by slices read the topic as a consumer
- * does, so a projection also receives the events that an entity has deleted. Their offsets are
- * opaque and exclusive, and can be stored with Akka Serialization. All queries emit the events of
- * an entity in order, as stored, without applying event adapters.
+ * does, so they also emit deleted events until the brokers have removed them. They can start at a
+ * {@code TimestampOffset}. Their own offsets are opaque and exclusive, can be stored with Akka
+ * Serialization, and make the query fail if the topic has lost events before them. All queries emit
+ * the events of an entity in order, and apply the journal's event adapters.
  */
 @DoNotInherit
 public interface RitsemReadJournal

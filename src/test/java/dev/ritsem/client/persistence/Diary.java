@@ -75,13 +75,43 @@ final class Diary extends AbstractPersistentActor {
   }
 
   static Instance recover(ActorTestKit kit, String id, SnapshotSelectionCriteria snapshots) {
+    return get(start(kit, id, snapshots));
+  }
+
+  private static CompletionStage<Instance> start(
+      ActorTestKit kit, String id, SnapshotSelectionCriteria snapshots) {
     CompletableFuture<List<Object>> recovery = new CompletableFuture<>();
     ExtendedActorSystem system = (ExtendedActorSystem) kit.system().classicSystem();
     ActorRef actor =
         system.systemActorOf(
             Props.create(Diary.class, () -> new Diary(id, snapshots, recovery)),
             "diary-" + UUID.randomUUID());
-    return new Instance(actor, get(recovery));
+    return recovery.thenApply(recovered -> new Instance(actor, recovered));
+  }
+
+  /** What a short-lived instance recovers. */
+  static CompletionStage<List<Object>> history(ActorTestKit kit, String id) {
+    return start(kit, id, SnapshotSelectionCriteria.latest())
+        .thenApply(
+            instance -> {
+              kit.system().classicSystem().stop(instance.actor());
+              return instance.recovered();
+            });
+  }
+
+  /** Persists one event with a short-lived instance. */
+  static CompletionStage<Object> writeOnce(ActorTestKit kit, String id, String event) {
+    Action write =
+        diary -> {
+          diary.persist(event, stored -> {});
+          diary.replyWhenStored();
+        };
+    return start(kit, id, SnapshotSelectionCriteria.latest())
+        .thenCompose(
+            instance ->
+                Patterns.ask(instance.actor(), write, Duration.ofSeconds(60))
+                    .whenComplete(
+                        (reply, failure) -> kit.system().classicSystem().stop(instance.actor())));
   }
 
   static <T> T get(CompletionStage<T> stage) {

@@ -259,6 +259,12 @@ class PersistencePluginsTest {
       get(cluster.admin().deleteTopic("own"));
       cluster.createTopic("own", 1, 1, indexed);
       assertThatThrownBy(() -> Diary.recover(other, "a"))
+          .hasMessageContaining("requires ritsem.erasure.lag.ms");
+
+      get(cluster.admin().deleteTopic("own"));
+      cluster.createTopic(
+          "own", 1, 1, Map.of("ritsem.key.index", "true", "ritsem.erasure.lag.ms", "1000"));
+      assertThatThrownBy(() -> Diary.recover(other, "a"))
           .hasMessageContaining("lacks its topic own-metadata");
       cluster.createTopic("own-metadata", 1, 1, indexed);
       cluster.createTopic("own-snapshots", 1, 1, Map.of("cleanup.policy", "compact,delete"));
@@ -297,7 +303,7 @@ class PersistencePluginsTest {
   }
 
   @Test
-  void aNewJournalDoesNotInheritDeletionMarks(RitsemCluster cluster) {
+  void aNewJournalDoesNotInheritSnapshots(RitsemCluster cluster) {
     var config = Diary.config(cluster, "ritsem.persistence { topic = reset, partitions = 1 }");
     ActorTestKit before = ActorTestKit.create("before", config);
     ActorTestKit after = ActorTestKit.create("after", config);
@@ -306,7 +312,7 @@ class PersistencePluginsTest {
       cluster.createTopic("reset-metadata", 1, 1, Map.of("ritsem.key.index", "true"));
       Diary.Instance old = Diary.recover(before, "a");
       old.write("old");
-      old.run(diary -> diary.deleteMessages(1));
+      old.run(diary -> diary.saveSnapshot("up to old"));
       get(cluster.admin().deleteTopic("reset"));
 
       assertThatThrownBy(() -> Diary.recover(after, "a"))
@@ -364,6 +370,20 @@ class PersistencePluginsTest {
     } finally {
       other.shutdownTestKit();
     }
+  }
+
+  @Test
+  void allTopicsAreFlushedBeforeTheAcknowledgement(RitsemCluster cluster) {
+    recover("durable").write("a");
+
+    assertThat(
+            get(cluster
+                    .admin()
+                    .describeTopicConfigs(
+                        List.of("akka-journal", "akka-journal-metadata", "akka-journal-snapshots")))
+                .values())
+        .hasSize(3)
+        .allMatch(config -> config.get("ritsem.flush.before.ack").value().equals("true"));
   }
 
   @Test

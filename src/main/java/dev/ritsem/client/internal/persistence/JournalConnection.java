@@ -17,12 +17,16 @@ import dev.ritsem.client.KeyedTopic.Entry;
 import dev.ritsem.client.KeyedTopic.Stored;
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.SequenceConflictException;
+import dev.ritsem.client.internal.akkainternal.persistence.JournalAdapters;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +34,20 @@ import org.jspecify.annotations.Nullable;
 /** The access to one journal's events and metadata. Its clients stop with the actor system. */
 @SuppressWarnings("serial") // Akka's function types are serializable, but never serialized.
 final class JournalConnection {
-  /** Only two instances of one entity compete for a metadata key. */
+  /** Only two instances of one entity compete for a key. */
   private static final int UPDATE_RETRIES = 10;
 
   private final ActorSystem system;
   private final JournalConfig config;
   private final PayloadFormat format;
+  private final JournalAdapters adapters;
   private final KeyedTopic<String, byte[]> events;
   private final KeyedTopic<String, byte[]> metadata;
   private final AtomicReference<@Nullable CompletableFuture<Integer>> prepared =
       new AtomicReference<>();
 
-  JournalConnection(ActorSystem system, JournalConfig config) {
+  JournalConnection(ActorSystem system, JournalConfig config, JournalAdapters adapters) {
+    this.adapters = adapters;
     this.system = system;
     this.config = config;
     this.format =
@@ -64,6 +70,10 @@ final class JournalConnection {
 
   JournalConfig config() {
     return config;
+  }
+
+  JournalAdapters adapters() {
+    return adapters;
   }
 
   PayloadFormat format() {
@@ -100,27 +110,55 @@ final class JournalConnection {
 
   /** The events in an inclusive range that are not deleted. */
   Source<PersistentRepr, NotUsed> events(String persistenceId, long from, long to) {
-    if (from > to) {
-      return Source.empty();
-    }
-    return Source.lazyCompletionStage(() -> firstRetained(persistenceId, from))
-        .flatMapConcat(first -> storedEvents(persistenceId, first, to));
+    return Source.lazyCompletionStage(this::ready)
+        .flatMapConcat(count -> events.read(persistenceId, from, to))
+        .map(
+            stored ->
+                format.event(
+                    persistenceId, stored.timestampMs(), stored.value(), stored.headers()));
   }
 
   /**
    * Like {@link #events}, for an entity that has the state before {@code from}. Fails if deleted
    * events would be skipped although a newer snapshot exists, as happens when another instance
    * saves a snapshot and deletes events during this recovery.
+   *
+   * @param to at most the highest sequence number
    */
   Source<PersistentRepr, NotUsed> replay(String persistenceId, long from, long to) {
     return Source.lazyCompletionStage(() -> firstRetained(persistenceId, from))
         .mapAsync(1, first -> checkSkipped(persistenceId, from, first).thenApply(safe -> first))
-        .flatMapConcat(first -> storedEvents(persistenceId, first, to));
+        .flatMapConcat(first -> withoutGaps(persistenceId, first, to));
+  }
+
+  private Source<PersistentRepr, NotUsed> withoutGaps(String persistenceId, long from, long to) {
+    AtomicLong next = new AtomicLong(from);
+    LongConsumer expect =
+        sequenceNr -> {
+          if (next.getAndIncrement() < sequenceNr) {
+            throw new IllegalStateException(
+                "Events of %s were deleted during its recovery. Restart the entity"
+                    .formatted(persistenceId));
+          }
+        };
+    return events(persistenceId, from, to)
+        .map(
+            event -> {
+              expect.accept(event.sequenceNr());
+              return event;
+            })
+        .concatLazy(
+            Source.lazySource(
+                () -> {
+                  expect.accept(to + 1);
+                  return Source.empty();
+                }));
   }
 
   private CompletionStage<Long> firstRetained(String persistenceId, long from) {
-    return readMetadata(deletionKey(persistenceId))
-        .thenApply(mark -> Math.max(from, deletedTo(mark) + 1));
+    return ready()
+        .thenCompose(count -> events.erasedTo(persistenceId))
+        .thenApply(erasedTo -> Math.max(from, erasedTo + 1));
   }
 
   private CompletionStage<?> checkSkipped(String persistenceId, long from, long firstRetained) {
@@ -143,33 +181,22 @@ final class JournalConnection {
     return readMetadata(SnapshotCatalog.key(persistenceId)).thenApply(SnapshotCatalog::parse);
   }
 
-  private Source<PersistentRepr, NotUsed> storedEvents(String persistenceId, long from, long to) {
-    return events
-        .read(persistenceId, from, to)
-        .map(
-            stored ->
-                format.event(
-                    persistenceId, stored.timestampMs(), stored.value(), stored.headers()));
-  }
-
-  /**
-   * Raises the deletion mark, but never above the last event, where it would hide future events.
-   */
+  /** Erases events, but never beyond the last one, which would skip sequence numbers. */
   CompletionStage<?> deleteEvents(String persistenceId, long to) {
-    return highestSequenceNr(persistenceId)
-        .thenCompose(
-            highest ->
-                updateMetadata(
-                    deletionKey(persistenceId),
-                    mark -> Long.toString(Math.max(deletedTo(mark), Math.min(to, highest)))));
+    return untilUncontested(
+        () ->
+            highestSequenceNr(persistenceId)
+                .thenCompose(
+                    highest ->
+                        Math.min(to, highest) < 1
+                            ? completedFuture(Done.getInstance())
+                            : events.erase(persistenceId, highest, Math.min(to, highest))),
+        UPDATE_RETRIES);
   }
 
-  private static String deletionKey(String persistenceId) {
-    return "deleted:" + persistenceId;
-  }
-
-  private static long deletedTo(String mark) {
-    return mark.isEmpty() ? 0 : Long.parseLong(mark);
+  /** Erases all events, and makes a higher sequence number the last one. */
+  CompletionStage<Done> skipTo(String persistenceId, long expected, long sequenceNr) {
+    return ready().thenCompose(count -> events.erase(persistenceId, expected, sequenceNr));
   }
 
   /** The current value of a key, which is initially empty. */
@@ -179,10 +206,11 @@ final class JournalConnection {
 
   /** Changes the value of a key atomically, and returns the previous value. */
   CompletionStage<String> updateMetadata(String key, UnaryOperator<String> change) {
-    return ready().thenCompose(count -> update(key, change, UPDATE_RETRIES));
+    return ready()
+        .thenCompose(count -> untilUncontested(() -> update(key, change), UPDATE_RETRIES));
   }
 
-  private CompletionStage<String> update(String key, UnaryOperator<String> change, int retries) {
+  private CompletionStage<String> update(String key, UnaryOperator<String> change) {
     return metadata
         .last(key)
         .thenCompose(
@@ -197,11 +225,17 @@ final class JournalConnection {
                           last.map(Stored::sequence).orElse(0L),
                           List.of(after.getBytes(UTF_8)))
                       .thenApply(appended -> before);
-            })
+            });
+  }
+
+  private static <T> CompletionStage<T> untilUncontested(
+      Supplier<CompletionStage<T>> attempt, int retries) {
+    return attempt
+        .get()
         .exceptionallyCompose(
             failure ->
                 retries > 0 && CompletionCause.of(failure) instanceof SequenceConflictException
-                    ? update(key, change, retries - 1)
+                    ? untilUncontested(attempt, retries - 1)
                     : failedFuture(failure));
   }
 

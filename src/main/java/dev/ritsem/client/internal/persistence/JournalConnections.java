@@ -7,6 +7,7 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.client.Connector;
+import dev.ritsem.client.internal.akkainternal.persistence.JournalAdapters;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,10 @@ public final class JournalConnections implements Extension {
     connector.complete(Optional.empty());
     return connections.computeIfAbsent(
         pluginId.substring(0, dot),
-        path -> new JournalConnection(system, JournalConfig.of(system, path, connector.join())));
+        path ->
+            new JournalConnection(
+                system,
+                JournalConfig.of(system, path, connector.join()),
+                new JournalAdapters(system, path + ".journal")));
   }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The three topics of a journal: their names, their creation and the check of their configs.
  *
- * @param events contains only events, so a key's sequence numbers are those of its entity
+ * @param events contains only events and erasure markers, so a key's sequence numbers are those of
+ *     its entity
  * @param partitions of topics that do not exist yet
  */
 record JournalTopics(String events, int partitions) {
@@ -50,10 +52,12 @@ record JournalTopics(String events, int partitions) {
           "unclean.leader.election.enable",
           "false");
 
+  private static final String ERASURE_LAG_MS = Long.toString(Duration.ofDays(1).toMillis());
+
   /** Compaction skips the active segment, so small segments free the disk sooner. */
   private static final int SNAPSHOT_SEGMENT_BYTES = 64 * 1024 * 1024;
 
-  /** Has each entity's deletion mark and {@link SnapshotCatalog}. */
+  /** Has each entity's {@link SnapshotCatalog}. */
   String metadata() {
     return events + "-metadata";
   }
@@ -85,7 +89,7 @@ record JournalTopics(String events, int partitions) {
         .thenApply(description -> description.partitions().size());
   }
 
-  /** The deletion marks and snapshots of an earlier journal would hide the events of a new one. */
+  /** The snapshots of an earlier journal would hide the events of a new one. */
   private CompletionStage<?> checkUnused(Admin admin, Map<String, Config> found) {
     if (!found.containsKey(metadata())) {
       return completedFuture(Done.getInstance());
@@ -149,7 +153,11 @@ record JournalTopics(String events, int partitions) {
   private NewTopic newTopic(String topic, Optional<Short> replicas) {
     Map<String, String> configs = new HashMap<>(required(topic));
     replicas.ifPresent(count -> configs.put("min.insync.replicas", Integer.toString(count - 1)));
-    if (topic.equals(snapshots())) {
+    configs.put("ritsem.flush.before.ack", "true");
+    if (topic.equals(events)) {
+      configs.put(KeySequences.ERASURE_CONFIG, ERASURE_LAG_MS);
+    } else if (topic.equals(snapshots())) {
+      configs.put("max.compaction.lag.ms", ERASURE_LAG_MS);
       configs.put("segment.bytes", Integer.toString(SNAPSHOT_SEGMENT_BYTES));
     }
     return new NewTopic(topic, Optional.of(partitions), replicas).configs(configs);
@@ -163,13 +171,20 @@ record JournalTopics(String events, int partitions) {
     }
     required(topic)
         .forEach(
-            (name, value) -> {
-              ConfigEntry actual = config.get(name);
-              if (actual == null || !value.equalsIgnoreCase(actual.value())) {
-                throw new SettingsException(
-                    "The topic %s is unsuitable for a journal: it requires %s=%s. Set ritsem.persistence.topic to an unused name, or correct the topic"
-                        .formatted(topic, name, value));
-              }
-            });
+            (name, value) ->
+                require(topic, config.get(name), value::equalsIgnoreCase, name + "=" + value));
+    if (topic.equals(events)) {
+      String name = KeySequences.ERASURE_CONFIG;
+      require(topic, config.get(name), lag -> !lag.equals("-1"), name);
+    }
+  }
+
+  private static void require(
+      String topic, @Nullable ConfigEntry actual, Predicate<String> isSuitable, String required) {
+    if (actual == null || actual.value() == null || !isSuitable.test(actual.value())) {
+      throw new SettingsException(
+          "The topic %s is unsuitable for a journal: it requires %s. Set ritsem.persistence.topic to an unused name, or correct the topic"
+              .formatted(topic, required));
+    }
   }
 }

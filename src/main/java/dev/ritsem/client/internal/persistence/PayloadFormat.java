@@ -29,6 +29,7 @@ final class PayloadFormat {
   private static final String SERIALIZER = ".serializer";
   private static final String MANIFEST = ".manifest";
   private static final String WRITER = "akka.writer";
+  private static final String TIMESTAMP = "akka.timestamp";
   private static final String ADAPTER_MANIFEST = "akka.adapter.manifest";
 
   private final Serialization serialization;
@@ -40,12 +41,22 @@ final class PayloadFormat {
   }
 
   Entry<byte[]> ofEvent(PersistentRepr event) {
+    return ofEvent(event, new ArrayList<>());
+  }
+
+  /** An event that keeps its timestamp from another journal. */
+  Entry<byte[]> ofImported(PersistentRepr event) {
+    List<Header> headers = new ArrayList<>();
+    add(headers, TIMESTAMP, Long.toString(event.timestamp()));
+    return ofEvent(event, headers);
+  }
+
+  private Entry<byte[]> ofEvent(PersistentRepr event, List<Header> headers) {
     if (event.payload() instanceof Tagged) {
       throw new UnsupportedOperationException(
           "The Ritsem journal does not support tags. Remove the tagger of %s, and query with eventsBySlices"
               .formatted(event.persistenceId()));
     }
-    List<Header> headers = new ArrayList<>();
     add(headers, WRITER, event.writerUuid());
     add(headers, ADAPTER_MANIFEST, event.manifest());
     return entry(event.payload(), event.metadata(), headers);
@@ -80,6 +91,7 @@ final class PayloadFormat {
 
   PersistentRepr event(String persistenceId, long timestampMs, byte[] value, Headers headers) {
     long sequenceNr = Long.parseLong(text(headers, KeySequences.EXPECTED_HEADER)) + 1;
+    String original = text(headers, TIMESTAMP);
     PersistentRepr event =
         PersistentRepr.apply(
                 payload(persistenceId, value, headers),
@@ -89,7 +101,7 @@ final class PayloadFormat {
                 false,
                 ActorRef.noSender(),
                 text(headers, WRITER))
-            .withTimestamp(timestampMs);
+            .withTimestamp(original.isEmpty() ? timestampMs : Long.parseLong(original));
     return metadata(headers).map(event::withMetadata).orElse(event);
   }
 

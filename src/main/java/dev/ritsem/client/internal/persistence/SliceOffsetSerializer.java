@@ -2,6 +2,8 @@ package dev.ritsem.client.internal.persistence;
 
 import akka.actor.ExtendedActorSystem;
 import akka.serialization.SerializerWithStringManifest;
+import dev.ritsem.client.internal.persistence.SliceOffset.LastRead;
+import dev.ritsem.client.internal.persistence.SliceOffset.Span;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,7 +17,7 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class SliceOffsetSerializer extends SerializerWithStringManifest {
   private static final String MANIFEST = "S";
-  private static final int VARLONG_BYTES_MAX = 10;
+  private static final int SPAN_BYTES_MAX = 20;
 
   private final int identifier;
 
@@ -39,12 +41,17 @@ public final class SliceOffsetSerializer extends SerializerWithStringManifest {
 
   @Override
   public byte[] toBinary(Object offset) {
-    SliceOffset positions = (SliceOffset) offset;
-    ByteBuffer bytes =
-        ByteBuffer.allocate(VARLONG_BYTES_MAX * (1 + positions.nextOffsets().size()));
+    List<Span> spans = ((SliceOffset) offset).spans();
+    ByteBuffer bytes = ByteBuffer.allocate(SPAN_BYTES_MAX * (1 + spans.size()));
     ByteBufferAccessor out = new ByteBufferAccessor(bytes);
-    out.writeVarint(positions.firstPartition());
-    positions.nextOffsets().forEach(out::writeVarlong);
+    out.writeInt(((SliceOffset) offset).topicHash());
+    out.writeUnsignedVarint(spans.get(0).minSlice());
+    for (Span span : spans) {
+      out.writeUnsignedVarint(span.maxSlice() - span.minSlice());
+      out.writeVarlong(span.nextOffset());
+      out.writeUnsignedVarint(span.last().epoch() + 1);
+      out.writeShort(span.last().hash());
+    }
     return Utils.toArray(bytes.flip());
   }
 
@@ -54,11 +61,18 @@ public final class SliceOffsetSerializer extends SerializerWithStringManifest {
       throw new NotSerializableException("unknown manifest of an offset: " + manifest);
     }
     ByteBufferAccessor in = new ByteBufferAccessor(ByteBuffer.wrap(bytes));
-    int firstPartition = in.readVarint();
-    List<Long> offsets = new ArrayList<>();
-    while (in.remaining() > 0) {
-      offsets.add(in.readVarlong());
+    int topicHash = in.readInt();
+    List<Span> spans = new ArrayList<>();
+    for (int min = in.readUnsignedVarint(); in.remaining() > 0; ) {
+      int max = min + in.readUnsignedVarint();
+      spans.add(
+          new Span(
+              min,
+              max,
+              in.readVarlong(),
+              new LastRead(in.readUnsignedVarint() - 1, in.readShort())));
+      min = max + 1;
     }
-    return new SliceOffset(firstPartition, offsets);
+    return new SliceOffset(topicHash, spans);
   }
 }

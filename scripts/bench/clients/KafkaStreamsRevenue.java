@@ -17,7 +17,7 @@ import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
 
 /**
  * The Kafka Streams application for {@code scripts/bench/state}: {@code ID STORE DIRECTORY
- * COMMIT_MS}. Runs until its standard input ends.
+ * COMMIT_MS REPARTITION}. Runs until its standard input ends.
  */
 final class KafkaStreamsRevenue {
   public static void main(String[] arguments) throws IOException {
@@ -37,7 +37,10 @@ final class KafkaStreamsRevenue {
           "dsl.store.suppliers.class", BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
     }
     try (KafkaStreams streams =
-        new KafkaStreams(define(arguments[0], Boolean.getBoolean("suppress")), settings)) {
+        new KafkaStreams(
+            define(
+                arguments[0], Boolean.parseBoolean(arguments[4]), Boolean.getBoolean("suppress")),
+            settings)) {
       streams.setUncaughtExceptionHandler(
           failure -> {
             failure.printStackTrace();
@@ -53,10 +56,11 @@ final class KafkaStreamsRevenue {
    * Final results come either from a suppression buffer behind the record cache, or from the window
    * store.
    */
-  private static Topology define(String id, boolean suppresses) {
+  private static Topology define(String id, boolean repartitions, boolean suppresses) {
     StreamsBuilder builder = new StreamsBuilder();
+    var orders = builder.stream(id + "-in", Consumed.with(Serdes.String(), Revenue.ORDERS));
     KTable<Windowed<String>, Revenue.Total> totals =
-        builder.stream(id + "-in", Consumed.with(Serdes.String(), Revenue.ORDERS))
+        (repartitions ? orders.repartition() : orders)
             .groupByKey()
             .windowedBy(TimeWindows.ofSizeWithNoGrace(Revenue.WINDOW))
             .emitStrategy(suppresses ? EmitStrategy.onWindowUpdate() : EmitStrategy.onWindowClose())

@@ -2,6 +2,7 @@ import akka.actor.ActorSystem;
 import akka.stream.javadsl.Sink;
 import ch.qos.logback.classic.Level;
 import dev.ritsem.bench.Revenue;
+import dev.ritsem.client.state.Aggregation;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.StateSettings;
 import dev.ritsem.client.state.StatefulApplication;
@@ -14,8 +15,8 @@ import java.time.Duration;
 import org.apache.kafka.common.serialization.Serdes;
 
 /**
- * Ritsem's application for {@code scripts/bench/state}: {@code ID STORE DIRECTORY COMMIT_MS}. Runs
- * until its standard input ends.
+ * Ritsem's application for {@code scripts/bench/state}: {@code ID STORE DIRECTORY COMMIT_MS
+ * REPARTITION}. Runs until its standard input ends.
  */
 final class RitsemRevenue {
   public static void main(String[] arguments) throws IOException {
@@ -29,7 +30,10 @@ final class RitsemRevenue {
             // As in Kafka Streams, only records close windows.
             .withProperty("idle.timeout.ms", String.valueOf(Duration.ofDays(1).toMillis()));
     StatefulApplication instance =
-        StatefulApplication.start(settings, app -> define(app, id), ActorSystem.create("revenue"));
+        StatefulApplication.start(
+            settings,
+            app -> define(app, id, Boolean.parseBoolean(arguments[4])),
+            ActorSystem.create("revenue"));
     instance
         .completion()
         .exceptionally(
@@ -43,15 +47,20 @@ final class RitsemRevenue {
     System.exit(0);
   }
 
-  private static void define(Topology app, String id) {
+  private static void define(Topology app, String id, boolean repartitions) {
+    var orders = app.source(new Topic<>(id + "-in", Serdes.String(), Revenue.ORDERS));
+    if (repartitions) {
+      orders = orders.via(app.repartition("orders", Serdes.String(), Revenue.ORDERS));
+    }
     app.add(
-        app.source(new Topic<>(id + "-in", Serdes.String(), Revenue.ORDERS))
+        orders
             .via(
-                app.aggregate(
-                    new State<>("totals", Serdes.String(), Revenue.TOTALS),
+                app.aggregateWindows(
                     TimeWindows.tumbling(Revenue.WINDOW, Duration.ZERO),
-                    () -> Revenue.NONE,
-                    Revenue.Total::plus,
+                    Aggregation.of(
+                        new State<>("totals", Serdes.String(), Revenue.TOTALS),
+                        () -> Revenue.NONE,
+                        Revenue.Total::plus),
                     Sink.ignore()))
             .map(record -> record.withValue(record.value().result()))
             .to(app.sink(new Topic<>(id + "-out", Serdes.String(), Revenue.TOTALS))));

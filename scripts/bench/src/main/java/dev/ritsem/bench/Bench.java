@@ -109,6 +109,7 @@ public final class Bench {
       case "http" -> HttpProduceScenario.run(parameters, measurement);
       case "schemas" -> SchemasScenario.run(parameters, measurement);
       case "aggregate" -> StateScenario.aggregate(parameters, measurement);
+      case "delay" -> StateScenario.delay(parameters, measurement);
       case "standby" -> StateScenario.standby(parameters, measurement);
       default -> throw new IllegalArgumentException("unknown scenario " + scenario + "; " + USAGE);
     }

@@ -41,7 +41,9 @@ final class RevenueLoad implements AutoCloseable {
   private final Map<Slot, Total> outstanding = new HashMap<>();
 
   private final Map<Integer, Long> lastOutputNanos = new HashMap<>();
+  private final Map<Long, Long> closedNanos = new HashMap<>();
   private long longestGapNanos;
+  private long longestDelayNanos;
   private long sent;
 
   /** Event time runs faster than the clock, so it starts in the past. */
@@ -121,6 +123,7 @@ final class RevenueLoad implements AutoCloseable {
 
   /** Makes everything that was written visible at once. Fails if a record was not stored. */
   void commit() {
+    closedNanos.put(window - 1, System.nanoTime());
     producer.commitTransaction();
     producer.beginTransaction();
   }
@@ -135,6 +138,8 @@ final class RevenueLoad implements AutoCloseable {
             slot + ": expected " + expected + ", got " + result.value());
       }
       long now = System.nanoTime();
+      longestDelayNanos =
+          Math.max(longestDelayNanos, now - closedNanos.getOrDefault(slot.window(), now));
       Long last = lastOutputNanos.put(result.partition(), now);
       longestGapNanos = Math.max(longestGapNanos, last == null ? 0 : now - last);
     }
@@ -148,6 +153,13 @@ final class RevenueLoad implements AutoCloseable {
   double takeLongestGapSeconds() {
     double seconds = longestGapNanos / 1e9;
     longestGapNanos = 0;
+    return seconds;
+  }
+
+  /** The longest time from a commit to a result of its last window, since the previous call. */
+  double takeLongestDelaySeconds() {
+    double seconds = longestDelayNanos / 1e9;
+    longestDelayNanos = 0;
     return seconds;
   }
 

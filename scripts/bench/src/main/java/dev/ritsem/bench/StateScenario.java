@@ -28,11 +28,13 @@ final class StateScenario implements AutoCloseable {
   private final List<Process> instances = new ArrayList<>();
   private final String store;
   private final int commitMs;
+  private final String repartition;
   private final RevenueLoad load;
 
   private StateScenario(Parameters parameters) throws Exception {
     store = parameters.text("store", "heap");
     commitMs = parameters.number("commit_ms", 100);
+    repartition = parameters.text("repartition", "false");
     int partitions = parameters.number("partitions", 4);
     int keys = parameters.number("keys", 10_000);
     parameters.refuseUnused();
@@ -72,6 +74,22 @@ final class StateScenario implements AutoCloseable {
     measurement.put("records_per_s", records / measured.close(measurement));
     measurement.put("records_per_cpu_s", records / measurement.get("application_cpu_s"));
     measurement.put("records_per_total_cpu_s", records / measurement.get("total_cpu_s"));
+  }
+
+  /** The time from the commit of the record that closes a window to its last result. */
+  static void delay(Parameters parameters, Measurement measurement) throws Exception {
+    int rate = parameters.number("rate", 1000);
+    int before = parameters.number("before_s", 15);
+    try (StateScenario scenario = new StateScenario(parameters)) {
+      scenario.start();
+      scenario.steady(rate, 1);
+      scenario.awaitResults();
+      scenario.steady(rate, before);
+      scenario.load.takeLongestDelaySeconds();
+      scenario.steady(rate, before);
+      scenario.awaitResults();
+      measurement.put("longest_delay_s", scenario.load.takeLongestDelaySeconds());
+    }
   }
 
   /** Two instances are each other's standby, and one is killed under a steady load. */
@@ -166,7 +184,8 @@ final class StateScenario implements AutoCloseable {
   private Process start() throws IOException {
     List<String> command = new ArrayList<>(System.getenv("APPLICATION").lines().toList());
     Path data = Path.of(System.getenv("APPLICATION_DATA"), application + "-" + instances.size());
-    command.addAll(List.of(application, store, data.toString(), Integer.toString(commitMs)));
+    command.addAll(
+        List.of(application, store, data.toString(), Integer.toString(commitMs), repartition));
     Process instance =
         new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start();
     instances.add(instance);

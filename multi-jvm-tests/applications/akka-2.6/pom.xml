@@ -34,5 +34,9 @@
       <artifactId>ritsem-client</artifactId>
       <version>${ritsem.version}</version>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-persistence-query_2.13</artifactId>
+    </dependency>
   </dependencies>
 </project>

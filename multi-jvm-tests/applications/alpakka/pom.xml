@@ -23,5 +23,10 @@
       <artifactId>ritsem-client</artifactId>
       <version>${ritsem.version}</version>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-persistence-query_2.13</artifactId>
+      <version>2.7.0</version>
+    </dependency>
   </dependencies>
 </project>

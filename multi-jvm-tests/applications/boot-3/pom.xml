@@ -45,6 +45,11 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-persistence-query_2.13</artifactId>
+      <version>2.8.5</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -19,4 +19,16 @@
       <version>${ritsem.version}</version>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <excludes><exclude>**/Ledger.java</exclude></excludes>
+          <testExcludes><exclude>**/LedgerTest.java</exclude></testExcludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,6 +1,7 @@
 package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.testkit.StartedNode;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -25,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The projects in {@code multi-jvm-tests/applications}, built against the artifacts that this build
  * has installed.
  */
-@Tag("pre-merge")
 class ApplicationsIT {
   private static final Path APPLICATIONS = Checkout.root().resolve("multi-jvm-tests/applications");
   private static final Path ARTIFACTS = Checkout.root().resolve("target/artifacts");
@@ -35,7 +36,63 @@ class ApplicationsIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("pre-merge")
   void theArtifactsWorkInEachSetup() throws Exception {
+    withNode(connection -> testWithMaven(APPLICATIONS, connection));
+
+    for (String setup : List.of("plain", "akka-2.6", "alpakka", "boot-3", "boot-4")) {
+      assertThat(APPLICATIONS.resolve(setup + "/target/surefire-reports")).isNotEmptyDirectory();
+    }
+  }
+
+  @Test
+  @Tag("nightly")
+  void theArtifactsWorkInScala() throws Exception {
+    withNode(connection -> testWithMaven(APPLICATIONS.resolve("scala"), connection));
+
+    assertThat(APPLICATIONS.resolve("scala/target/surefire-reports/shop.ItemsTest.txt")).exists();
+  }
+
+  @Test
+  @Tag("nightly")
+  void theArtifactsWorkWithGradle() throws Exception {
+    assumeTrue(
+        ExternalProgram.command("", "sh", "-c", "command -v gradle").exitCode() == 0,
+        "Gradle is not installed");
+
+    withNode(
+        connection ->
+            ExternalProgram.execute(
+                    List.of(
+                        "gradle",
+                        "--no-daemon",
+                        "--quiet",
+                        "--project-dir=" + APPLICATIONS.resolve("gradle"),
+                        "--project-cache-dir=" + directory.resolve("cache"),
+                        "-PritsemVersion=" + version(),
+                        "-Pconnection=" + connection,
+                        "test"),
+                    "",
+                    Duration.ofMinutes(10))
+                .mustSucceed());
+  }
+
+  private static void testWithMaven(Path project, Path connection) throws IOException {
+    ExternalProgram.build(
+            project.resolve("pom.xml"),
+            "test",
+            "--fail-at-end",
+            "-Dritsem.version=" + version(),
+            "-Dconnection=" + connection,
+            "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+        .mustSucceed();
+  }
+
+  private interface Build {
+    void run(Path connection) throws IOException;
+  }
+
+  private void withNode(Build build) throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=node", "ip:127.0.0.1");
     try (StartedNode node =
             StartedNode.with(
@@ -71,22 +128,12 @@ class ApplicationsIT {
                   "sasl.jaas.config",
                   SCRAM + " username=\"shop\" password=\"secret\";"));
 
-      ExternalProgram.build(
-              APPLICATIONS.resolve("pom.xml"),
-              "test",
-              "--fail-at-end",
-              "-Dritsem.version=" + version(),
-              "-Dconnection=" + connection,
-              "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
-          .mustSucceed();
-    }
-
-    for (String setup : List.of("plain", "akka-2.6", "alpakka", "boot-3", "boot-4")) {
-      assertThat(APPLICATIONS.resolve(setup + "/target/surefire-reports")).isNotEmptyDirectory();
+      build.run(connection);
     }
   }
 
   @Test
+  @Tag("pre-merge")
   void theClientNeedsFewJarsAndNoLoggingBackend() throws IOException {
     Path classPath = directory.resolve("class-path");
     Path application =

@@ -24,6 +24,7 @@ import org.springframework.web.reactive.function.client.WebClient;
     settings = {
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector",
+      "group.streams.initial.rebalance.delay.ms=0",
       "super.users=User:ANONYMOUS"
     })
 class BootTest {
@@ -56,5 +57,8 @@ class BootTest {
             .block();
 
     assertThat(orders.shipped(new StringDeserializer())).isEqualTo(served.codecs());
+    assertThat(orders.count()).isEqualTo(Orders.CODECS.size());
+    assertThat(Ledger.exercise(Map.of("bootstrap.servers", cluster.bootstrapServers())))
+        .containsExactly("a", "ab", List.of("a", "b"), "c");
   }
 }

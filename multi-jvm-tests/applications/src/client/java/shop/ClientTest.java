@@ -42,7 +42,7 @@ class ClientTest {
     }
   }
 
-  private static Map<String, String> connection() throws Exception {
+  static Map<String, String> connection() throws Exception {
     Properties file = new Properties();
     try (Reader in = Files.newBufferedReader(Path.of(System.getProperty("connection")))) {
       file.load(in);

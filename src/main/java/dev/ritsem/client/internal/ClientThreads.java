@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal;
 
+import akka.AkkaVersion;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
@@ -19,6 +20,9 @@ public final class ClientThreads implements Extension {
   private final EventLoops eventLoops;
 
   private ClientThreads(ActorSystem system) {
+    // Every client starts here.
+    AkkaVersion.require("Ritsem", "2.6.21");
+    KafkaClients.requireSupported();
     this.eventLoops =
         EventLoops.ofClients(Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()));
     system.registerOnTermination(

@@ -29,7 +29,17 @@ public final class KafkaClients {
       has("org.apache.kafka.clients.consumer.AcknowledgeType")
           && Arrays.stream(AcknowledgeType.values()).anyMatch(type -> type.name().equals("RENEW"));
 
+  private static final boolean IS_SUPPORTED = has("org.apache.kafka.clients.admin.QuorumInfo");
+
   private KafkaClients() {}
+
+  /** Checks that the application has the types of kafka-clients 3.3. */
+  public static void requireSupported() {
+    if (!IS_SUPPORTED) {
+      throw new SettingsException(
+          "Ritsem needs kafka-clients 3.3 or later on the class path. Declare a newer version in your build");
+    }
+  }
 
   private static boolean has(String type) {
     return KafkaException.class.getResource("/" + type.replace('.', '/') + ".class") != null;

@@ -48,12 +48,12 @@ public final class EventSerialization {
   }
 
   /** Serializers also throw undeclared exceptions. */
-  byte[] serializeSnapshot(Object state) {
+  public byte[] serializeSnapshot(Object state) {
     return snapshots.toBinary(new Snapshot(state));
   }
 
-  /** The state in a snapshot, as {@link QuorumSnapshots} stores it. */
-  Object deserializeSnapshot(ByteBuffer stored) {
+  /** The state in a stored snapshot. */
+  public Object deserializeSnapshot(ByteBuffer stored) {
     byte[] bytes = new byte[stored.remaining()];
     stored.duplicate().get(bytes);
     try {

@@ -8,13 +8,12 @@ import akka.persistence.Persistence;
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import akka.persistence.SnapshotSelectionCriteria;
-import akka.persistence.serialization.Snapshot;
 import akka.persistence.snapshot.japi.SnapshotStore;
-import akka.serialization.Serialization;
-import akka.serialization.SerializationExtension;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.broker.metadata.quorum.EventSerialization;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,7 +30,7 @@ import scala.runtime.BoxedUnit;
  */
 public final class LocalSnapshots extends SnapshotStore {
   private final OpenedFiles<SnapshotFiles> files;
-  private final Serialization serialization;
+  private final EventSerialization serialization;
 
   /** From {@link #drop}. */
   private record Drop(Predicate<String> isOver) implements NoSerializationVerificationNeeded {}
@@ -40,7 +39,7 @@ public final class LocalSnapshots extends SnapshotStore {
     SupervisionTree.watchSelf(context());
     LocalJournalSetup setup = LocalJournalSetup.of(context().system());
     setup.started(self());
-    this.serialization = SerializationExtension.get(context().system());
+    this.serialization = new EventSerialization(context().system());
     this.files =
         OpenedFiles.attempt(
             "the snapshot store",
@@ -83,7 +82,7 @@ public final class LocalSnapshots extends SnapshotStore {
                     metadata.persistenceId(),
                     metadata.sequenceNr(),
                     metadata.timestamp(),
-                    serialization.serialize(new Snapshot(snapshot)).get()));
+                    serialization.serializeSnapshot(snapshot)));
   }
 
   @Override
@@ -118,19 +117,11 @@ public final class LocalSnapshots extends SnapshotStore {
       Optional<byte[]> bytes = files.get().read(file);
       if (bytes.isPresent()) {
         return Optional.of(
-            SelectedSnapshot.create(metadata(file), deserialize(bytes.get()).data()));
+            SelectedSnapshot.create(
+                metadata(file), serialization.deserializeSnapshot(ByteBuffer.wrap(bytes.get()))));
       }
     }
     return Optional.empty();
-  }
-
-  private Snapshot deserialize(byte[] bytes) throws IOException {
-    try {
-      return serialization.deserialize(bytes, Snapshot.class).get();
-    } catch (Exception e) {
-      // Serializers also throw undeclared exceptions.
-      throw new IOException("no snapshot that this version can read", e);
-    }
   }
 
   private List<SnapshotFiles.Entry> matching(

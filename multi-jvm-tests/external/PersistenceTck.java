@@ -19,6 +19,7 @@ public class PersistenceTck {
             akka.persistence.journal.plugin = "ritsem.persistence.journal"
             akka.persistence.snapshot-store.plugin = "ritsem.persistence.snapshot-store"
             ritsem.client.bootstrap.servers = "%s"
+            ritsem.persistence.trusted-serializers = [persistence-tck-test]
             akka.test.single-expect-default = 30s
             """
                 .formatted(arguments[0]));

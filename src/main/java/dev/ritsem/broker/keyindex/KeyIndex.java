@@ -1,6 +1,7 @@
 package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogAttachment;
@@ -254,6 +255,11 @@ public final class KeyIndex implements LogAttachment {
       tailBytes = 0;
     }
     List<KeyEntry> entries = new ArrayList<>();
+    if (view.isGap(new OffsetRange(runs.endOffset(), view.highWatermark()))) {
+      addBlanks(entries, Math.min(view.highWatermark(), runs.endOffset() + RUN_RECORDS));
+      runs.add(entries);
+      return;
+    }
     for (RecordBatch batch : LocatedPage.batchesAt(log, view, runs.endOffset(), READ_BYTES)) {
       addEntries(batch, entries);
       if (isTailFull(entries.size())) {

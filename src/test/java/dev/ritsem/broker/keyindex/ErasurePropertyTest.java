@@ -41,6 +41,20 @@ class ErasurePropertyTest {
     Seeds.forEach(getClass(), 60, seed -> new Run(Seeds.random(seed)).run());
   }
 
+  @Test
+  void consumersHaveHalfTheLagToReadErasedRecords() {
+    Run run = new Run(Seeds.random(1));
+    run.log.reconfigure(run.config.with(TopicSettings.ERASURE_LAG_MS, 1_000L));
+    run.append("marker");
+    run.log.roll();
+    run.log.flush();
+
+    run.clock.advanceMs(499);
+    assertThat(run.log.cleaning().candidate(0).isWorthCleaning()).isFalse();
+    run.clock.advanceMs(2);
+    assertThat(run.log.cleaning().candidate(0).overdue()).isTrue();
+  }
+
   private static final class Run extends LogFixture {
     private final Random random;
     private final long[] last = new long[KEYS];

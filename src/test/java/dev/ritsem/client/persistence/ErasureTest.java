@@ -70,7 +70,7 @@ class ErasureTest {
                     Producer.sink(
                         cluster.producerSettings(new StringSerializer(), new StringSerializer())),
                     kit.system()));
-        get(write(kit, 0, entities / 2));
+        write(kit, 0, entities / 2).toCompletableFuture().join();
         person.write(SECRET);
         assertThat(filesWithSecret(cluster)).hasSizeGreaterThanOrEqualTo(6);
         setLag(cluster, "akka-journal", "ritsem.erasure.lag.ms");

@@ -24,6 +24,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -158,6 +159,29 @@ class JournalQueriesTest {
   }
 
   @Test
+  void anImportDoesNotTakeMissingEventsForDeletedOnes(RitsemCluster cluster) {
+    ActorTestKit kit =
+        start(cluster, "complete", "source = ${ritsem.persistence} { topic = lagging }");
+    Diary.Instance old = Diary.recover(start(cluster, "lagging", ""), "A|1");
+    var all =
+        PersistenceQuery.get(kit.system())
+            .getReadJournalFor(RitsemReadJournal.class, "source.query");
+    JournalImport lagging =
+        new JournalImport(
+            (id, from, to) -> all.currentEventsByPersistenceId(id, from, 1),
+            "source.journal",
+            "source.snapshot-store");
+    Runnable run =
+        () -> get(Source.single("A|1").via(lagging.flow(kit.system())).run(kit.system()));
+    old.write("a");
+    run.run();
+    old.write("b");
+
+    assertThatThrownBy(run::run).hasMessageContaining("the query lacks events 2 to 2");
+    assertThat(Diary.recover(kit, "A|1").recovered()).containsExactly("a");
+  }
+
+  @Test
   void anImportKeepsSequenceNumbersAndCanBeRepeated(RitsemCluster cluster) {
     ActorTestKit old = start(cluster, "source", "");
     Diary.Instance trimmed = Diary.recover(old, "A|trimmed");
@@ -189,6 +213,9 @@ class JournalQueriesTest {
     run.run();
 
     assertThat(Diary.recover(now, "A|trimmed").recovered()).containsExactly("up to b", "c", "d");
+    get(RitsemPersistence.erase(now.system(), RitsemPersistence.JOURNAL, Set.of("A|trimmed")));
+    run.run();
+    assertThat(Diary.recover(now, "A|trimmed").recovered()).isEmpty();
     assertThat(Diary.recover(now, "A|emptied").write("c")).isEqualTo(3);
     assertThatThrownBy(run::run)
         .hasMessageContaining("Cannot import A|emptied: Ritsem's journal has other events");

@@ -271,7 +271,11 @@ class PersistencePluginsTest {
       assertThatThrownBy(() -> Diary.recover(other, "a"))
           .hasMessageContaining("requires cleanup.policy=compact");
       get(cluster.admin().deleteTopic("own-snapshots"));
-      cluster.createTopic("own-snapshots", 1, 1, Map.of("cleanup.policy", "compact"));
+      cluster.createTopic(
+          "own-snapshots",
+          1,
+          1,
+          Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1000"));
 
       assertThat(Diary.recover(other, "a").write("a")).isEqualTo(1);
     } finally {

@@ -17,21 +17,27 @@ import java.util.Objects;
 final class Erasure {
   private Erasure() {}
 
-  /** Tells each marker's key and number to the map. Returns false once that is full. */
-  static boolean note(RecordBatch batch, OffsetMap erased) {
+  /**
+   * How far the markers of a batch were noted.
+   *
+   * @param readBytes without compression
+   */
+  record Noted(boolean isMapFull, long readBytes) {}
+
+  /** Tells each marker's key and number to the map. */
+  static Noted note(RecordBatch batch, OffsetMap erased) {
     try (RecordIterator records = RecordIterator.bounded(batch)) {
-      while (records.hasNext()) {
+      boolean fits = true;
+      while (fits && records.hasNext()) {
         LogRecord record = records.next();
         KeyCondition condition = KeyCondition.of(record);
         if (condition != null && condition.isMarker() && record.offset() > erased.latestOffset()) {
           ByteBuffer key = Objects.requireNonNull(record.key());
-          if (!erased.put(key, Math.max(erased.get(key), condition.erasedTo()), record.offset())) {
-            return false;
-          }
+          fits = erased.put(key, Math.max(erased.get(key), condition.erasedTo()), record.offset());
         }
       }
+      return new Noted(!fits, records.readBytes());
     }
-    return true;
   }
 
   /** Retains all records of a batch that are not erased. */

@@ -110,7 +110,9 @@ final class KeyScan {
       transactions.meet(batch, EndTransactionMarker.in(batch));
     } else if (erases) {
       newest.advanceTo(target.firstDirtyOffset() - 1);
-      full = !Erasure.note(batch, newest);
+      Erasure.Noted noted = Erasure.note(batch, newest);
+      full = noted.isMapFull();
+      bytes = Math.max(bytes, noted.readBytes());
     } else if (!transactions.isAborted(batch)) {
       BatchFilter read =
           BatchFilter.apply(

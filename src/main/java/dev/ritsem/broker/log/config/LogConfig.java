@@ -261,12 +261,17 @@ public final class LogConfig {
 
   /** Minimum age of a record for compaction. */
   public long minCompactionLagMs() {
-    return erases() ? 0 : value(TopicSettings.MIN_COMPACTION_LAG_MS);
+    return erases() ? halfErasureLagMs() : value(TopicSettings.MIN_COMPACTION_LAG_MS);
   }
 
   /** Maximum age of a record that is not compacted, independent of the share of dirty bytes. */
   public long maxCompactionLagMs() {
-    return value(erases() ? TopicSettings.ERASURE_LAG_MS : TopicSettings.MAX_COMPACTION_LAG_MS);
+    return erases() ? halfErasureLagMs() : value(TopicSettings.MAX_COMPACTION_LAG_MS);
+  }
+
+  /** A segment closes after one half, and then leaves the other half to its consumers. */
+  private long halfErasureLagMs() {
+    return value(TopicSettings.ERASURE_LAG_MS) / 2;
   }
 
   /** How long tombstones stay readable after the log was compacted. */

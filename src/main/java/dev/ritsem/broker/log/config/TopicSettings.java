@@ -209,9 +209,9 @@ public final class TopicSettings {
       TopicSetting.of(Setting.ofLong(KeySequences.ERASURE_CONFIG), -1L)
           .atLeast(-1L)
           .documentation(
-              "For a topic with a key index: how long erased records stay on disk until their removal"
-                  + " begins, or -1 if records cannot be erased. Whether it is -1 cannot be changed."
-                  + " Only Ritsem has this setting.")
+              "For a topic with a key index: the time within which the removal of erased records"
+                  + " begins, or -1 if records cannot be erased. They stay for at least half of it."
+                  + " Whether it is -1 cannot be changed. Only Ritsem has this setting.")
           .build();
 
   /** A setting of Ritsem only. */

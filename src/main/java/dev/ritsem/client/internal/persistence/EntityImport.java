@@ -67,8 +67,7 @@ public final class EntityImport implements AutoCloseable {
         .thenCompose(
             found ->
                 importedSoFar(id, found.highestSequenceNr())
-                    .thenCompose(last -> copyEvents(id, last, found.highestSequenceNr()))
-                    .thenCompose(done -> copySnapshot(found.snapshot()))
+                    .thenCompose(last -> copyUnlessErased(id, last, found))
                     .thenApply(done -> found.highestSequenceNr()))
         .exceptionallyCompose(
             failure -> {
@@ -77,6 +76,24 @@ public final class EntityImport implements AutoCloseable {
                   new IllegalStateException(
                       "Cannot import %s: %s".formatted(id, cause.getMessage()), cause));
             });
+  }
+
+  /** The snapshot comes first, so that an interrupted import never looks like an erased entity. */
+  private CompletionStage<Done> copyUnlessErased(String id, long last, EntityProbe.Found found) {
+    return journal
+        .erasedTo(id)
+        .thenCombine(
+            journal.snapshots(id),
+            (erasedTo, catalog) ->
+                erasedTo > 0
+                    && erasedTo == found.highestSequenceNr()
+                    && catalog.snapshots().isEmpty())
+        .thenCompose(
+            isErased ->
+                isErased
+                    ? completedFuture(Done.getInstance())
+                    : copySnapshot(id, found.snapshot())
+                        .thenCompose(done -> copyEvents(id, last, found.highestSequenceNr())));
   }
 
   private CompletionStage<Long> importedSoFar(String id, long highest) {
@@ -154,15 +171,26 @@ public final class EntityImport implements AutoCloseable {
         .thenApply(stored -> before + events.size());
   }
 
+  /** Events are deleted from the beginning, so a gap behind a remaining event is no deletion. */
   private CompletionStage<Done> skipDeleted(String id, long last, long deletedTo) {
-    return deletedTo > last
-        ? journal.skipTo(id, last, deletedTo)
-        : completedFuture(Done.getInstance());
+    if (deletedTo <= last) {
+      return completedFuture(Done.getInstance());
+    }
+    return source
+        .currentEventsByPersistenceId(id, 1, deletedTo)
+        .runWith(Sink.headOption(), system)
+        .thenCompose(
+            remaining ->
+                remaining.isEmpty()
+                    ? journal.skipTo(id, last, deletedTo)
+                    : failedFuture(
+                        new IllegalStateException(
+                            "the query lacks events %s to %s".formatted(last + 1, deletedTo))));
   }
 
-  private CompletionStage<?> copySnapshot(Optional<SnapshotOffer> offer) {
+  private CompletionStage<?> copySnapshot(String id, Optional<SnapshotOffer> offer) {
     return offer.isEmpty()
-        ? completedFuture(Done.getInstance())
+        ? snapshots.delete(id, all -> true)
         : snapshots.save(
             offer.get().metadata(),
             journal.format().ofSnapshot(offer.get().snapshot(), offer.get().metadata().metadata()),

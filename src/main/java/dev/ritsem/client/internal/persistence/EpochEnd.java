@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEnd
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Asks where a leader epoch ends in the log (KIP-320). The result is 0 if the log lacks it. */
+/** Asks where the first leader epoch after this one begins (KIP-320); -1 if it is in the future. */
 record EpochEnd(int epoch) implements LeaderQuery<Long> {
   @Override
   public ApiMessage request(TopicMetadata topic, int partition, byte[] key) {
@@ -39,6 +39,6 @@ record EpochEnd(int epoch) implements LeaderQuery<Long> {
             .partitions()
             .get(0);
     Errors.forCode(end.errorCode()).maybeThrow();
-    return end.leaderEpoch() == epoch ? end.endOffset() : 0;
+    return end.endOffset();
   }
 }

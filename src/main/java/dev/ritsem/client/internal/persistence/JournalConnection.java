@@ -108,6 +108,10 @@ final class JournalConnection {
     return ready().thenCompose(count -> events.lastSequence(persistenceId));
   }
 
+  CompletionStage<Long> erasedTo(String persistenceId) {
+    return ready().thenCompose(count -> events.erasedTo(persistenceId));
+  }
+
   /** The events in an inclusive range that are not deleted. */
   Source<PersistentRepr, NotUsed> events(String persistenceId, long from, long to) {
     return Source.lazyCompletionStage(this::ready)
@@ -156,9 +160,7 @@ final class JournalConnection {
   }
 
   private CompletionStage<Long> firstRetained(String persistenceId, long from) {
-    return ready()
-        .thenCompose(count -> events.erasedTo(persistenceId))
-        .thenApply(erasedTo -> Math.max(from, erasedTo + 1));
+    return erasedTo(persistenceId).thenApply(erasedTo -> Math.max(from, erasedTo + 1));
   }
 
   private CompletionStage<?> checkSkipped(String persistenceId, long from, long firstRetained) {

@@ -176,6 +176,9 @@ record JournalTopics(String events, int partitions) {
     if (topic.equals(events)) {
       String name = KeySequences.ERASURE_CONFIG;
       require(topic, config.get(name), lag -> !lag.equals("-1"), name);
+    } else if (topic.equals(snapshots())) {
+      String name = "max.compaction.lag.ms";
+      require(topic, config.get(name), lag -> Long.parseLong(lag) < Long.MAX_VALUE, name);
     }
   }
 

@@ -50,12 +50,12 @@ final class SliceOffset extends Offset {
     this.spans = List.copyOf(spans);
   }
 
-  /** The same offset for all slices of a partition. */
+  /** A position that no record has been read for. */
   static SliceOffset at(
-      JournalLayout layout, int minSlice, int maxSlice, IntToLongFunction ofPartition) {
+      JournalLayout layout, int minSlice, int maxSlice, IntToLongFunction ofSlice) {
     List<Span> spans = new ArrayList<>();
     for (int slice = minSlice; slice <= maxSlice; slice++) {
-      long next = ofPartition.applyAsLong(layout.partitionOf(slice));
+      long next = ofSlice.applyAsLong(slice);
       add(spans, new Span(slice, slice, next, LastRead.NONE), layout);
     }
     return new SliceOffset(layout.topicHash(), spans);

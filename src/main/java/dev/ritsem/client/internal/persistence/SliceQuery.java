@@ -18,9 +18,9 @@ import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.persistence.SliceOffset.LastRead;
 import dev.ritsem.client.internal.persistence.SliceOffset.Span;
 import dev.ritsem.wire.calls.KeySequences;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -62,7 +62,7 @@ record SliceQuery(
         .mapConcat(this::envelopes);
   }
 
-  /** For each slice, the furthest of some offsets. A time applies only if there is no other. */
+  /** For each slice, the furthest of some offsets. A time applies to the slices that none has. */
   CompletionStage<Start> start(List<Offset> offsets) {
     List<SliceOffset> stored = ofType(SliceOffset.class, offsets);
     Optional<TimestampOffset> time = ofType(TimestampOffset.class, offsets).stream().findFirst();
@@ -76,17 +76,24 @@ record SliceQuery(
                     topic.name(), topic.topicId().hashCode(), topic.partitions().size()))
         .thenCompose(
             layout ->
-                (time.isPresent() && stored.isEmpty()
-                        ? atTime(admin, layout, time.get().timestamp().toEpochMilli())
-                        : completedFuture(
-                            SliceOffset.at(layout, minSlice, maxSlice, partition -> 0)))
-                    .thenApply(
-                        first ->
-                            new Start(
-                                layout,
-                                stored.stream()
-                                    .reduce(first, (one, other) -> one.atLeast(other, layout)))))
+                time.map(at -> atTime(admin, layout, at.timestamp().toEpochMilli()))
+                    .orElse(completedFuture(Map.of()))
+                    .thenApply(defaults -> new Start(layout, furthest(stored, defaults, layout))))
         .whenComplete((start, failure) -> admin.close());
+  }
+
+  private SliceOffset furthest(
+      List<SliceOffset> stored, Map<Integer, Long> defaults, JournalLayout layout) {
+    SliceOffset first =
+        SliceOffset.at(
+            layout,
+            minSlice,
+            maxSlice,
+            slice ->
+                stored.stream().anyMatch(offset -> offset.covers(slice, slice))
+                    ? 0
+                    : defaults.getOrDefault(layout.partitionOf(slice), 0L));
+    return stored.stream().reduce(first, (one, other) -> one.atLeast(other, layout));
   }
 
   private static <T> List<T> ofType(Class<T> type, List<Offset> offsets) {
@@ -94,20 +101,18 @@ record SliceQuery(
   }
 
   /** The ends come first, so that no event is missed that is written between the two calls. */
-  private CompletionStage<SliceOffset> atTime(Admin admin, JournalLayout layout, long timeMs) {
+  private CompletionStage<Map<Integer, Long>> atTime(
+      Admin admin, JournalLayout layout, long timeMs) {
     return offsets(admin, layout, OffsetQuery.latest())
         .thenCompose(
             ends ->
                 offsets(admin, layout, OffsetQuery.timestamp(Math.max(0, timeMs)))
                     .thenApply(
-                        found ->
-                            SliceOffset.at(
-                                layout,
-                                minSlice,
-                                maxSlice,
-                                partition ->
-                                    found.getOrDefault(
-                                        partition, Objects.requireNonNull(ends.get(partition))))));
+                        found -> {
+                          Map<Integer, Long> all = new HashMap<>(ends);
+                          all.putAll(found);
+                          return all;
+                        }));
   }
 
   private CompletionStage<Map<Integer, Long>> offsets(

@@ -31,7 +31,7 @@ public record Topic<K, V>(
 
   /**
    * Returns a copy whose source takes the event time from the values. A tombstone keeps its
-   * timestamp.
+   * timestamp, and does not advance time.
    *
    * @param timeMs returns milliseconds since 1970. It is called more than once for each record
    */

@@ -7,6 +7,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.DeadLetters;
 import dev.ritsem.client.Partitioner;
+import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
 import dev.ritsem.client.internal.settings.StateKeys;
 import dev.ritsem.client.internal.state.Blueprint;
 import dev.ritsem.client.internal.state.GraphPlan;
@@ -43,16 +44,18 @@ import org.apache.kafka.common.serialization.Serdes;
  * idle.timeout.ms} follows the others. If all are idle, stream time advances with the clock.
  */
 public final class Topology {
+  private final String applicationId;
   private final Blueprint blueprint;
 
-  private Topology(Blueprint blueprint) {
+  private Topology(String applicationId, Blueprint blueprint) {
+    this.applicationId = applicationId;
     this.blueprint = blueprint;
   }
 
   static Blueprint build(StateSettings settings, Consumer<Topology> application) {
     Blueprint blueprint =
         new Blueprint(settings.applicationId(), settings.get(StateKeys.STATE_PARTITIONS));
-    application.accept(new Topology(blueprint));
+    application.accept(new Topology(settings.applicationId(), blueprint));
     blueprint.seal();
     return blueprint;
   }
@@ -83,7 +86,7 @@ public final class Topology {
 
   /** The committed records of a topic. A record that cannot be deserialized stops the instance. */
   public <K, V> Source<Keyed<K, V>, NotUsed> source(Topic<K, V> topic) {
-    return blueprint.source(topic, Optional.empty());
+    return blueprint.source(checked(topic), Optional.empty());
   }
 
   /**
@@ -94,7 +97,17 @@ public final class Topology {
    */
   public <K, V> Source<Keyed<K, V>, NotUsed> source(
       Topic<K, V> topic, Sink<Keyed<byte[], byte[]>, ?> unreadable) {
-    return blueprint.source(topic, Optional.of(unreadable));
+    return blueprint.source(checked(topic), Optional.of(unreadable));
+  }
+
+  /** A reset of the application would delete such a topic. */
+  private <K, V> Topic<K, V> checked(Topic<K, V> source) {
+    if (ApplicationGroup.isRepartition(applicationId, source.name())) {
+      throw new IllegalArgumentException(
+          "The name of the input %s is reserved for the repartition topics of %s. Choose another application id"
+              .formatted(source.name(), applicationId));
+    }
+    return source;
   }
 
   /** Writes records in the transaction that commits the state and the input offsets. */

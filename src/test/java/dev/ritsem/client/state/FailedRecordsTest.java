@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorSystem;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
 import akka.testkit.javadsl.TestKit;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import dev.ritsem.client.DeadLetters;
 import dev.ritsem.client.serde.JsonSerde;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
@@ -77,6 +81,33 @@ class FailedRecordsTest {
     assertThatThrownBy(driver::commit)
         .hasMessageContainingAll("offset 345 of in-0", "key k345", "/ by zero");
     assertThat(driver.output(OUT)).hasSize(345);
+  }
+
+  @Test
+  void aTombstoneDoesNotAdvanceTheEventTimeOfValues() {
+    Topic<String, Long> times = Topic.json("times", Long.class).withEventTime(timeMs -> timeMs);
+    Topic<String, Long> late = Topic.json("late", Long.class);
+    var windows = TimeWindows.tumbling(Duration.ofMinutes(1), Duration.ofSeconds(10));
+    var count =
+        Aggregation.<String, Long, Long>of(
+            State.json("count", Long.class), () -> 0L, (sum, time) -> sum + 1);
+    var driver =
+        new TopologyDriver(
+            StateSettings.create("backfill"),
+            app ->
+                app.add(
+                    app.source(times)
+                        .filter(time -> time.value() != null)
+                        .via(app.aggregateWindows(windows, count, app.sink(late)))
+                        .toMat(Sink.ignore(), Keep.right())),
+            Instant.ofEpochMilli(9_000_000),
+            SYSTEM);
+
+    driver.send(times, "a", null, 9_000_000);
+    driver.send(times, "a", 1_000L, 9_000_000);
+    driver.commit();
+
+    assertThat(driver.output(late)).isEmpty();
   }
 
   @Test

@@ -107,6 +107,20 @@ class RealInputTest {
     assertFails(join(table), "different partitioners", table.name());
   }
 
+  @Test
+  void aStrayRecordDoesNotStopAJoin() {
+    Topic<String, Long> table = test.topic(PARTITIONS);
+    test.send(table, ONES);
+    test.send(test.in, ONES.subList(0, 3), key -> 0);
+    test.send(test.in, ONES);
+
+    join(table);
+
+    assertThat(test.results(3 + ONES.size()))
+        .filteredOn(sum -> sum.endsWith("=2"))
+        .hasSizeGreaterThanOrEqualTo(ONES.size());
+  }
+
   private StatefulApplication join(Topic<String, Long> table) {
     return test.start(
         test.settings,

@@ -55,8 +55,10 @@ class ApplicationToolsTest {
     assertThat(groups(servers, "--reset-application", "--execute").err()).contains("has members");
     first.shutdown().toCompletableFuture().join();
     assertThat(groups(servers, "--reset-application").out()).contains("Would delete");
-    assertThat(groups(servers, "--reset-application", "--execute").out())
-        .contains("[shop-keys-repartition, shop-state-changelog, shop-state-queries]");
+    ToolRun reset = groups(servers, "--reset-application", "--execute");
+    assertThat(reset.out())
+        .contains("[shop-state-changelog, shop-state-queries, shop-keys-repartition]");
+    assertThat(reset.err()).contains("may be incomplete", "[shop-other-keys-repartition]");
 
     startAndCount(cluster).shutdown().toCompletableFuture().join();
   }

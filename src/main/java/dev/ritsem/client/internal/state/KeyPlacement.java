@@ -28,8 +28,8 @@ final class KeyPlacement {
    */
   private static final double ODDS_MIN = 1 << 16;
 
-  private static final int MURMUR2 = 1;
-  private static final int CRC = 2;
+  /** A few stray records do not decide which partitioner an input has. */
+  private static final int REFUTING_KEYS_MIN = 4;
 
   private final String operator;
   private final GraphPlan plan;
@@ -45,13 +45,19 @@ final class KeyPlacement {
   private final boolean isSettled;
 
   /**
-   * The keys of one input so far.
+   * The keys of one input so far, with a bit for each, so that counts are at most those of distinct
+   * keys.
    *
-   * @param partitioners a bit for each known one that would have sent all of them here
-   * @param hashes a bit for each key, so that the count is at most that of distinct keys
+   * @param notMurmur2 those that Java's partitioner would send elsewhere
+   * @param notCrc the same for librdkafka's
    */
-  record Keys(int partitioners, long hashes) {
-    static final Keys NONE = new Keys(MURMUR2 | CRC, 0);
+  record Keys(long all, long notMurmur2, long notCrc) {
+    static final Keys NONE = new Keys(0, 0, 0);
+
+    boolean refutes(long misplaced) {
+      int count = Long.bitCount(misplaced);
+      return count >= REFUTING_KEYS_MIN && 3 * count >= Long.bitCount(all);
+    }
   }
 
   /**
@@ -66,7 +72,7 @@ final class KeyPlacement {
     static Evidence read(DataInputStream in) throws IOException {
       SortedMap<String, Keys> inputs = new TreeMap<>();
       for (int left = in.readInt(); left > 0; left--) {
-        inputs.put(in.readUTF(), new Keys(in.readByte(), in.readLong()));
+        inputs.put(in.readUTF(), new Keys(in.readLong(), in.readLong(), in.readLong()));
       }
       return new Evidence(in.readInt(), in.readBoolean(), inputs);
     }
@@ -75,8 +81,9 @@ final class KeyPlacement {
       out.writeInt(inputs.size());
       for (Map.Entry<String, Keys> input : inputs.entrySet()) {
         out.writeUTF(input.getKey());
-        out.writeByte(input.getValue().partitioners());
-        out.writeLong(input.getValue().hashes());
+        out.writeLong(input.getValue().all());
+        out.writeLong(input.getValue().notMurmur2());
+        out.writeLong(input.getValue().notCrc());
       }
       out.writeInt(partitions);
       out.writeBoolean(hasForeignKeys);
@@ -142,12 +149,13 @@ final class KeyPlacement {
   private void note(String topic, byte[] key, boolean isMurmur2) {
     CRC32 crc = new CRC32();
     crc.update(key);
-    int partitioners = (isMurmur2 ? MURMUR2 : 0) | (crc.getValue() % partitions == task ? CRC : 0);
+    long bit = 1L << (crc.getValue() >>> (Integer.SIZE - 6));
     Keys before = inputs.getOrDefault(topic, Keys.NONE);
     Keys after =
         new Keys(
-            before.partitioners() & partitioners,
-            before.hashes() | 1L << (crc.getValue() >>> (Integer.SIZE - 6)));
+            before.all() | bit,
+            before.notMurmur2() | (isMurmur2 ? 0 : bit),
+            before.notCrc() | (crc.getValue() % partitions == task ? 0 : bit));
     if (!after.equals(before)) {
       inputs.put(topic, after);
       inputs.keySet().forEach(other -> compare(topic, other));
@@ -165,12 +173,16 @@ final class KeyPlacement {
   /** How many keys of an input follow a partitioner that the other input does not follow. */
   private double keysAgainst(String input, String other) {
     Keys keys = inputs.getOrDefault(input, Keys.NONE);
-    int refuted = ~inputs.getOrDefault(other, Keys.NONE).partitioners();
+    Keys others = inputs.getOrDefault(other, Keys.NONE);
     if (plan.isBuiltIn(input)) {
-      return (refuted & MURMUR2) != 0 ? Double.POSITIVE_INFINITY : 0;
+      return others.refutes(others.notMurmur2()) ? Double.POSITIVE_INFINITY : 0;
     }
-    return (keys.partitioners() & refuted) != 0 && (keys.partitioners() & ~refuted) == 0
-        ? Long.bitCount(keys.hashes())
+    boolean isMurmur2 = keys.notMurmur2() == 0;
+    boolean isCrc = keys.notCrc() == 0;
+    return (isMurmur2 || isCrc)
+            && (!isMurmur2 || others.refutes(others.notMurmur2()))
+            && (!isCrc || others.refutes(others.notCrc()))
+        ? Long.bitCount(keys.all())
         : 0;
   }
 

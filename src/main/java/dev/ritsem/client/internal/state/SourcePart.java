@@ -27,14 +27,19 @@ public final class SourcePart<K, V> extends GraphPart<Void, Keyed<K, V>, Keyed<b
     this.divertsUnreadable = divertsUnreadable;
   }
 
-  /** A record whose time cannot be read makes no progress, and fails when it is processed. */
+  /**
+   * A value without a readable time makes no progress. Unless it is null, it fails when it is
+   * processed.
+   */
   static <V> ToLongFunction<LogRecord> eventTimeOf(Topic<?, V> topic) {
     if (topic.eventTime().isEmpty()) {
       return LogRecord::timestamp;
     }
     return record -> {
       try {
-        return eventTimeMs(topic, deserialize(topic, record));
+        return record.value() == null
+            ? Watermark.START
+            : eventTimeMs(topic, deserialize(topic, record));
       } catch (SchemaPendingException pending) {
         throw pending;
       } catch (RuntimeException unreadable) {

@@ -150,9 +150,10 @@ final class TaskInputs extends CompositeCore {
     long room = time.room(topic);
     try {
       for (LogRecord record = head(input); record != null && room > 0; record = head(input)) {
-        time.add(topic, record, nowMs);
+        if (time.add(topic, record, nowMs)) {
+          input.atEndMs = -1;
+        }
         input.head = null;
-        input.atEndMs = -1;
         room -= record.bytesInMemory();
       }
     } catch (SchemaPendingException pending) {

@@ -126,9 +126,13 @@ public final class EventTime {
     return limit - input.bytes();
   }
 
-  /** Adds the next record of a topic. Nothing is changed if its event time throws. */
-  public void add(String topic, LogRecord record, long nowMs) {
-    input(topic).add(record, nowMs);
+  /**
+   * Adds the next record of a topic. Nothing is changed if its event time throws.
+   *
+   * @return whether it ends a quiet time
+   */
+  public boolean add(String topic, LogRecord record, long nowMs) {
+    return input(topic).add(record, nowMs);
   }
 
   /** Drops what is held of a topic, which is read anew. */

@@ -46,7 +46,7 @@ final class RepartitionInput implements TopicInput {
   }
 
   @Override
-  public void add(LogRecord record, long nowMs) {
+  public boolean add(LogRecord record, long nowMs) {
     List<RecordHeader> headers = record.headers();
     RecordHeader last = headers.isEmpty() ? null : headers.get(headers.size() - 1);
     ByteBuffer fields = last == null ? null : last.value();
@@ -69,6 +69,7 @@ final class RepartitionInput implements TopicInput {
         onWatermark(task, Watermark.read(fields));
       }
     }
+    return true;
   }
 
   private void onRecord(int task, long stampMs, Activity activity, LogRecord record) {

@@ -40,7 +40,7 @@ final class SourceInput implements TopicInput {
   }
 
   @Override
-  public void add(LogRecord record, long nowMs) {
+  public boolean add(LogRecord record, long nowMs) {
     long timeMs = input.eventTime().applyAsLong(record);
     boolean isPlausible = timeMs >= 0 && timeMs <= nowMs + CLOCK_DRIFT_MAX_MS;
     long progressMs = Math.max(channel.progressMs(), isPlausible ? timeMs : Watermark.START);
@@ -52,6 +52,7 @@ final class SourceInput implements TopicInput {
     }
     isAtEnd = false;
     clock.onProgress(progressMs, /* isNews= */ isPlausible);
+    return isPlausible;
   }
 
   /** The partition has been at its end for so much longer. */

@@ -8,7 +8,8 @@ import java.util.List;
 sealed interface TopicInput permits SourceInput, RepartitionInput {
   List<Channel> channels();
 
-  void add(LogRecord record, long nowMs);
+  /** Returns false for a record without a usable time, which leaves a quiet input quiet. */
+  boolean add(LogRecord record, long nowMs);
 
   /** The topic is read anew, at offsets that have nothing to do with the earlier ones. */
   void restart();

@@ -11,11 +11,12 @@ import dev.ritsem.tool.cli.output.OutputOption;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
@@ -28,8 +29,15 @@ record ApplicationActions(
 
   /** Shows the event time of each source partition as of its last commit. */
   int watermarks() {
+    Map<TopicPartition, OffsetAndMetadata> offsets = offsets();
+    Set<Integer> repartitioning =
+        offsets.entrySet().stream()
+            .filter(one -> ApplicationGroup.isRepartition(group, one.getKey().topic()))
+            .flatMap(one -> Progress.of(one.getValue().metadata()).stream())
+            .map(Progress::graph)
+            .collect(Collectors.toSet());
     List<Input> sources =
-        offsets().entrySet().stream()
+        offsets.entrySet().stream()
             .filter(one -> !ApplicationGroup.isRepartition(group, one.getKey().topic()))
             .flatMap(
                 one ->
@@ -47,7 +55,10 @@ record ApplicationActions(
         .with("TOPIC", "topic", one -> one.partition().topic())
         .with("PARTITION", "partition", one -> one.partition().partition())
         .with("WATERMARK", "watermark", one -> timeOf(one.progress().progressMs()))
-        .with("HOLDS-BACK", "holdsBack", one -> holdsBack(one, sources))
+        .with(
+            "HOLDS-BACK",
+            "holdsBack",
+            one -> holdsBack(one, sources, repartitioning.contains(one.progress().graph())))
         .print(sources, output, out);
     return ExitCode.OK;
   }
@@ -56,10 +67,16 @@ record ApplicationActions(
     return progressMs < 0 ? "none" : Instant.ofEpochMilli(progressMs).toString();
   }
 
-  /** Whether an input is the slowest of its graph, and another one is ahead. */
-  private static boolean holdsBack(Input input, List<Input> all) {
+  /**
+   * Whether an input is the slowest of its graph, and another one is ahead. Tasks wait for each
+   * other only if they repartition.
+   */
+  private static boolean holdsBack(Input input, List<Input> all, boolean repartitions) {
     LongSummaryStatistics graph =
         all.stream()
+            .filter(
+                other ->
+                    repartitions || other.partition().partition() == input.partition().partition())
             .map(Input::progress)
             .filter(other -> other.graph() == input.progress().graph())
             .mapToLong(Progress::progressMs)
@@ -68,8 +85,8 @@ record ApplicationActions(
   }
 
   /**
-   * Deletes the internal topics, and then the group. An application refuses to start in between,
-   * and the command can be repeated.
+   * Deletes the changelog, the other internal topics, and then the group. An application refuses to
+   * start in between, and the command can be repeated.
    */
   int reset(boolean execute) {
     var found = session.request(admin -> GroupLookup.describe(admin, List.of(group))).get(group);
@@ -79,7 +96,12 @@ record ApplicationActions(
           "group '%s' has members. Stop all instances, or wait until their sessions expire"
               .formatted(group));
     }
-    List<String> topics = internalTopics();
+    List<String> existing =
+        session.request(admin -> admin.listTopics()).stream()
+            .map(TopicListing::name)
+            .sorted()
+            .toList();
+    List<String> topics = internalTopics().stream().filter(existing::contains).toList();
     if (found == null && topics.isEmpty()) {
       throw new ToolException(ExitCode.FAILED, "there is no application '%s'".formatted(group));
     }
@@ -95,13 +117,25 @@ record ApplicationActions(
         "%s the offsets of '%s' and the topics %s. The next start reads all input again, and repeats its output."
             .formatted(execute ? "Deleted" : "Would delete", group, topics),
         new JsonObject().with("group", group).with("topics", topics).with("executed", execute));
+    List<String> unclaimed =
+        existing.stream()
+            .filter(
+                topic -> ApplicationGroup.isRepartition(group, topic) && !topics.contains(topic))
+            .toList();
+    if (!unclaimed.isEmpty()) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "the reset may be incomplete: the group has no offsets of %s, which may belong to another application. Delete those of '%s' before you start it"
+              .formatted(unclaimed, group));
+    }
     return ExitCode.OK;
   }
 
   /** By its offsets, because the name of another application may begin with that of this one. */
   private List<String> internalTopics() {
     Set<String> own =
-        new HashSet<>(List.of(ApplicationGroup.changelog(group), ApplicationGroup.queries(group)));
+        new LinkedHashSet<>(
+            List.of(ApplicationGroup.changelog(group), ApplicationGroup.queries(group)));
     offsets()
         .forEach(
             (input, offset) -> {
@@ -110,11 +144,7 @@ record ApplicationActions(
                 own.add(input.topic());
               }
             });
-    return session.request(admin -> admin.listTopics()).stream()
-        .map(TopicListing::name)
-        .filter(own::contains)
-        .sorted()
-        .toList();
+    return List.copyOf(own);
   }
 
   private Map<TopicPartition, OffsetAndMetadata> offsets() {

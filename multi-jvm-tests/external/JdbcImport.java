@@ -2,14 +2,20 @@ import akka.Done;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.actor.Props;
+import akka.japi.Creator;
 import akka.pattern.Patterns;
 import akka.persistence.AbstractPersistentActor;
 import akka.persistence.SnapshotOffer;
 import akka.persistence.jdbc.query.javadsl.JdbcReadJournal;
 import akka.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import akka.persistence.query.PersistenceQuery;
+import akka.stream.javadsl.Source;
+import ch.qos.logback.classic.Level;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.persistence.JournalImport;
+import dev.ritsem.tool.cli.output.LogOutput;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +41,8 @@ public final class JdbcImport {
       ritsem.client.bootstrap.servers = "%s"
       """;
 
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws SQLException {
+    LogOutput.toConsole(Level.WARN);
     var config = ConfigFactory.parseString(CONFIG.formatted(arguments[0], arguments[1]));
     ActorSystem system = ActorSystem.create("import", ConfigFactory.load(config));
     try {
@@ -47,9 +54,9 @@ public final class JdbcImport {
       run(system, "trimmed", false, entity -> entity.deleteMessages(3));
       run(system, "trimmed", false, entity -> entity.write(2));
       run(system, "emptied", false, entity -> entity.deleteMessages(3));
-      importAll(system);
+      importAll(ids(arguments[0]), system);
       run(system, "whole", false, entity -> entity.write(1));
-      importAll(system);
+      importAll(ids(arguments[0]), system);
       for (String id : IDS) {
         System.out.println("jdbc " + run(system, id, false, Entity::describe));
         System.out.println("ritsem " + run(system, id, true, Entity::describe));
@@ -59,33 +66,60 @@ public final class JdbcImport {
     }
   }
 
-  private static void importAll(ActorSystem system) {
+  private static List<String> ids(String port) throws SQLException {
+    List<String> ids = new ArrayList<>();
+    String url = "jdbc:postgresql://127.0.0.1:%s/postgres?user=postgres".formatted(port);
+    try (var database = DriverManager.getConnection(url);
+        var rows =
+            database
+                .createStatement()
+                .executeQuery("SELECT DISTINCT persistence_id FROM event_journal")) {
+      while (rows.next()) {
+        ids.add(rows.getString(1));
+      }
+    }
+    return ids;
+  }
+
+  private static void importAll(List<String> ids, ActorSystem system) {
     JdbcReadJournal old =
         PersistenceQuery.get(system)
             .getReadJournalFor(JdbcReadJournal.class, JdbcReadJournal.Identifier());
     CompletionStage<Done> imported =
-        old.currentPersistenceIds()
+        Source.from(ids)
             .via(new JournalImport(old, "jdbc-journal", "jdbc-snapshot-store").flow(system))
-            .runForeach(entity -> System.out.println("Imported " + entity), system);
+            .runForeach(entity -> System.out.println(entity), system);
     imported.toCompletableFuture().join();
   }
 
   private static Object run(
       ActorSystem system, String id, boolean inRitsem, Consumer<Entity> action) {
-    var entity = system.actorOf(Props.create(Entity.class, () -> new Entity(id, inRitsem, action)));
+    String prefix = inRitsem ? "ritsem.persistence." : "jdbc-";
+    Creator<Entity> creator =
+        () ->
+            new Entity(id, action) {
+              @Override
+              public String journalPluginId() {
+                return prefix + "journal";
+              }
+
+              @Override
+              public String snapshotPluginId() {
+                return prefix + "snapshot-store";
+              }
+            };
+    ActorRef entity = system.actorOf(Props.create(Entity.class, creator));
     return Patterns.ask(entity, "run", Duration.ofMinutes(1)).toCompletableFuture().join();
   }
 
-  public static final class Entity extends AbstractPersistentActor {
+  public static class Entity extends AbstractPersistentActor {
     private final String id;
-    private final String prefix;
     private final Consumer<Entity> action;
     private final List<Object> state = new ArrayList<>();
     private ActorRef caller;
 
-    Entity(String id, boolean inRitsem, Consumer<Entity> action) {
+    Entity(String id, Consumer<Entity> action) {
       this.id = id;
-      this.prefix = inRitsem ? "ritsem.persistence." : "jdbc-";
       this.action = action;
     }
 
@@ -103,16 +137,6 @@ public final class JdbcImport {
     @Override
     public String persistenceId() {
       return id;
-    }
-
-    @Override
-    public String journalPluginId() {
-      return prefix + "journal";
-    }
-
-    @Override
-    public String snapshotPluginId() {
-      return prefix + "snapshot-store";
     }
 
     @Override

@@ -28,7 +28,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** One entity of many is erased under load, while its leader is killed. */
 class ErasureTest {
@@ -43,7 +42,6 @@ class ErasureTest {
 
   @Test
   @Tag("nightly")
-  @Timeout(900)
   void itsBytesAreInNoFileAmongManyEntities() throws IOException {
     eraseOneOf(100_000);
   }

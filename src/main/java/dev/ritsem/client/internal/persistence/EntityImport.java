@@ -55,7 +55,7 @@ public final class EntityImport implements AutoCloseable {
     CompletableFuture<EntityProbe.Found> found = new CompletableFuture<>();
     ExtendedActorSystem extended = (ExtendedActorSystem) system;
     extended.systemActorOf(
-        Props.create(EntityProbe.class, () -> new EntityProbe(id, from, snapshotStore, found)),
+        Props.create(EntityProbe.class, () -> EntityProbe.of(id, from, snapshotStore, found)),
         "ritsem-import-" + extended.provider().tempPath().name());
     return found;
   }

@@ -13,36 +13,39 @@ import scala.Option;
  * Reads what no query of another journal tells about an entity. It recovers without events, and
  * never writes.
  */
-final class EntityProbe extends AbstractPersistentActor {
+abstract class EntityProbe extends AbstractPersistentActor {
   private final String persistenceId;
-  private final String journal;
-  private final String snapshotStore;
   private final CompletableFuture<Found> result;
   private Optional<SnapshotOffer> snapshot = Optional.empty();
 
   record Found(long highestSequenceNr, Optional<SnapshotOffer> snapshot) {}
 
-  EntityProbe(
-      String persistenceId, String journal, String snapshotStore, CompletableFuture<Found> result) {
+  private EntityProbe(String persistenceId, CompletableFuture<Found> result) {
     this.persistenceId = persistenceId;
-    this.journal = journal;
-    this.snapshotStore = snapshotStore;
     this.result = result;
+  }
+
+  /**
+   * Akka's constructor asks for the plugins, when only captured variables are set, and no field.
+   */
+  static EntityProbe of(
+      String persistenceId, String journal, String snapshotStore, CompletableFuture<Found> result) {
+    return new EntityProbe(persistenceId, result) {
+      @Override
+      public String journalPluginId() {
+        return journal;
+      }
+
+      @Override
+      public String snapshotPluginId() {
+        return snapshotStore;
+      }
+    };
   }
 
   @Override
   public String persistenceId() {
     return persistenceId;
-  }
-
-  @Override
-  public String journalPluginId() {
-    return journal;
-  }
-
-  @Override
-  public String snapshotPluginId() {
-    return snapshotStore;
   }
 
   @Override

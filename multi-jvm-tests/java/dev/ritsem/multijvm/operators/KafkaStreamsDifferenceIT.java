@@ -226,7 +226,7 @@ class KafkaStreamsDifferenceIT {
     assertThat(kafkaStreams(List.of(keyless, streams, table, global)))
         .hasSize(4)
         .allMatch(List::isEmpty);
-    assertThatThrownBy(() -> ritsem(keyless)).hasMessageContaining("without a key");
+    assertThatThrownBy(() -> ritsem(keyless)).hasMessageContaining("needs a key");
     assertThatThrownBy(() -> ritsem(streams)).hasMessageContaining("received a tombstone");
     assertThat(ritsem(table)).containsExactly("a null&1 @2");
     assertThat(ritsem(global)).containsExactly("a null&1 @2");

@@ -26,6 +26,7 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param tasks delivers a query to its task
  */
+@SuppressWarnings("serial") // Akka's function types are serializable, but never serialized.
 public record StateQueries(
     Blueprint blueprint, Function<StateQuery, CompletionStage<byte[]>> tasks, Executor executor) {
   /**

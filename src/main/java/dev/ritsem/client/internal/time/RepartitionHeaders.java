@@ -20,7 +20,7 @@ public final class RepartitionHeaders {
         ByteBuffer.allocate(Integer.BYTES + Long.BYTES + 1)
             .putInt(task)
             .putLong(progressMs)
-            .put((byte) activity.ordinal())
+            .put(activity.code())
             .flip());
   }
 

@@ -64,7 +64,7 @@ final class RepartitionInput implements TopicInput {
     if (record.offset() >= writer.nextOffset) {
       writer.nextOffset = record.offset() + 1;
       if (isRecord) {
-        onRecord(task, fields.getLong(), Activity.values()[fields.get()], record);
+        onRecord(task, fields.getLong(), Activity.of(fields.get()), record);
       } else {
         onWatermark(task, Watermark.read(fields));
       }

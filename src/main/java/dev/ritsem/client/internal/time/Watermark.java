@@ -24,7 +24,7 @@ public record Watermark(
     return new Watermark(
         bytes.getLong(),
         bytes.get() != 0,
-        Activity.values()[bytes.get()],
+        Activity.of(bytes.get()),
         bytes.getLong(),
         bytes.getLong());
   }
@@ -34,7 +34,7 @@ public record Watermark(
     return bytes
         .putLong(progressMs)
         .put((byte) (yields ? 1 : 0))
-        .put((byte) activity.ordinal())
+        .put(activity.code())
         .putLong(newestMs)
         .putLong(nextTimerMs);
   }

@@ -10,6 +10,7 @@ import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
+import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.Windowed;
@@ -60,7 +61,9 @@ final class KafkaStreamsRevenue {
     StreamsBuilder builder = new StreamsBuilder();
     var orders = builder.stream(id + "-in", Consumed.with(Serdes.String(), Revenue.ORDERS));
     KTable<Windowed<String>, Revenue.Total> totals =
-        (repartitions ? orders.repartition() : orders)
+        (repartitions
+                ? orders.repartition(Repartitioned.with(Serdes.String(), Revenue.ORDERS))
+                : orders)
             .groupByKey()
             .windowedBy(TimeWindows.ofSizeWithNoGrace(Revenue.WINDOW))
             .emitStrategy(suppresses ? EmitStrategy.onWindowUpdate() : EmitStrategy.onWindowClose())

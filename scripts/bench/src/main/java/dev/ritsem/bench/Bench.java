@@ -133,6 +133,7 @@ public final class Bench {
             "records_per_cpu_s",
             "gap_before_kill_s",
             "gap_after_kill_s",
+            "longest_delay_s",
             "events_per_s",
             "cpu_us_per_event",
             "recovery_p99_ms",

@@ -212,6 +212,10 @@ final class StreamsHeartbeats {
   private void note(StreamsHeartbeat heartbeat) {
     core.positions()
         .report(heartbeat.memberId(), heartbeat.taskOffsets(), heartbeat.taskEndOffsets());
+    noteShutdown(heartbeat);
+  }
+
+  private void noteShutdown(StreamsHeartbeat heartbeat) {
     if (heartbeat.shutdownApplication()) {
       shutdownBy = heartbeat.memberId();
     }
@@ -259,7 +263,7 @@ final class StreamsHeartbeats {
   private void leave(
       StreamsHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
     StreamsMember member = core.require(heartbeat.memberId(), heartbeat.instanceId());
-    note(heartbeat);
+    noteShutdown(heartbeat);
     if (heartbeat.memberEpoch() == StreamsHeartbeat.LEAVE_STATIC_EPOCH) {
       output.append(at(StreamsHeartbeat.LEAVE_STATIC_EPOCH, member.id(), member.current()));
       core.timers().reconciled(core.require(member.id()), output);

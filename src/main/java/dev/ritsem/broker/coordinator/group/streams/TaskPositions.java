@@ -2,8 +2,11 @@ package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +18,21 @@ public final class TaskPositions {
   /** What clients report for a changelog of which they do not know the position. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  private static final int POSITION_BYTES = 90;
+  private static final int POSITION_BYTES = 130;
 
   private final Map<String, Positions> byMember = new HashMap<>();
 
-  /** The number of positions in {@link #byMember}. */
-  private int size;
+  private long heapBytes;
 
   /** The changelog positions of a member's tasks, and their ends. */
   public record Positions(Map<TaskId, Long> offsets, Map<TaskId, Long> endOffsets) {
     public static final Positions NONE = new Positions(Map.of(), Map.of());
 
-    private int size() {
-      return offsets.size() + endOffsets.size();
+    private long heapBytes() {
+      return Stream.concat(offsets.keySet().stream(), endOffsets.keySet().stream())
+          .mapToLong(
+              task -> POSITION_BYTES + (long) Character.BYTES * task.subtopologyId().length())
+          .sum();
     }
   }
 
@@ -40,7 +45,7 @@ public final class TaskPositions {
       Positions now = merged(memberId, offsets, endOffsets);
       forget(memberId);
       byMember.put(memberId, now);
-      size += now.size();
+      heapBytes += now.heapBytes();
     }
   }
 
@@ -59,12 +64,13 @@ public final class TaskPositions {
       String memberId,
       @Nullable Map<TaskId, Long> offsets,
       @Nullable Map<TaskId, Long> endOffsets) {
-    long more = (long) merged(memberId, offsets, endOffsets).size() - of(memberId).size();
-    return more * POSITION_BYTES;
+    return offsets == null && endOffsets == null
+        ? 0
+        : merged(memberId, offsets, endOffsets).heapBytes() - of(memberId).heapBytes();
   }
 
   long heapBytes() {
-    return (long) size * POSITION_BYTES;
+    return heapBytes;
   }
 
   Map<String, Positions> all() {
@@ -93,8 +99,13 @@ public final class TaskPositions {
         && (end == null || end == UNKNOWN || end - offset <= lagMax);
   }
 
+  /** Forgets the reports of all other members. */
+  void retain(Predicate<String> isMember) {
+    List.copyOf(byMember.keySet()).stream().filter(isMember.negate()).forEach(this::forget);
+  }
+
   void forget(String memberId) {
-    size -= of(memberId).size();
+    heapBytes -= of(memberId).heapBytes();
     byMember.remove(memberId);
   }
 }

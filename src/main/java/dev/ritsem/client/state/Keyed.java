@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin null for an element that no source or operator has emitted; not compared
  */
 public record Keyed<K, V>(
-    K key, V value, long timestampMs, List<Header> headers, @Nullable Origin origin) {
+    K key, V value, long timestampMs, List<Header> headers, @Nullable Provenance origin) {
   public Keyed {
     headers = List.copyOf(headers);
   }

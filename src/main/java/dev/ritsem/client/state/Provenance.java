@@ -4,7 +4,7 @@ import akka.annotation.DoNotInherit;
 
 /** The input record that an element comes from, and its place in event time. */
 @DoNotInherit
-public interface Origin {
+public interface Provenance {
   /** A source or a repartition topic; empty for the result of a timer or a window. */
   String topic();
 

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
-import dev.ritsem.client.internal.time.Segment;
+import dev.ritsem.client.internal.time.GraphSegment;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -13,7 +13,10 @@ import java.util.function.Predicate;
  * @param outputs the topics that sinks write
  */
 public record ApplicationTopics(
-    String applicationId, List<Segment> segments, Set<String> outputs, Set<String> globalTables) {
+    String applicationId,
+    List<GraphSegment> segments,
+    Set<String> outputs,
+    Set<String> globalTables) {
   public String changelog() {
     return ApplicationGroup.changelog(applicationId);
   }
@@ -32,14 +35,14 @@ public record ApplicationTopics(
   }
 
   public List<String> repartitions() {
-    return inputs(Segment.Input::isRepartition);
+    return inputs(GraphSegment.Input::isRepartition);
   }
 
-  private List<String> inputs(Predicate<Segment.Input> wanted) {
+  private List<String> inputs(Predicate<GraphSegment.Input> wanted) {
     return segments.stream()
         .flatMap(segment -> segment.inputs().stream())
         .filter(wanted)
-        .map(Segment.Input::topic)
+        .map(GraphSegment.Input::topic)
         .sorted()
         .toList();
   }

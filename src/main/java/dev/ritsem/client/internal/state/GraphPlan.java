@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.state;
 import akka.stream.Attributes;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.internal.akkainternal.GraphWiring.Node;
-import dev.ritsem.client.internal.time.Segment;
+import dev.ritsem.client.internal.time.GraphSegment;
 import dev.ritsem.client.state.Topic;
 import dev.ritsem.wire.record.LogRecord;
 import java.util.ArrayDeque;
@@ -31,7 +31,7 @@ public final class GraphPlan {
   /** In the order of their declaration. */
   private final Map<String, List<Node>> readers = new LinkedHashMap<>();
 
-  private final List<Segment> segments = new ArrayList<>();
+  private final List<GraphSegment> segments = new ArrayList<>();
   private final Map<Node, Integer> segmentOf = new HashMap<>();
   private final Map<StageRole, Place> places = new HashMap<>();
 
@@ -114,17 +114,17 @@ public final class GraphPlan {
         });
   }
 
-  private Segment segment(int index, int graph) {
-    List<Segment.Input> tables = new ArrayList<>();
-    List<Segment.Input> streams = new ArrayList<>();
+  private GraphSegment segment(int index, int graph) {
+    List<GraphSegment.Input> tables = new ArrayList<>();
+    List<GraphSegment.Input> streams = new ArrayList<>();
     readers.forEach(
         (topic, uses) -> {
           if (segmentReading(topic) == index) {
             (uses.stream().anyMatch(use -> use.has(Table.class)) ? tables : streams)
-                .add(new Segment.Input(topic, writers.containsKey(topic), eventTime(uses)));
+                .add(new GraphSegment.Input(topic, writers.containsKey(topic), eventTime(uses)));
           }
         });
-    return new Segment(
+    return new GraphSegment(
         graph,
         Stream.concat(tables.stream(), streams.stream()).toList(),
         writers.keySet().stream().filter(topic -> segmentOf(writerOf(topic)) == index).toList());
@@ -214,7 +214,7 @@ public final class GraphPlan {
     return found;
   }
 
-  List<Segment> segments() {
+  List<GraphSegment> segments() {
     return List.copyOf(segments);
   }
 

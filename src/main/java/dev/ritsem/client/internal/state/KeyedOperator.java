@@ -2,7 +2,7 @@ package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.internal.time.Cut;
 import dev.ritsem.client.state.Keyed;
-import dev.ritsem.client.state.Origin;
+import dev.ritsem.client.state.Provenance;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,13 +51,14 @@ public abstract class KeyedOperator<K, V, S, R>
   final void emit(K key, R result, long timestampMs) {
     long progressMs = state.progressMs();
     int index = progressMs == lastProgressMs ? lastIndex : -1;
-    Origin origin = new Lineage(null, state.batch.partition(), progressMs, index, key, timestampMs);
+    Provenance origin =
+        new Lineage(null, state.batch.partition(), progressMs, index, key, timestampMs);
     output.add(new Keyed<>(key, result, timestampMs, List.of(), origin));
   }
 
   /** Emits a result of a record. */
   final void emit(Keyed<K, V> record, R result, long timestampMs) {
-    Origin origin = Lineage.of(record).withTimestamp(timestampMs);
+    Provenance origin = Lineage.of(record).withTimestamp(timestampMs);
     output.add(new Keyed<>(record.key(), result, timestampMs, record.headers(), origin));
   }
 

@@ -2,7 +2,7 @@ package dev.ritsem.client.internal.state;
 
 import dev.ritsem.client.internal.time.InputRecord;
 import dev.ritsem.client.state.Keyed;
-import dev.ritsem.client.state.Origin;
+import dev.ritsem.client.state.Provenance;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ record Lineage(
     int index,
     @Nullable Object key,
     long timestampMs)
-    implements Origin {
+    implements Provenance {
   /** The order in which the batch was cut. For one input, the right side of a join is first. */
   static final Comparator<Keyed<?, ?>> ORDER =
       (one, other) -> {

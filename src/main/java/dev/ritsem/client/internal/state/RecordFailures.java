@@ -4,7 +4,7 @@ import akka.stream.AbruptStageTerminationException;
 import dev.ritsem.client.internal.store.StoreException;
 import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.client.serde.SchemaRegistryException;
-import dev.ritsem.client.state.Origin;
+import dev.ritsem.client.state.Provenance;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class RecordFailures extends RuntimeException {
   }
 
   /** Notes the failure of an element, or throws it if there is no record to blame. */
-  void add(@Nullable Origin origin, RuntimeException cause) {
+  void add(@Nullable Provenance origin, RuntimeException cause) {
     if (!(origin instanceof Lineage lineage && lineage.input() != null && canBeBlamed(cause))) {
       throw cause;
     }

@@ -10,7 +10,7 @@ import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.time.EventTime;
-import dev.ritsem.client.internal.time.Segment;
+import dev.ritsem.client.internal.time.GraphSegment;
 import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.wire.record.LogRecord;
 import java.util.ArrayList;
@@ -84,8 +84,8 @@ final class TaskInputs extends CompositeCore {
     this.fetch = cores.fetcher(Set.of(), Optional.empty(), nowMs);
     this.time = time;
     this.startOffsets = startOffsets;
-    for (Segment segment : cores.topics().segments()) {
-      for (Segment.Input input : segment.inputs()) {
+    for (GraphSegment segment : cores.topics().segments()) {
+      for (GraphSegment.Input input : segment.inputs()) {
         inputs.add(new Input(new TopicPartition(input.topic(), partition), segment.graph()));
         fetch.metadata().want(input.topic());
       }

@@ -29,7 +29,7 @@ public final class EventTime {
 
   private final int task;
   private final BufferLimits limits;
-  private final List<Segment> plan;
+  private final List<GraphSegment> plan;
   private final List<SegmentMerge> segments = new ArrayList<>();
   private final Map<Integer, GraphClock> clocks = new TreeMap<>();
   private final Map<String, TopicInput> inputs = new TreeMap<>();
@@ -50,7 +50,7 @@ public final class EventTime {
    * @param saved from {@link #save}; empty for a new task
    */
   public EventTime(
-      List<Segment> plan,
+      List<GraphSegment> plan,
       int task,
       int tasks,
       long idleTimeoutMs,
@@ -71,10 +71,10 @@ public final class EventTime {
     }
   }
 
-  private void addSegment(Segment segment, int tasks, long idleTimeoutMs) {
+  private void addSegment(GraphSegment segment, int tasks, long idleTimeoutMs) {
     GraphClock clock = clocks.computeIfAbsent(segment.graph(), first -> new GraphClock());
     SegmentMerge merge = new SegmentMerge(clock);
-    for (Segment.Input declared : segment.inputs()) {
+    for (GraphSegment.Input declared : segment.inputs()) {
       TopicInput input;
       if (declared.isRepartition()) {
         var step = new RepartitionInput(declared.topic(), segments.size(), task, tasks, clock);
@@ -94,8 +94,8 @@ public final class EventTime {
   }
 
   /** A segment behind a repartition step already has the pace of the slowest task. */
-  private void align(Segment segment, SegmentMerge merge) {
-    if (segment.inputs().stream().noneMatch(Segment.Input::isRepartition)) {
+  private void align(GraphSegment segment, SegmentMerge merge) {
+    if (segment.inputs().stream().noneMatch(GraphSegment.Input::isRepartition)) {
       long startMs =
           merge.inputs.stream()
               .mapToLong(source -> source.channels().get(0).nextMs())

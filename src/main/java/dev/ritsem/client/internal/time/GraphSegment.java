@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
  * @param inputs on a tie, the earlier one comes first
  * @param outputs the repartition topics that it writes
  */
-public record Segment(int graph, List<Input> inputs, List<String> outputs) {
+public record GraphSegment(int graph, List<Input> inputs, List<String> outputs) {
   /**
    * A topic that a segment reads.
    *

@@ -12,7 +12,7 @@ final class SourceInput implements TopicInput {
    */
   private static final long CLOCK_DRIFT_MAX_MS = 60_000;
 
-  private final Segment.Input input;
+  private final GraphSegment.Input input;
   private final int segment;
   private final GraphClock clock;
   private final long idleTimeoutMs;
@@ -26,7 +26,8 @@ final class SourceInput implements TopicInput {
   private boolean awaitsFirstRecord = true;
   private boolean isReplaying;
 
-  SourceInput(Segment.Input input, int segment, int task, GraphClock clock, long idleTimeoutMs) {
+  SourceInput(
+      GraphSegment.Input input, int segment, int task, GraphClock clock, long idleTimeoutMs) {
     this.input = input;
     this.segment = segment;
     this.clock = clock;

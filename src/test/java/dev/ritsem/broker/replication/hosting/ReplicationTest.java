@@ -12,7 +12,6 @@ import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
-import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
@@ -251,11 +250,8 @@ class ReplicationTest {
 
   @Test
   void withFlushBeforeAckOnlyRecordsFlushedOnAllReplicasAreAcknowledged() {
-    Settings durable =
-        Settings.of(
-            ReplicationSettings.all(),
-            Map.of(LogSettings.FLUSH_BEFORE_ACK.name(), new Settings.Given("true", "a test")));
-    try (ReplicationTestCluster cluster = ReplicationTestCluster.start(home, durable, Map.of())) {
+    Map<String, String> durable = Map.of(LogSettings.FLUSH_BEFORE_ACK.name(), "true");
+    try (ReplicationTestCluster cluster = ReplicationTestCluster.start(home, durable)) {
       Partition leader = cluster.leader(FIRST);
       for (int i = 0; i < 20; i++) {
         leader.append(Batches.allReplicas("record " + i), answers);

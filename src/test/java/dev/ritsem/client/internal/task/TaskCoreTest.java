@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.state.ApplicationTopics;
 import dev.ritsem.client.internal.time.Activity;
+import dev.ritsem.client.internal.time.GraphSegment;
 import dev.ritsem.client.internal.time.RepartitionHeaders;
-import dev.ritsem.client.internal.time.Segment;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.wire.record.RecordHeader;
@@ -48,9 +48,10 @@ class TaskCoreTest {
         new ApplicationTopics(
             "app-" + source,
             List.of(
-                new Segment(0, List.of(new Segment.Input(source, false, record -> 0)), List.of()),
-                new Segment(
-                    1, List.of(new Segment.Input(repartition, true, record -> 0)), List.of())),
+                new GraphSegment(
+                    0, List.of(new GraphSegment.Input(source, false, record -> 0)), List.of()),
+                new GraphSegment(
+                    1, List.of(new GraphSegment.Input(repartition, true, record -> 0)), List.of())),
             Set.of(),
             Set.of());
     cluster.createTopic(topics.changelog(), 1, 0, Map.of());

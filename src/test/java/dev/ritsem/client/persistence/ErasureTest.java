@@ -35,7 +35,7 @@ class ErasureTest {
   private static final String ERASED = "Person|erased";
 
   @Test
-  @Tag("pre-merge")
+  @Tag("nightly")
   void itsBytesAreInNoFile() throws IOException {
     eraseOneOf(1_000);
   }

@@ -290,12 +290,12 @@ final class RandomApplication {
                     one ->
                         one.mapValue(
                             both -> both.left().orElse(0L) + 7 * both.right().orElse(0L))));
-    List<Event> lefts = events;
-    List<Event> rights = write(right, 0);
+    List<Event> leftEvents = events;
+    List<Event> rightEvents = write(right, 0);
     delayMs += 2 * GRACE_MS + 1;
     events = new ArrayList<>();
-    for (Event left : lefts) {
-      for (Event other : partners(left, rights)) {
+    for (Event left : leftEvents) {
+      for (Event other : partners(left, rightEvents)) {
         events.add(
             new Event(
                 left.key,
@@ -303,12 +303,12 @@ final class RandomApplication {
                 Math.max(left.timeMs, other.timeMs),
                 Math.max(left.progressMs, other.progressMs)));
       }
-      if (partners(left, rights).isEmpty()) {
+      if (partners(left, rightEvents).isEmpty()) {
         events.add(result(left.key, left.value, left.timeMs));
       }
     }
-    rights.stream()
-        .filter(one -> partners(one, lefts).isEmpty())
+    rightEvents.stream()
+        .filter(one -> partners(one, leftEvents).isEmpty())
         .forEach(one -> events.add(result(one.key, 7 * one.value, one.timeMs)));
   }
 

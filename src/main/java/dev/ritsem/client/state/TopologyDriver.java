@@ -104,7 +104,7 @@ public final class TopologyDriver {
    */
   public void commit() {
     for (int i = 0; i < TRANSACTIONS_PER_COMMIT_MAX; i++) {
-      time.flush();
+      time.flush(nowMs);
       Cut cut = time.cut(Integer.MAX_VALUE, nowMs);
       if (!time.hasEffect(cut)) {
         return;

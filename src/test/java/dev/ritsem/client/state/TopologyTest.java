@@ -96,6 +96,24 @@ class TopologyTest {
   }
 
   @Test
+  void anOldRecordAfterAQuietTimeDoesNotWaitForTheOtherInput() {
+    TopologyDriver driver =
+        driver(
+            app ->
+                app.add(
+                    app.source(IN)
+                        .via(app.joinTable(SUMS, app.source(numbers("rows")), (one, row) -> "seen"))
+                        .to(app.sink(OUT))));
+    driver.send(IN, "a", 1L, 3);
+    driver.advance(Duration.ofMinutes(1));
+    driver.send(IN, "b", 1L, 2);
+
+    driver.commit();
+
+    assertThat(driver.output(OUT)).extracting(Keyed::key).containsExactly("a", "b");
+  }
+
+  @Test
   void aFailedTransactionLeavesNoTrace() {
     AtomicBoolean isBroken = new AtomicBoolean(true);
     TopologyDriver driver =

@@ -161,7 +161,9 @@ public final class EventTime {
   }
 
   /** Makes all records due that have been added, as if no source had any earlier ones. */
-  public void flush() {
+  public void flush(long nowMs) {
+    // First, because an old record makes the idle sources wait for their own backlog.
+    clocks.values().forEach(clock -> clock.tick(nowMs));
     clocks.values().forEach(clock -> clock.sources.forEach(one -> one.follow(clock.newestMs())));
   }
 

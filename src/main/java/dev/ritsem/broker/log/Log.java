@@ -3,6 +3,7 @@ package dev.ritsem.broker.log;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.LogTruncation.Removed;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.disk.BrokenLogException;
 import dev.ritsem.broker.log.disk.Disk;
@@ -385,7 +386,7 @@ public final class Log implements Checkpointed {
    */
   public void truncateTo(long offset) {
     checkUsable();
-    truncation.to(offset, /* setsAside= */ false);
+    truncation.to(offset, Removed.DELETED);
   }
 
   /**
@@ -403,7 +404,7 @@ public final class Log implements Checkpointed {
    */
   public void setAsideFrom(long offset) {
     checkUsable();
-    truncation.to(offset, /* setsAside= */ true);
+    truncation.to(offset, Removed.KEPT);
   }
 
   /**
@@ -412,7 +413,21 @@ public final class Log implements Checkpointed {
    */
   public void setAsideAll() {
     checkUsable();
-    truncation.setAsideAll();
+    truncation.setAsideAll(Removed.KEPT);
+  }
+
+  /**
+   * Like {@link #setAsideFrom}, for records that the leader's compacted log replaces. They are not
+   * kept for longer than the topic's {@link LogConfig#removalLagMs}.
+   */
+  public void replaceFrom(long offset) {
+    checkUsable();
+    truncation.to(offset, Removed.SPARE);
+  }
+
+  /** The same for {@link #setAsideAll}. */
+  void replaceAll() {
+    truncation.setAsideAll(integrity.isSuspect() ? Removed.KEPT : Removed.SPARE);
   }
 
   /**
@@ -427,7 +442,7 @@ public final class Log implements Checkpointed {
   /** Removes everything; the next record gets the given offset. See {@link #truncateTo}. */
   public void truncateFullyAndStartAt(long offset) {
     checkUsable();
-    truncation.restartAt(offset, /* setsAside= */ false);
+    truncation.restartAt(offset, Removed.DELETED);
   }
 
   /**

@@ -140,7 +140,7 @@ public final class LogCleaning {
       return;
     }
     if (log.view().sizeInBytes() > 0) {
-      log.setAsideAll();
+      log.replaceAll();
     }
     replaceMark(leaders);
   }

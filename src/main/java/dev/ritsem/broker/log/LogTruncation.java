@@ -33,6 +33,17 @@ final class LogTruncation {
   private final LogFlusher flusher;
   private final GapMark gaps;
 
+  /** What becomes of the removed records. */
+  enum Removed {
+    DELETED,
+
+    /** Set aside as a precaution; the leader's compacted log replaces them. */
+    SPARE,
+
+    /** Set aside, because they may be the last copy. */
+    KEPT
+  }
+
   /** Changes the files, and returns the new log end offset. */
   private interface FileChange {
     long run() throws IOException;
@@ -55,9 +66,10 @@ final class LogTruncation {
     this.gaps = gaps;
   }
 
-  /** See {@link Log#truncateTo} and {@link Log#setAsideFrom}. */
-  void to(long offset, boolean setsAside) {
+  /** See {@link Log#truncateTo}, {@link Log#setAsideFrom} and {@link Log#replaceFrom}. */
+  void to(long offset, Removed removed) {
     long logEndOffset = log.published().logEndOffset();
+    boolean isShort = log.integrity().isShort();
     if (offset >= logEndOffset) {
       // The next leader may not know an epoch that began here and got no records.
       log.writeEpochs(epochs.epochs().truncatedTo(logEndOffset));
@@ -66,11 +78,12 @@ final class LogTruncation {
     } else if (offset < chain.firstBase()) {
       // The remote segments may be of the abandoned history, and the producer state at the offset
       // is unknown. So a tiered log starts over as a new replica.
-      restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);
+      restartAt(
+          log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset,
+          isShort && removed == Removed.SPARE ? Removed.KEPT : removed);
     } else {
-      boolean isShort = log.integrity().isShort();
       log.integrity().truncatingFrom(offset);
-      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside || isShort));
+      truncate(offset, log.logStartOffset(), () -> cut(offset, isShort ? Removed.KEPT : removed));
     }
   }
 
@@ -105,12 +118,12 @@ final class LogTruncation {
   }
 
   /** Removes all records and their leader epochs; the next record gets the given offset. */
-  void restartAt(long offset, boolean setsAside) {
+  void restartAt(long offset, Removed removed) {
     truncate(
         log.logStartOffset(),
         offset,
         () -> {
-          long endOffset = empty(offset, setsAside);
+          long endOffset = empty(offset, removed);
           snapshots.remove(offset);
           epochs.remember(LeaderEpochs.NONE);
           return endOffset;
@@ -128,7 +141,7 @@ final class LogTruncation {
   }
 
   /** See {@link Log#setAsideAll}. */
-  void setAsideAll() {
+  void setAsideAll(Removed removed) {
     long committed = log.integrity().reliedOnUpTo();
     int lastEpoch = log.integrity().epochBefore(committed);
     long offset = log.published().localLogStartOffset();
@@ -137,7 +150,7 @@ final class LogTruncation {
         log.logStartOffset(),
         () -> {
           log.integrity().setAsideUnknownSegments();
-          long endOffset = empty(offset, /* setsAside= */ true);
+          long endOffset = empty(offset, removed);
           if (log.config().compacts()) {
             // The leader may have purged the markers of the transactions that were open there.
             snapshots.remove(offset);
@@ -168,13 +181,13 @@ final class LogTruncation {
     }
   }
 
-  private long cut(long offset, boolean setsAside) throws IOException {
+  private long cut(long offset, Removed removed) throws IOException {
     if (log.config().compacts() && offset < chain.active().baseOffset()) {
       gaps.extendTo(chain.active());
     }
     requireDamagedRecordsBefore(offset);
     if (chain.list().stream().allMatch(segment -> segment.health().damageFrom(offset) == null)) {
-      return cut(offset, aside(setsAside));
+      return cut(offset, aside(removed));
     }
     // A damaged log may not know the epochs of its records, or which of them were committed.
     SetAsideRecords setAside = log.integrity().setAside();
@@ -191,8 +204,8 @@ final class LogTruncation {
   }
 
   /** A snapshot at the offset stays: it describes earlier records, which may be remote ones. */
-  private long empty(long offset, boolean setsAside) throws IOException {
-    chain.restartAt(offset, aside(setsAside), log.config(), log.nowMs());
+  private long empty(long offset, Removed removed) throws IOException {
+    chain.restartAt(offset, aside(removed), log.config(), log.nowMs());
     snapshots.removeOthers(offset);
     flusher.startedAt(offset);
     return offset;
@@ -211,8 +224,12 @@ final class LogTruncation {
     return offset;
   }
 
-  private @Nullable Path aside(boolean setsAside) throws IOException {
-    return setsAside ? log.integrity().newAsideDirectory() : null;
+  private @Nullable Path aside(Removed removed) throws IOException {
+    return switch (removed) {
+      case DELETED -> null;
+      case SPARE -> log.integrity().setAside().newSpareDirectory();
+      case KEPT -> log.integrity().newAsideDirectory();
+    };
   }
 
   private void replayProducers(long endOffset) throws IOException {

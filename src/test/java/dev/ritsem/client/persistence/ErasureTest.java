@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,25 +29,31 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One entity of many is erased under load, while its leader is killed. */
 class ErasureTest {
   private static final String SECRET = "date of birth";
   private static final String ERASED = "Person|erased";
 
-  @Test
-  @Tag("nightly")
-  void itsBytesAreInNoFile() throws IOException {
-    eraseOneOf(1_000);
+  /** A replica that returns after the removal cannot compare its last records with the leader's. */
+  @ParameterizedTest(name = "the killed node misses the removal: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("pre-merge")
+  void itsBytesAreInNoFile(boolean missesRemoval) throws IOException {
+    eraseOneOf(1_000, missesRemoval);
   }
 
   @Test
   @Tag("nightly")
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
   void itsBytesAreInNoFileAmongManyEntities() throws IOException {
-    eraseOneOf(100_000);
+    eraseOneOf(100_000, /* missesRemoval= */ true);
   }
 
-  private static void eraseOneOf(int entities) throws IOException {
+  private static void eraseOneOf(int entities, boolean missesRemoval) throws IOException {
     // Only the times differ from the defaults.
     ClusterPlan plan =
         ClusterPlan.of(3)
@@ -69,24 +76,27 @@ class ErasureTest {
                         cluster.producerSettings(new StringSerializer(), new StringSerializer())),
                     kit.system()));
         write(kit, 0, entities / 2).toCompletableFuture().join();
-        person.write(SECRET);
         assertThat(filesWithSecret(cluster)).hasSizeGreaterThanOrEqualTo(6);
         setLag(cluster, "akka-journal", "ritsem.erasure.lag.ms");
         setLag(cluster, "akka-journal-snapshots", "max.compaction.lag.ms");
 
+        person.write(SECRET);
+
+        int partition = Math.abs(ERASED.hashCode() % 1024) / 512;
+        // The early victim's log ends with an event that will be erased.
+        int early = missesRemoval ? cluster.killLeader("akka-journal", partition) : -1;
         CompletionStage<?> load = write(kit, entities / 2, entities);
         var erasure =
             RitsemPersistence.erase(kit.system(), RitsemPersistence.JOURNAL, Set.of(ERASED));
-        int killed = cluster.killLeader("akka-journal", Math.abs(ERASED.hashCode() % 1024) / 512);
+        int killed = missesRemoval ? early : cluster.killLeader("akka-journal", partition);
         get(erasure);
         load.toCompletableFuture().join();
+        if (missesRemoval) {
+          awaitRemoval(cluster);
+        }
         cluster.startNode(killed);
 
-        await()
-            .atMost(Duration.ofMinutes(2))
-            .pollInterval(Duration.ofSeconds(1))
-            .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-            .untilAsserted(() -> assertThat(filesWithSecret(cluster)).isEmpty());
+        awaitRemoval(cluster);
         Diary.Instance reborn = Diary.recover(kit, ERASED);
         assertThat(reborn.recovered()).isEmpty();
         assertThat(reborn.write("new")).isEqualTo(4);
@@ -95,6 +105,14 @@ class ErasureTest {
         kit.shutdownTestKit();
       }
     }
+  }
+
+  private static void awaitRemoval(RitsemCluster cluster) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        .untilAsserted(() -> assertThat(filesWithSecret(cluster)).isEmpty());
   }
 
   private static CompletionStage<?> write(ActorTestKit kit, int from, int to) {

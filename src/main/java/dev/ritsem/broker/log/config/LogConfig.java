@@ -269,6 +269,11 @@ public final class LogConfig {
     return erases() ? halfErasureLagMs() : value(TopicSettings.MAX_COMPACTION_LAG_MS);
   }
 
+  /** The time within which the removal of erased or replaced records begins; mostly unlimited. */
+  public long removalLagMs() {
+    return value(erases() ? TopicSettings.ERASURE_LAG_MS : TopicSettings.MAX_COMPACTION_LAG_MS);
+  }
+
   /** A segment closes after one half, and then leaves the other half to its consumers. */
   private long halfErasureLagMs() {
     return value(TopicSettings.ERASURE_LAG_MS) / 2;

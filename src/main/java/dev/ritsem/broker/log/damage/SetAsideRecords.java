@@ -42,6 +42,9 @@ public final class SetAsideRecords {
   /** Marks a directory that repairs read, and tells an operator what it is. */
   private static final String RECOVERY_NOTE = "cut-by-recovery.txt";
 
+  /** Marks a directory whose records the leader has, unless compaction has removed them. */
+  private static final String SPARE_NOTE = "replaced-by-leader.txt";
+
   private final Disk disk;
   private final Path logDirectory;
   private final TopicIdPartition id;
@@ -89,6 +92,22 @@ public final class SetAsideRecords {
         "Ritsem cut these bytes from %s after a crash or corruption. Repairs can still use them.\n"
             .formatted(id.topicPartition()));
     return directory;
+  }
+
+  /** Creates a directory for records that the leader's replace, and that are only a precaution. */
+  public synchronized Path newSpareDirectory() throws IOException {
+    Path directory = newDirectory();
+    AtomicFile.replaceDurably(
+        disk,
+        directory.resolve(SPARE_NOTE),
+        "Ritsem replaced these records of %s with the leader's, which were compacted.\n"
+            .formatted(id.topicPartition()));
+    return directory;
+  }
+
+  /** Whether a directory comes from {@link #newSpareDirectory}. */
+  public static boolean isSpare(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(SPARE_NOTE));
   }
 
   /** Forgets what a repair has seen of a directory while it was being written. */

@@ -369,6 +369,17 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   }
 
   /**
+   * Removes the records that were set aside only as a precaution, if that was long enough ago.
+   *
+   * @throws LogIoException as {@link #removeStrays}
+   */
+  public void removeSpares(TopicIdPartition id, long retentionMs) {
+    if (!strays.isEmpty()) {
+      strays.removeSpares(id, retentionMs);
+    }
+  }
+
+  /**
    * Removes the files of deleted partitions after their delay.
    *
    * @throws LogIoException if one cannot be removed; it is tried again the next time

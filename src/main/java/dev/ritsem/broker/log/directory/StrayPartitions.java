@@ -3,6 +3,7 @@ package dev.ritsem.broker.log.directory;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.log.damage.SetAsideRecords;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.IndependentOperations;
 import dev.ritsem.broker.log.disk.LogFileNames;
@@ -11,6 +12,7 @@ import dev.ritsem.broker.log.disk.Removal;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +101,12 @@ public final class StrayPartitions {
     }
   }
 
+  boolean isEmpty() {
+    synchronized (removable) {
+      return removable.isEmpty();
+    }
+  }
+
   /** The directories with files of a partition that were set aside, and are still kept. */
   List<Path> of(TopicIdPartition id) {
     synchronized (removable) {
@@ -130,11 +138,33 @@ public final class StrayPartitions {
    * @throws LogIoException if one cannot be removed; it is tried again the next time
    */
   void removeExpired(long retentionMs) {
-    if (retentionMs < 0) {
-      return;
+    if (retentionMs >= 0) {
+      remove(copy(), retentionMs);
     }
+  }
+
+  /**
+   * The same for the records of a partition that the leader's have replaced.
+   *
+   * @throws LogIoException as {@link #removeExpired}
+   */
+  void removeSpares(TopicIdPartition id, long retentionMs) {
+    Map<Path, Long> spares = new HashMap<>(copy());
+    spares.keySet().retainAll(of(id).stream().filter(this::isSpare).toList());
+    remove(spares, retentionMs);
+  }
+
+  private boolean isSpare(Path stray) {
+    try {
+      return SetAsideRecords.isSpare(disk, stray);
+    } catch (IOException e) {
+      throw new LogIoException("inspect", stray, e);
+    }
+  }
+
+  private void remove(Map<Path, Long> strays, long retentionMs) {
     IndependentOperations removals = new IndependentOperations();
-    for (Map.Entry<Path, Long> stray : copy().entrySet()) {
+    for (Map.Entry<Path, Long> stray : strays.entrySet()) {
       if (clock.nowMs() - stray.getValue() >= retentionMs
           && removals.attempt(() -> PartitionFiles.removeAll(disk, stray.getKey()))) {
         LOG.info("{}: deleted stray partition after {} ms", stray.getKey(), retentionMs);

@@ -8,13 +8,16 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.replication.ReplicationSettings;
+import dev.ritsem.broker.replication.healing.SelfHealing;
 import dev.ritsem.broker.replication.hosting.ReplicaDirectory.Checkpoint;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
@@ -78,6 +81,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
    * @param supervisor gets the faults
    */
   record Parts(
+      BrokerId self,
       Supplier<Settings> settings,
       Supplier<ClusterImage> image,
       List<ReplicaDirectory> directories,
@@ -221,10 +225,12 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     List<ReplicaHandle> here = replicasIn(directory);
     switch (work) {
       case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
-      case REMOVAL ->
-          directory.removeDeleted(
-              here.stream().map(ReplicaHandle::log).filter(Objects::nonNull).toList(),
-              parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
+      case REMOVAL -> {
+        directory.removeDeleted(
+            here.stream().map(ReplicaHandle::log).filter(Objects::nonNull).toList(),
+            parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
+        directory.removeSpares(here.stream().filter(this::mayDropSpares));
+      }
       case CLOSE ->
           directory.close(
               directory.checkpointed(here),
@@ -234,6 +240,19 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, directory, here);
       case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, directory, here);
     }
+  }
+
+  private boolean mayDropSpares(ReplicaHandle replica) {
+    if (replica.status().config().removalLagMs() == Long.MAX_VALUE
+        || !(replica.isIdle() || (replica.log() != null && !replica.isSuspect()))) {
+      return false;
+    }
+    PartitionRegistration partition =
+        SelfHealing.Parts.registration(parts.image().get(), replica.id(), parts.self());
+    return partition != null
+        && partition.isr().contains(parts.self())
+        && partition.leader() != null
+        && replica.lag() == 0;
   }
 
   private List<ReplicaHandle> replicasIn(ReplicaDirectory directory) {

@@ -701,6 +701,24 @@ final class ReplicaDirectory implements LogHome {
     }
   }
 
+  /**
+   * A topic that promises to remove records within a time must not keep them in spare copies.
+   *
+   * @param complete replicas that have all committed records, so that no spare is the last copy
+   */
+  void removeSpares(Stream<ReplicaHandle> complete) {
+    if (!failed) {
+      IndependentOperations removals = new IndependentOperations();
+      complete.forEach(
+          replica ->
+              removals.attempt(
+                  () ->
+                      directory.removeSpares(
+                          replica.id(), replica.status().config().removalLagMs())));
+      removals.reportFailure();
+    }
+  }
+
   /** The replicas with their offsets. One whose log could not be opened keeps those that it had. */
   List<Checkpointed> checkpointed(List<ReplicaHandle> replicas) {
     List<Checkpointed> logs = new ArrayList<>();

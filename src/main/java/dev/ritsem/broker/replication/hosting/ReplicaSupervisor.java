@@ -220,6 +220,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             context,
             LogDirectoryMaintenance.create(
                 new LogDirectoryMaintenance.Parts(
+                    parts.self(),
                     parts.settings(),
                     image::get,
                     parts.placement().directories(),

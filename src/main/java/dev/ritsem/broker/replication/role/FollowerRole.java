@@ -415,7 +415,7 @@ public final class FollowerRole implements ReplicaRole {
         log.id().topicPartition(),
         before.latestEpoch(),
         before.highWatermark());
-    cut(before.highWatermark(), log::setAsideFrom);
+    cut(before.highWatermark(), log::replaceFrom);
   }
 
   private void truncate(FollowerFetchResponse.Diverging response) {
@@ -475,7 +475,8 @@ public final class FollowerRole implements ReplicaRole {
               + " records aside and replicating them again",
           log.id().topicPartition(),
           committed);
-      truncate(() -> log.setAsideFrom(offset));
+      LongConsumer removal = mayLose(committed, before) ? log::setAsideFrom : log::replaceFrom;
+      truncate(() -> removal.accept(offset));
       return;
     }
     if (mayLose(committed, before)) {

@@ -8,6 +8,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.damage.SetAsideRecords;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.manifest.OpenState;
@@ -50,6 +51,23 @@ class StrayPartitionsTest {
 
     strays.removeExpired(retentionMs);
     assertThat(disk.exists(stray)).isFalse();
+  }
+
+  @Test
+  void onlySpareCopiesAreRemovedEarly() throws IOException {
+    SetAsideRecords records = new SetAsideRecords(disk, DATA.resolve("orders-0"), ID, clock);
+    Path spare = records.newSpareDirectory();
+    Path lastCopy = records.newDirectory();
+    StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
+    clock.advanceMs(1_000);
+
+    strays.removeSpares(ID, 1_001);
+    strays.removeSpares(new TopicIdPartition(ID.topicId(), "orders", 1), 0);
+    assertThat(strays.of(ID)).containsExactlyInAnyOrder(spare, lastCopy);
+
+    strays.removeSpares(ID, 500);
+    assertThat(strays.of(ID)).containsExactly(lastCopy);
+    assertThat(disk.exists(spare)).isFalse();
   }
 
   @Test

@@ -35,6 +35,22 @@ public record LogRecord(
     return bytes;
   }
 
+  /** A copy that does not keep the buffer of the record's batch in memory. */
+  public LogRecord detached() {
+    return new LogRecord(
+        offset,
+        timestamp,
+        copyOf(key),
+        copyOf(value),
+        headers.stream().map(one -> new RecordHeader(one.key(), copyOf(one.value()))).toList());
+  }
+
+  private static @Nullable ByteBuffer copyOf(@Nullable ByteBuffer bytes) {
+    return bytes == null
+        ? null
+        : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+  }
+
   private static long sizeOf(@Nullable ByteBuffer bytes) {
     return bytes == null ? 0 : bytes.remaining();
   }

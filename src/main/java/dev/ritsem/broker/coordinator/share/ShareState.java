@@ -1,7 +1,10 @@
 package dev.ritsem.broker.coordinator.share;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -50,29 +53,32 @@ public record ShareState(
     return kept;
   }
 
+  /** Takes linear time, because each change only meets the batches that it overlaps. */
   private static List<StateBatch> merge(List<StateBatch> before, List<StateBatch> changes) {
-    List<StateBatch> merged = before;
+    List<StateBatch> merged = new ArrayList<>();
+    Deque<StateBatch> ahead = new ArrayDeque<>(before);
     for (StateBatch change :
         changes.stream().sorted(Comparator.comparingLong(StateBatch::firstOffset)).toList()) {
-      merged = overlay(merged, change);
+      while (!ahead.isEmpty() && ahead.element().lastOffset() < change.firstOffset()) {
+        add(merged, ahead.remove());
+      }
+      List<StateBatch> overlapped = new ArrayList<>();
+      while (!ahead.isEmpty() && ahead.element().firstOffset() <= change.lastOffset()) {
+        overlapped.add(ahead.remove());
+      }
+      List<StateBatch> changed = overlay(overlapped, change);
+      Collections.reverse(changed);
+      changed.forEach(ahead::addFirst);
     }
+    ahead.forEach(batch -> add(merged, batch));
     return merged;
   }
 
-  /** Puts one change over the batches; both stay in order. */
+  /** Puts one change over the batches that it overlaps. */
   private static List<StateBatch> overlay(List<StateBatch> before, StateBatch change) {
     List<StateBatch> result = new ArrayList<>(before.size() + 2);
     long next = change.firstOffset();
     for (StateBatch old : before) {
-      if (old.lastOffset() < change.firstOffset()) {
-        add(result, old);
-        continue;
-      }
-      if (old.firstOffset() > change.lastOffset()) {
-        next = addUpTo(result, change, next, change.lastOffset());
-        add(result, old);
-        continue;
-      }
       if (old.firstOffset() < next) {
         add(result, old.within(old.firstOffset(), next - 1));
       } else {

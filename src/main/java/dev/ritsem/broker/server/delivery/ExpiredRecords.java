@@ -14,9 +14,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +25,18 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 public final class ExpiredRecords {
+  /** The records pass through the heap, twice, before the response is charged. */
+  private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
   private final Clock clock;
 
   public ExpiredRecords(Clock clock) {
     this.clock = clock;
+  }
+
+  /** How large a response may get by the records of a topic, except for its first batch. */
+  public static int responseBytesMax(LogConfig config) {
+    return config.recordTtlMs() < 0 ? Integer.MAX_VALUE : RESPONSE_BYTES_MAX;
   }
 
   /**
@@ -62,10 +69,11 @@ public final class ExpiredRecords {
     long nowMs = clock.nowMs();
     List<ByteBuffer> kept = new ArrayList<>();
     DecompressedBytes decompressed = new DecompressedBytes();
+    long keptBytes = 0;
     boolean changed = false;
     int position = all.position();
     while (RecordBatch.fits(all, position)) {
-      if (decompressed.areTooMany()) {
+      if (decompressed.areTooMany() || keptBytes > RESPONSE_BYTES_MAX) {
         // The consumer gets the rest with its next request.
         changed = true;
         break;
@@ -76,6 +84,7 @@ public final class ExpiredRecords {
       changed |= remaining != batch;
       if (remaining != null) {
         kept.add(bytes(remaining));
+        keptBytes += remaining.sizeInBytes();
       } else if (!RecordBatch.fits(all, position)
           || decompressed.areTooMany()
           || (kept.isEmpty() && IntactBatches.mayHaveMoved(RecordBatch.at(all, position), batch))) {
@@ -99,13 +108,13 @@ public final class ExpiredRecords {
     if (batch.maxTimestamp() >= 0 && batch.maxTimestamp() <= expiredMs) {
       return null;
     }
-    Set<Long> expired = new HashSet<>();
+    BitSet expired = new BitSet();
     try (RecordIterator records = RecordIterator.outlines(batch)) {
       while (records.hasNext()) {
         LogRecord record = records.next();
         boolean tooOld = record.timestamp() >= 0 && record.timestamp() <= expiredMs;
         if (tooOld || DeliveryHeaders.isExpired(record, nowMs)) {
-          expired.add(record.offset());
+          expired.set((int) (record.offset() - batch.baseOffset()));
         }
       }
       decompressed.add(records.readBytes());
@@ -114,7 +123,8 @@ public final class ExpiredRecords {
       return batch;
     }
     BatchFilter filter =
-        BatchFilter.apply(batch, (offset, key, tombstone) -> !expired.contains(offset));
+        BatchFilter.apply(
+            batch, (offset, key, tombstone) -> !expired.get((int) (offset - batch.baseOffset())));
     return filter.keepsNone() ? null : filter.write(config.batchRules().levels());
   }
 

@@ -12,6 +12,15 @@ public record AcknowledgedRange(long firstOffset, long lastOffset, List<Acknowle
     types = List.copyOf(types);
   }
 
+  /** How many more ranges in flight it can cause at most. */
+  int splitsMax() {
+    int splits = 2;
+    for (int i = 1; i < types.size(); i++) {
+      splits += types.get(i) == types.get(i - 1) ? 0 : 1;
+    }
+    return splits;
+  }
+
   AcknowledgeType typeOf(long offset) {
     return types.size() == 1 ? types.get(0) : types.get((int) (offset - firstOffset));
   }

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,6 +44,12 @@ public final class DeadLetterQueue {
 
   /** Bytes of copied records after which a batch is complete. */
   private static final long COPY_BYTES_MAX = 512 * 1024;
+
+  /** The headers of a letter, without the name of the group. */
+  private static final long LETTER_BYTES = 500;
+
+  /** As read, in the batch, and in the request. */
+  private static final int COPIES_IN_MEMORY = 3;
 
   private final DeadLetterTopics topics;
   private final ShareMetrics metrics;
@@ -73,6 +80,10 @@ public final class DeadLetterQueue {
     static final Copy TOO_LARGE = omitted("too large");
     static final Copy DELETED = omitted("deleted");
 
+    static Copy of(LogRecord record) {
+      return new Copy(record.key(), record.value(), List.of());
+    }
+
     private static Copy omitted(String reason) {
       return new Copy(
           null,
@@ -83,6 +94,10 @@ public final class DeadLetterQueue {
                   ByteBuffer.wrap(reason.getBytes(StandardCharsets.UTF_8)))));
     }
 
+    long bytes() {
+      return BatchBuilder.sizeInBytesMax(key, value, headers);
+    }
+
     boolean hasContent() {
       return key != null || value != null;
     }
@@ -91,10 +106,18 @@ public final class DeadLetterQueue {
   /**
    * Writes dead letters. May block to read the records.
    *
+   * @param memory is told how many bytes the batch holds until the result
    * @return how many are done, from the first on. Fails if another attempt may succeed
    */
   CompletionStage<Integer> write(
-      SharePartitionKey key, Target target, Partition source, List<GivenUpRecord> letters) {
+      SharePartitionKey key,
+      Target target,
+      Partition source,
+      List<GivenUpRecord> waiting,
+      LongConsumer memory) {
+    // Each letter names the group, in up to three bytes for a character.
+    long fitting = Math.max(1, COPY_BYTES_MAX / (3L * key.groupId().length() + 1));
+    List<GivenUpRecord> letters = waiting.subList(0, (int) Math.min(waiting.size(), fitting));
     String topic = target.topic();
     String problem = topics.problem(topic);
     if (problem != null) {
@@ -114,6 +137,9 @@ public final class DeadLetterQueue {
     if (count == 0) {
       return download(source, letters.get(0).offset());
     }
+    long copied = copies.values().stream().mapToLong(Copy::bytes).sum();
+    memory.accept(
+        COPIES_IN_MEMORY * (copied + count * (3L * key.groupId().length() + LETTER_BYTES)));
     return send(key, source.id().topicPartition(), topic, letters.subList(0, count), copies);
   }
 
@@ -168,7 +194,7 @@ public final class DeadLetterQueue {
         }
       }
       Copy copy = read.getOrDefault(letter.offset(), Copy.DELETED);
-      bytes += BatchBuilder.sizeInBytesMax(copy.key(), copy.value(), copy.headers());
+      bytes += copy.bytes();
       if (bytes > COPY_BYTES_MAX && !copies.isEmpty()) {
         break;
       }
@@ -192,8 +218,7 @@ public final class DeadLetterQueue {
             LogRecord record = all.next();
             if (record.offset() >= offset && wanted.contains(record.offset())) {
               records.put(
-                  record.offset(),
-                  all.isCut() ? Copy.TOO_LARGE : new Copy(record.key(), record.value(), List.of()));
+                  record.offset(), all.isCut() ? Copy.TOO_LARGE : Copy.of(record.detached()));
               bytes += record.bytesInMemory();
             }
           }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
 import java.util.List;
@@ -22,8 +23,12 @@ final class DeadLetterSender {
   private static final long RETRY_MS_MIN = 1_000;
   private static final long RETRY_MS_MAX = 30_000;
 
+  /** Charged until the size of a batch is known. */
+  private static final long BATCH_BYTES = 2 << 20;
+
   private final SharePartitionKey key;
   private final Partition partition;
+  private final String account;
   private final SharePartitions.Parts parts;
   private final Supplier<List<GivenUpRecord>> next;
   private final Consumer<List<GivenUpRecord>> written;
@@ -36,11 +41,13 @@ final class DeadLetterSender {
   DeadLetterSender(
       SharePartitionKey key,
       Partition partition,
+      String account,
       SharePartitions.Parts parts,
       Supplier<List<GivenUpRecord>> next,
       Consumer<List<GivenUpRecord>> written) {
     this.key = key;
     this.partition = partition;
+    this.account = account;
     this.parts = parts;
     this.next = next;
     this.written = written;
@@ -59,16 +66,26 @@ final class DeadLetterSender {
   }
 
   private void send(List<GivenUpRecord> letters, long retryMs) {
+    SharedBudget<String>.Claim memory = parts.memory().tryPin(account, BATCH_BYTES);
+    if (memory == null) {
+      repeatIn(RETRY_MS_MIN, retryMs);
+      return;
+    }
     CompletionStage<Integer> done =
-        CompletableFuture.supplyAsync(() -> write(letters), parts.blockingIo())
+        CompletableFuture.supplyAsync(() -> write(letters, memory), parts.blockingIo())
             .thenCompose(count -> count);
-    Callbacks.onComplete(done, (count, fault) -> ended(letters, count, fault, retryMs));
+    Callbacks.onComplete(
+        done,
+        (count, fault) -> {
+          memory.release();
+          ended(letters, count, fault, retryMs);
+        });
   }
 
-  private CompletionStage<Integer> write(List<GivenUpRecord> letters) {
-    return parts
-        .deadLetters()
-        .write(key, parts.values().deadLetterTarget(key.groupId()), partition, letters);
+  private CompletionStage<Integer> write(
+      List<GivenUpRecord> letters, SharedBudget<String>.Claim memory) {
+    DeadLetterQueue.Target target = parts.values().deadLetterTarget(key.groupId());
+    return parts.deadLetters().write(key, target, partition, letters, memory::resize);
   }
 
   private void ended(
@@ -88,17 +105,21 @@ final class DeadLetterSender {
         letters.size(),
         retryMs,
         fault);
+    repeatIn(retryMs, Math.min(2 * retryMs, RETRY_MS_MAX));
+  }
+
+  private void repeatIn(long delayMs, long nextRetryMs) {
     parts
         .timer()
         .runIn(
-            retryMs,
+            delayMs,
             () -> {
               // None if another broker leads now, which sends them.
               List<GivenUpRecord> again = next.get();
               if (again.isEmpty()) {
                 isSending.set(false);
               } else {
-                send(again, Math.min(2 * retryMs, RETRY_MS_MAX));
+                send(again, nextRetryMs);
               }
             });
   }

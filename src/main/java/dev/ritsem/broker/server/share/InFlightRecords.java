@@ -48,6 +48,19 @@ final class InFlightRecords {
     ranges.put(range.first, range);
   }
 
+  /** Adds offsets that are never delivered. A run of aborted batches takes one range. */
+  void addArchived(long first, long last) {
+    InFlightRange before = at(first - 1);
+    if (before != null
+        && before.state == DeliveryState.ARCHIVED
+        && before.deliveryCount == 0
+        && before.isSettled()) {
+      before.last = last;
+    } else {
+      add(new InFlightRange(first, last, DeliveryState.ARCHIVED, (short) 0));
+    }
+  }
+
   /** The range that contains an offset, or null. */
   @Nullable InFlightRange at(long offset) {
     Map.Entry<Long, InFlightRange> floor = ranges.floorEntry(offset);

@@ -71,6 +71,11 @@ final class KeyOrder {
     }
   }
 
+  /** The number of unfinished records. */
+  int size() {
+    return unfinished.size();
+  }
+
   /** The first record that may be acquired; null if there is none. */
   @Nullable Long firstReady() {
     return ready.isEmpty() ? null : ready.first();

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.coordinator.share.ShareState;
@@ -37,12 +38,18 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe by a lock, because requests of many connections acquire records: passing each
  * request to an actor would cost more than these short sections, which never wait for a disk or
  * another broker.
+ *
+ * <p>Its memory is a transient holding of the user who has loaded it. Losing that is like a change
+ * of the leader: the records that members hold are delivered again.
  */
 public final class SharePartition {
   private static final Logger logger = LoggerFactory.getLogger(SharePartition.class);
 
   /** Reads of one request that may find only records that are not for consumers. */
   private static final int READS_MAX = 100;
+
+  /** Bounds the batches and aborted transactions that one read brings into the heap. */
+  private static final int READ_BYTES_MAX = 16 << 20;
 
   /** Dead letters of one request. */
   private static final int DEAD_LETTERS_MAX = 500;
@@ -51,6 +58,9 @@ public final class SharePartition {
 
   /** Failed writes after which members receive an error; the write is repeated all the same. */
   private static final int FAILURES_BEFORE_ERROR = 5;
+
+  /** An empty share partition. Its claim grows in steps of this size, which spares the budget. */
+  private static final int STEP_BYTES = 2048;
 
   private final SharePartitionKey key;
   private final Partition partition;
@@ -61,6 +71,7 @@ public final class SharePartition {
   /** Forgets this object, because its state is not valid or not needed any more. */
   private final Consumer<SharePartition> forget;
 
+  private final SharedBudget<String>.Claim memory;
   private final DeadLetterSender deadLetters;
   private final ExpiredRecords expired;
   private final Set<Listener> listeners = new LinkedHashSet<>();
@@ -68,8 +79,10 @@ public final class SharePartition {
   private final LongAdder lockTimeouts = new LongAdder();
   private final RateMeter timeoutRate = new RateMeter(lockTimeouts::sum);
 
-  /** Null while the state is loaded. */
+  /** Null while the state is loaded, and after a failure. */
   private @Nullable SharePartitionCore core;
+
+  private boolean wasLoaded;
 
   /** Whether the start offset is stored, so that records may be delivered. */
   private boolean isReady;
@@ -93,6 +106,7 @@ public final class SharePartition {
   SharePartition(
       SharePartitionKey key,
       Partition partition,
+      String account,
       SharePartitions.Parts parts,
       Consumer<SharePartition> forget) {
     this.key = key;
@@ -100,11 +114,18 @@ public final class SharePartition {
     this.leaderEpoch = partition.view().leaderEpoch();
     this.parts = parts;
     this.forget = forget;
+    this.memory =
+        parts
+            .memory()
+            .claim(
+                account,
+                STEP_BYTES,
+                () -> parts.timer().runIn(1, () -> fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
     this.createdNanos = parts.clock().nanoTime();
     this.expired = new ExpiredRecords(parts.clock());
     this.deadLetters =
         new DeadLetterSender(
-            key, partition, parts, this::nextDeadLetters, this::deadLettersWritten);
+            key, partition, account, parts, this::nextDeadLetters, this::deadLettersWritten);
   }
 
   /**
@@ -143,6 +164,19 @@ public final class SharePartition {
 
   int leaderEpoch() {
     return leaderEpoch;
+  }
+
+  /** Claims the memory for the records in flight; returns whether there is enough. */
+  private boolean claimMemory(SharePartitionCore of, List<AcknowledgedRange> next) {
+    if (!memory.isLost()) {
+      memory.resize((of.heapBytesAfter(next) / STEP_BYTES + 1) * STEP_BYTES);
+    }
+    return !memory.isLost();
+  }
+
+  /** No request finds this object any more. */
+  void releaseMemory() {
+    memory.release();
   }
 
   // Loading.
@@ -199,6 +233,10 @@ public final class SharePartition {
 
   private void loaded(Loaded loaded) {
     synchronized (this) {
+      if (failure != null) {
+        return;
+      }
+      wasLoaded = true;
       stateEpoch = loaded.state().stateEpoch();
       core =
           new SharePartitionCore(
@@ -216,7 +254,7 @@ public final class SharePartition {
 
   /** Whether its state could not be loaded; {@link #acquire} throws the error. */
   public synchronized boolean hasFailedToLoad() {
-    return core == null && failure != null;
+    return !wasLoaded && failure != null;
   }
 
   /**
@@ -266,8 +304,8 @@ public final class SharePartition {
       if (next >= end) {
         return nothing(end);
       }
-      LogRead read = log.read(next, maxBytes, true, end);
-      if (read.isEmpty() || read.records().sizeInBytes() < minBytes) {
+      LogRead read = log.read(next, Math.min(maxBytes, READ_BYTES_MAX), true, end);
+      if (read.isEmpty() || read.records().sizeInBytes() < Math.min(minBytes, READ_BYTES_MAX / 2)) {
         read.records().release();
         return nothing(end);
       }
@@ -345,6 +383,10 @@ public final class SharePartition {
         return CompletableFuture.completedFuture(
             failure == null ? ErrorCode.INVALID_RECORD_STATE : failure);
       }
+      // Before the ranges are split: a byte of a request can cost a hundred.
+      if (!claimMemory(core, ranges)) {
+        return CompletableFuture.completedFuture(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      }
       Acknowledged acknowledged = core.acknowledge(memberId, ranges, nowMs());
       if (acknowledged.error() == ErrorCode.NONE) {
         ranges.forEach(parts.metrics()::acknowledged);
@@ -409,7 +451,11 @@ public final class SharePartition {
     SharePartitionCore.Write write;
     synchronized (this) {
       boolean mustWait = failedWrites > 0 && !isRepeated;
-      if (core == null || failure != null || mustWait || !core.hasWrite()) {
+      if (core == null
+          || failure != null
+          || !claimMemory(core, List.of())
+          || mustWait
+          || !core.hasWrite()) {
         return;
       }
       write = core.takeWrite();
@@ -480,6 +526,8 @@ public final class SharePartition {
         };
     synchronized (this) {
       failure = forClients;
+      // Timers and waiting requests still refer to this object.
+      core = null;
       lost = responses.take(Long.MAX_VALUE);
     }
     logger.debug("{}: discarding the state: {}", key, error);

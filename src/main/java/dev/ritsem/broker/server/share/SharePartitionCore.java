@@ -28,6 +28,9 @@ final class SharePartitionCore {
   /** The result of {@link #acknowledge} if nothing has to be written. */
   static final long NO_WRITE = 0;
 
+  /** A range in flight, with its copy in a write; or a record that waits for its key. */
+  private static final int ENTRY_BYTES = 200;
+
   private final InFlightRecords records;
   private ShareLimits limits;
 
@@ -193,7 +196,7 @@ final class SharePartitionCore {
       InFlightRange range = records.at(next);
       if (range == null) {
         long end = Math.min(last, records.nextRangeFrom(next) - 1);
-        records.add(new InFlightRange(next, end, DeliveryState.ARCHIVED, (short) 0));
+        records.addArchived(next, end);
         finished(next, end);
         next = end + 1;
       } else {
@@ -465,6 +468,12 @@ final class SharePartitionCore {
       }
     }
     return lastWrite;
+  }
+
+  /** About how much heap it would take after these acknowledgements, at most. */
+  long heapBytesAfter(List<AcknowledgedRange> ranges) {
+    long splits = ranges.stream().mapToLong(AcknowledgedRange::splitsMax).sum();
+    return (records.all().size() + splits + (keyOrder == null ? 0 : keyOrder.size())) * ENTRY_BYTES;
   }
 
   /** The number of offsets in flight, with finished ones in between. */

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.share;
 
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
@@ -27,6 +28,7 @@ public final class SharePartitions {
       DeadLetterQueue deadLetters,
       ShareGroupValues values,
       ShareMetrics metrics,
+      SharedBudget<String> memory,
       ShareTimer timer,
       Clock clock,
       Executor blockingIo) {}
@@ -45,8 +47,12 @@ public final class SharePartitions {
     return all.get(key);
   }
 
-  /** The share partition of a partition that this broker leads; loads it if necessary. */
-  public SharePartition of(SharePartitionKey key, Partition partition) {
+  /**
+   * The share partition of a partition that this broker leads; loads it if necessary.
+   *
+   * @param account is charged for it then
+   */
+  public SharePartition of(SharePartitionKey key, Partition partition, String account) {
     SharePartition known = all.get(key);
     if (known != null && known.leaderEpoch() == partition.view().leaderEpoch()) {
       return known;
@@ -59,14 +65,22 @@ public final class SharePartitions {
               if (before != null && before.leaderEpoch() == partition.view().leaderEpoch()) {
                 return before;
               }
+              if (before != null) {
+                before.releaseMemory();
+              }
               fresh[0] =
-                  new SharePartition(key, partition, parts, failed -> all.remove(key, failed));
+                  new SharePartition(key, partition, account, parts, one -> forget(key, one));
               return fresh[0];
             });
     if (fresh[0] != null) {
       fresh[0].load();
     }
     return current;
+  }
+
+  private void forget(SharePartitionKey key, SharePartition unused) {
+    all.remove(key, unused);
+    unused.releaseMemory();
   }
 
   /** A group has no session left on this broker. */

@@ -122,6 +122,7 @@ public final class ShareFeature implements Feature {
                     node.clock()),
                 values,
                 metrics,
+                node.memory().transients(),
                 node.timers()::afterMs,
                 node.clock(),
                 node.blockingIo()));

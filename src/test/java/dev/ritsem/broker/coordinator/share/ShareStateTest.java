@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The merged batches of a share partition say of each offset what the single changes say. */
 class ShareStateTest {
@@ -20,6 +22,20 @@ class ShareStateTest {
   @Test
   void changesAreMergedAsIfEachOffsetWereStoredAlone() {
     Seeds.forEach(getClass(), SEEDS, ShareStateTest::merge);
+  }
+
+  /** A member can acknowledge every other offset of a large batch. */
+  @Test
+  @Timeout(20)
+  void manyChangesAreMergedInLinearTime() {
+    List<StateBatch> changes =
+        LongStream.range(0, 200_000)
+            .mapToObj(i -> new StateBatch(2 * i, 2 * i, DeliveryState.ACKNOWLEDGED, (short) 1))
+            .toList();
+
+    ShareState twice = ShareState.NONE.after(1, 0, 0, changes).after(1, 0, 0, changes);
+
+    assertThat(twice.batches()).hasSameSizeAs(changes);
   }
 
   private static void merge(long seed) {

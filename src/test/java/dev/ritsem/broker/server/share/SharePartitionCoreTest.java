@@ -11,6 +11,8 @@ import dev.ritsem.broker.server.share.SharePartitionCore.Acknowledged;
 import dev.ritsem.broker.server.share.SharePartitionCore.Write;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Single deliveries; {@link SharePartitionSimulationTest} has all that may happen together. */
@@ -30,7 +32,7 @@ class SharePartitionCoreTest {
   private record Log(List<LogBatch> batches) implements LogBatches {
     static Log of(long... firstAndLast) {
       return new Log(
-          java.util.stream.IntStream.range(0, firstAndLast.length / 2)
+          IntStream.range(0, firstAndLast.length / 2)
               .mapToObj(i -> new LogBatch(firstAndLast[2 * i], firstAndLast[2 * i + 1], true, 0))
               .toList());
     }
@@ -42,9 +44,7 @@ class SharePartitionCoreTest {
 
     @Override
     public List<RecordKey> keys(LogBatch batch, long from, long end) {
-      return java.util.stream.LongStream.range(from, end)
-          .mapToObj(offset -> new RecordKey(offset, 7))
-          .toList();
+      return LongStream.range(from, end).mapToObj(offset -> new RecordKey(offset, 7)).toList();
     }
   }
 
@@ -74,6 +74,17 @@ class SharePartitionCoreTest {
   private void store() {
     core.takeWrite();
     core.written(/* isStored= */ true);
+  }
+
+  @Test
+  void aRunOfAbortedBatchesTakesOneRange() {
+    List<LogBatch> aborted =
+        LongStream.range(0, 1_000).mapToObj(i -> new LogBatch(i, i, false, 0)).toList();
+
+    assertThat(acquire("a", 0, new Log(aborted))).isEmpty();
+
+    assertThat(core.inFlight()).hasSize(1);
+    assertThat(core.takeWrite().startOffset()).isEqualTo(1_000);
   }
 
   @Test

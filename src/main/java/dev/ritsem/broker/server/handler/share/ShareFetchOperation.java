@@ -11,6 +11,7 @@ import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.ColdReads;
 import dev.ritsem.broker.server.handler.TopicPermissions;
@@ -273,8 +274,15 @@ final class ShareFetchOperation {
               request.shareAcquireMode() == STRICT_MODE);
       try {
         SharePartition share = share(key);
+        int limit = ExpiredRecords.responseBytesMax(share.partition().view().config());
+        if (maxBytes - bytes >= limit) {
+          continue;
+        }
         Acquired acquired =
-            share.acquire(wanted, Math.max(1, bytes / (keys.size() - i)), bytesMin / keys.size());
+            share.acquire(
+                wanted,
+                Math.max(1, Math.min(limit, bytes) / (keys.size() - i)),
+                Math.min(limit / 2, bytesMin) / keys.size());
         if (acquired.ranges().isEmpty()) {
           empty.put(share, acquired);
           awaited.put(key, share);
@@ -302,7 +310,9 @@ final class ShareFetchOperation {
   /** Keeps a share partition whose load has failed: a new one would load again without a pause. */
   private SharePartition share(SharePartitionKey key) {
     SharePartition before = awaited.get(key);
-    return before != null && before.hasFailedToLoad() ? before : parts.shares().of(key, find(key));
+    return before != null && before.hasFailedToLoad()
+        ? before
+        : parts.shares().of(key, find(key), context.connection().account());
   }
 
   private Partition find(SharePartitionKey key) {

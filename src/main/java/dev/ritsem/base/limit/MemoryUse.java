@@ -7,6 +7,7 @@ public enum MemoryUse {
   SHARE_STATE("share partitions", /* movesWithLeader= */ true),
   SCHEMAS("schemas", /* movesWithLeader= */ false),
   PRODUCERS("producer IDs", /* movesWithLeader= */ false),
+  SEGMENTS("log segments", /* movesWithLeader= */ false),
   METADATA("topics and other metadata", /* movesWithLeader= */ false);
 
   private final String text;

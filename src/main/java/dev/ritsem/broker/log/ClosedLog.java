@@ -37,6 +37,9 @@ public record ClosedLog(
   /** A log with more stays open. */
   static final int PRODUCERS_MAX = 64;
 
+  /** A log stays open if it has many segments, and they are smaller than this on average. */
+  static final int SEGMENT_BYTES_MIN = 1 << 20;
+
   /** The state of a log that has no files yet. */
   public static ClosedLog unwritten(TopicIdPartition id) {
     return new ClosedLog(id, 0, 0, 0, 0, 0, LeaderEpochs.NONE);

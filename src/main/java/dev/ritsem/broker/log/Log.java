@@ -27,6 +27,7 @@ import dev.ritsem.broker.log.recovery.LogLoader;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
 import dev.ritsem.broker.log.segment.RecentFiles;
+import dev.ritsem.broker.log.segment.RollRule;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
@@ -68,6 +69,9 @@ public final class Log implements Checkpointed {
   public static final long HIGH_WATERMARK = -1L;
 
   private static final int NO_TAIL = -1;
+
+  private static final int FEW_SEGMENTS = 8;
+  private static final int LARGE_SEGMENT_BYTES = 64 << 20;
 
   private final Disk disk;
   private final TopicIdPartition id;
@@ -563,13 +567,16 @@ public final class Log implements Checkpointed {
 
   /**
    * Whether files wait for their removal, damage for a repair, copies for a comparison, or many
-   * producers for their expiry: the memory budget would lose sight of them in a closed log.
+   * producers or small segments for their expiry: the memory budget would lose sight of them in a
+   * closed log.
    */
   private boolean awaitsAttention() {
     return !chain.deleted().isEmpty()
         || integrity.isSuspect()
         || copyMark.exists()
-        || producers.size() > ClosedLog.PRODUCERS_MAX;
+        || producers.size() > ClosedLog.PRODUCERS_MAX
+        || (view.segmentCount() > FEW_SEGMENTS
+            && view.sizeInBytes() / view.segmentCount() < ClosedLog.SEGMENT_BYTES_MIN);
   }
 
   /** Forgets producers that have been silent for too long, which is less if memory is short. */
@@ -580,6 +587,31 @@ public final class Log implements Checkpointed {
   /** How many producers take memory. For the writer's thread. */
   public int producerCount() {
     return producers.size();
+  }
+
+  /** How many segments take memory, with deleted and remote ones. For the writer's thread. */
+  public int segmentsInMemory() {
+    return chain.list().size() + chain.deleted().size() + view.remote().segmentCount();
+  }
+
+  /**
+   * Whether an append would begin a segment after a small one, in a log that has many: then memory
+   * grows much faster than the data. For the writer's thread.
+   */
+  public boolean wouldRollEarly(ValidatedBatches batches) {
+    return isEarlyToRoll()
+        && (chain.active().sizeInBytes() == 0
+            || RollRule.beforeAppend(
+                chain.active(),
+                config,
+                batches.sizeInBytes(),
+                logEndOffset + batches.recordCount() - 1,
+                batches.maxTimestamp(),
+                clock.nowMs()));
+  }
+
+  boolean isEarlyToRoll() {
+    return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES && segmentsInMemory() > FEW_SEGMENTS;
   }
 
   /** Whether a batch would add a producer. For the writer's thread. */

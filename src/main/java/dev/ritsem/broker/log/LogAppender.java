@@ -14,6 +14,7 @@ import dev.ritsem.broker.log.producer.TransactionTerms;
 import dev.ritsem.broker.log.segment.GapMark;
 import dev.ritsem.broker.log.segment.RollRule;
 import dev.ritsem.broker.log.segment.Segment;
+import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.io.IOException;
@@ -73,6 +74,19 @@ final class LogAppender {
         false);
   }
 
+  /** Markers are never refused, so they must not be a way to fill the memory with segments. */
+  private boolean mayOverfill(ByteBuffer batches, long lastOffset) {
+    if (!log.isEarlyToRoll() || !chain.active().fits(batches.remaining(), lastOffset)) {
+      return false;
+    }
+    for (RecordBatch batch : BatchIterator.over(batches.duplicate())) {
+      if (!batch.isControl()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private void checkIsNotAmongDamaged(RecordBatch batch) {
     if (producers.mayRepeatDamaged(batch, openedMs) && log.nowMs() - openedMs < RETRY_MS_MAX) {
       throw new WireException(
@@ -121,7 +135,8 @@ final class LogAppender {
         || !withNew.entries().equals(epochs.epochs().entries())) {
       log.writeEpochs(withNew);
     }
-    if (RollRule.beforeAppend(chain.active(), config, bytes, lastOffset, newestMs, log.nowMs())) {
+    if (RollRule.beforeAppend(chain.active(), config, bytes, lastOffset, newestMs, log.nowMs())
+        && !mayOverfill(buffer, lastOffset)) {
       log.roll();
     }
     Segment active = chain.active();

@@ -121,6 +121,11 @@ final class TieredLog implements RemoteLog {
         : new CopiesOfRange(local, log, listed, scans.damageIn(name));
   }
 
+  @Override
+  public int segmentCount() {
+    return listed.size();
+  }
+
   DeletionCheck deletionCheck() {
     return deletionCheck;
   }

@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
 final class IndexEntries {
   static final int BLOCK_ENTRIES = 256;
 
-  /** Enough for a few readers at different offsets of one segment. */
-  private static final int CACHED_BLOCKS = 4;
+  /** Enough for two readers at different offsets of one segment. */
+  private static final int CACHED_BLOCKS = 2;
 
   private static final int BLOCKS_PER_READ = 32;
   private static final int FIRST_CAPACITY = 4;

@@ -91,6 +91,11 @@ public interface RemoteLog {
     return CompletableFuture.failedFuture(UnknownRemoteLog.notAvailable());
   }
 
+  /** How many segments the metadata knows, in any state. */
+  default int segmentCount() {
+    return 0;
+  }
+
   /** How far the copy is, if this replica leads. */
   default RemoteLogState state() {
     return RemoteLogState.NONE;

@@ -25,6 +25,10 @@ public final class DeletedSegments {
     return waiting.isEmpty();
   }
 
+  public synchronized int size() {
+    return waiting.size();
+  }
+
   /** Removes the files of segments whose delay has expired. */
   public int removeDue(long nowMs) {
     int removed = 0;

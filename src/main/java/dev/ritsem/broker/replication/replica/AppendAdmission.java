@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * that it gives; after THROTTLING_QUOTA_EXCEEDED librdkafka would give up. Used by the log's owner.
  */
 final class AppendAdmission {
-  private final ProducerMemory producers;
+  private final LogMemory memory;
   private final DiskReserve reserve;
   private final boolean isOfBrokers;
 
   /** Why an append is refused. */
   record Refusal(ErrorCode error, String message) {}
 
-  AppendAdmission(ReplicaHandle partition, ProducerMemory producers) {
-    this.producers = producers;
+  AppendAdmission(ReplicaHandle partition, LogMemory memory) {
+    this.memory = memory;
     this.reserve = partition.home().reserve();
     this.isOfBrokers = SystemTopics.isManagedByBrokers(partition.id().topic());
   }
@@ -32,8 +32,8 @@ final class AppendAdmission {
   @Nullable Refusal refusalOf(AppendRequest request, Log log) {
     RecordBatch first = request.firstBatch();
     String account = request.account();
-    if (account != null && log.isNewProducer(first)) {
-      MemoryBudget.Refusal refusal = producers.admit(account).orElse(null);
+    if (!first.isControl() && (account != null || !isOfBrokers)) {
+      MemoryBudget.Refusal refusal = memory.admit(request, log).orElse(null);
       if (refusal != null) {
         return new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, refusal.message());
       }

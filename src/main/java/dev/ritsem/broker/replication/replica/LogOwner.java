@@ -12,7 +12,6 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
-import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.repair.LogRepair;
@@ -23,7 +22,6 @@ import dev.ritsem.broker.replication.replica.LogTasks.Task;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.supervision.Supervised;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +67,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private final LogTasks tasks;
   private final RoleSwitcher role;
   private final ManifestReports manifests;
-  private final ProducerMemory producers;
+  private final LogMemory memory;
   private final AppendAdmission admission;
 
   /** The last role from the parent; null before the first. */
@@ -95,8 +93,8 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     this.partition = parts.partition();
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
     this.manifests = new ManifestReports(parts.parent());
-    this.producers = new ProducerMemory(partition.memory());
-    this.admission = new AppendAdmission(partition, producers);
+    this.memory = new LogMemory(partition.memory());
+    this.admission = new AppendAdmission(partition, memory);
     this.role = new RoleSwitcher(this, parts, context.getSelf(), timers, tasks);
   }
 
@@ -162,7 +160,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       fail("cannot open the log", opened.fault());
     } else {
       partition.opened(log);
-      producers.follow(log.producerCount());
+      memory.replayed(log);
       log.reconfigure(partition.status().config());
       ActorRef<LogOwnerCommand> self = getContext().getSelf();
       log.integrity().onChange(() -> self.tell(LogOwnerCommand.IntegrityChanged.MESSAGE));
@@ -251,9 +249,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     }
     if (leader != null && log != null) {
       manifests.sendIfOutdated(log);
-      producers.follow(
-          log.producerCount(),
-          Objects.requireNonNullElse(append.request().account(), MemoryBudget.NODE));
+      memory.appended(append.request(), log);
       partition.chargeRefusals();
     }
     return this;
@@ -354,7 +350,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     applyToFollower(command);
     Runnable truncation = role.takeTruncation();
     if (truncation == null && log != null) {
-      producers.follow(log.producerCount());
+      memory.replayed(log);
       manifests.sendIfOutdated(log);
     }
     return truncation == null || log == null
@@ -415,7 +411,6 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         }
         case PRODUCER_EXPIRATION -> {
           open.expireProducers(partition.memory().isCrowded());
-          producers.follow(open.producerCount());
           partition.refusedBatches().forgetOld();
           LeaderRole leader = role.leader();
           if (leader != null) {
@@ -425,6 +420,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         }
         case FLUSH -> {}
       }
+      memory.follow(open);
       if (open.flushDue()) {
         tasks.doSoon(Task.FLUSH, open);
       }
@@ -552,7 +548,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     stash.clear();
     partition.becomeIdle(idle);
     role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The replica is idle");
-    producers.follow(0);
+    memory.release();
     log = null;
     // A follower may wait for records that were being read.
     partition.waiters().fireNews();
@@ -596,7 +592,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   /** Call it after the reason is published, so that refused requests get it. */
   private void stopServing(ErrorCode reason, String message) {
     role.end(reason, message);
-    producers.follow(0);
+    memory.release();
     log = null;
     tasks.forgetAll();
     starting = false;

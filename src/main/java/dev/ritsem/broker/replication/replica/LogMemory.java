@@ -1,0 +1,107 @@
+package dev.ritsem.broker.replication.replica;
+
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The charges for the producers and the segments of one log. The log does not know who has added
+ * them, so all accounts shrink in proportion when some expire. Used by the log's owner.
+ */
+final class LogMemory {
+  private static final long PRODUCER_BYTES = 350;
+  private static final long SEGMENT_BYTES = 2_500;
+
+  /** The index blocks that readers bring into memory for a local segment. */
+  private static final long INDEX_BYTES_MAX = 12_500;
+
+  /** If each of the smallest batches is indexed. */
+  private static final long RECORD_BYTES_PER_INDEX_BYTE = 3;
+
+  private final MemoryBudget budget;
+  private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
+  private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
+
+  private String lastWriter = MemoryBudget.NODE;
+
+  /** Things of one size. */
+  private final class Counted {
+    private final MemoryUse use;
+    private final long bytesEach;
+
+    /** Without empty charges. */
+    private final Map<String, MemoryBudget.Charge> byAccount = new HashMap<>(2);
+
+    private int known;
+
+    Counted(MemoryUse use, long bytesEach) {
+      this.use = use;
+      this.bytesEach = bytesEach;
+    }
+
+    Optional<MemoryBudget.Refusal> admit(boolean addsOne, String account) {
+      return addsOne ? budget.admit(account, use, bytesEach) : Optional.empty();
+    }
+
+    void follow(int count, String account) {
+      if (count > known) {
+        MemoryBudget.Charge charge =
+            byAccount.computeIfAbsent(account, first -> budget.charge(first, use));
+        charge.resize(charge.bytes() + (count - known) * bytesEach);
+      } else if (count < known) {
+        byAccount.values().forEach(charge -> charge.resize(charge.bytes() * count / known));
+        byAccount.values().removeIf(charge -> charge.bytes() == 0);
+      }
+      known = count;
+    }
+  }
+
+  LogMemory(MemoryBudget budget) {
+    this.budget = budget;
+  }
+
+  /** Decides whether an append may add a producer or a segment; empty if it may. */
+  Optional<MemoryBudget.Refusal> admit(AppendRequest request, Log log) {
+    String account = request.account();
+    return producers
+        .admit(account != null && log.isNewProducer(request.firstBatch()), accountOf(request))
+        .or(() -> segments.admit(log.wouldRollEarly(request.batches()), accountOf(request)));
+  }
+
+  private static String accountOf(AppendRequest request) {
+    return Objects.requireNonNullElse(request.account(), MemoryBudget.NODE);
+  }
+
+  /** The log was opened, or has replicated records. */
+  void replayed(Log log) {
+    lastWriter = MemoryBudget.NODE;
+    follow(log);
+  }
+
+  void appended(AppendRequest request, Log log) {
+    lastWriter = accountOf(request);
+    follow(log);
+  }
+
+  /** What has been added since, such as a remote segment, is charged to the last writer. */
+  void follow(Log log) {
+    producers.follow(log.producerCount(), lastWriter);
+    // The first segment is a part of the replica's own charge.
+    long indexBytes =
+        Math.min(
+            (log.published().segmentCount() - 1) * INDEX_BYTES_MAX,
+            log.published().sizeInBytes() / RECORD_BYTES_PER_INDEX_BYTE);
+    segments.follow(log.segmentsInMemory() - 1 + (int) (indexBytes / SEGMENT_BYTES), lastWriter);
+  }
+
+  /** The log is closed. */
+  void release() {
+    producers.follow(0, MemoryBudget.NODE);
+    segments.follow(0, MemoryBudget.NODE);
+  }
+}

@@ -14,7 +14,9 @@ import dev.ritsem.wire.record.RecordsSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +115,9 @@ public final class LocatedPage {
             .takeWhile(offset -> offset >= batch.baseOffset() && offset < batch.nextOffset())
             .sorted()
             .toArray();
+    boolean isNewestFirst = entries.get(entry).offset() != offsets[0];
+    Deque<LogRecord> wanted = new ArrayDeque<>();
+    long wantedBytes = 0;
     try (RecordIterator records = RecordIterator.bounded(batch)) {
       // A record has moved forward by at most the number of erased ones.
       long erased = batch.nextOffset() - batch.baseOffset() - batch.recordsCount();
@@ -125,8 +130,17 @@ public final class LocatedPage {
           }
           record = records.next();
         } while (record.offset() < offset);
-        found.put(offset, record);
+        wanted.add(record);
+        wantedBytes += record.bytesInMemory();
+        // A batch can inflate to many pages.
+        if (!isNewestFirst && wantedBytes >= PAGE_BYTES) {
+          break;
+        }
+        while (wantedBytes - wanted.element().bytesInMemory() >= PAGE_BYTES) {
+          wantedBytes -= wanted.remove().bytesInMemory();
+        }
       }
+      wanted.forEach(record -> found.put(record.offset(), record));
       return Math.max(batch.sizeInBytes(), records.readBytes());
     }
   }

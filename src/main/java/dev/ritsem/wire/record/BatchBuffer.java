@@ -10,6 +10,9 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 final class BatchBuffer extends ByteBufferOutputStream {
   private static final int INITIAL_BYTES_MIN = 512;
 
+  /** A sixteenth of the heap. */
+  static final long REWRITTEN_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
   private final int bytesMax;
   private boolean overflowed;
 
@@ -18,6 +21,15 @@ final class BatchBuffer extends ByteBufferOutputStream {
     super(Math.max(INITIAL_BYTES_MIN, Math.min(initialBytes, bytesMax)));
     this.bytesMax = bytesMax;
     position(RecordBatch.HEADER_BYTES);
+  }
+
+  /**
+   * How large a batch may get when a broker rewrites it. Its producer chooses how well it is
+   * compressed, and may choose the topic's codec too.
+   */
+  static int rewrittenBytesMax(RecordBatch batch) {
+    long bytes = Math.max(REWRITTEN_BYTES_MAX, batch.sizeInBytes() + batch.sizeInBytes() / 4L);
+    return (int) Math.min(bytes, Integer.MAX_VALUE - Long.BYTES);
   }
 
   boolean overflowed() {

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * checksum.
  */
 public final class BatchFilter {
-  private static final int BYTES_MAX = Integer.MAX_VALUE - Long.BYTES;
 
   /** Decides which records are retained. */
   @FunctionalInterface
@@ -28,7 +27,7 @@ public final class BatchFilter {
     /**
      * Whether a record is retained.
      *
-     * @param key valid during the call
+     * @param key valid during the call; beyond 64 KB, a digest stands for the rest of it
      * @param tombstone whether the record has no value
      */
     boolean keeps(long offset, @Nullable ByteBuffer key, boolean tombstone);
@@ -126,15 +125,14 @@ public final class BatchFilter {
     }
   }
 
-  private void ask(Rule rule, RecordCursor records) {
+  private void ask(Rule rule, RecordCursor records) throws IOException {
     for (int index = 0; index < batch.recordsCount(); index++) {
       int length = records.readVarint();
       long end = records.consumed() + length;
       records.readByte();
       long timestampDelta = records.readVarlong();
       int offsetDelta = records.readVarint();
-      int keyLength = records.readVarint();
-      ByteBuffer key = keyLength < 0 ? null : records.read(keyLength);
+      ByteBuffer key = records.readKey();
       boolean tombstone = records.readVarint() < 0;
       skipTo(end, records);
       if (rule.keeps(batch.baseOffset() + offsetDelta, key, tombstone)) {
@@ -147,7 +145,7 @@ public final class BatchFilter {
   }
 
   private RecordBatch write(CompressionLevels levels, long baseTimestamp) {
-    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), BYTES_MAX);
+    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), BatchBuffer.rewrittenBytesMax(batch));
     run(
         records -> {
           try (OutputStream output = codec.compress(buffer, levels.of(codec))) {
@@ -155,7 +153,10 @@ public final class BatchFilter {
           }
         });
     if (buffer.overflowed()) {
-      throw corrupt("the rewritten batch exceeds the maximum batch size");
+      throw new WireException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "The batch at offset %s would take over a sixteenth of the heap once it is rewritten. Raise the topic's compression level, or the heap"
+              .formatted(batch.baseOffset()));
     }
     ByteBuffer written = buffer.buffer();
     int size = written.position();

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,7 +28,8 @@ final class BatchRewriter {
    * @throws BatchRejected if the result is larger than the topic allows
    */
   RecordBatch rewrite(boolean offsetsInOrder) throws IOException {
-    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), rules.maxMessageBytes());
+    int bytesMax = Math.min(rules.maxMessageBytes(), BatchBuffer.rewrittenBytesMax(batch));
+    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), bytesMax);
     try (InputStream input =
             source.decompress(batch.recordsBytes(), BatchValidator.decompressedMax(rules));
         OutputStream output = target.compress(buffer, rules.levels().of(target))) {
@@ -38,7 +40,11 @@ final class BatchRewriter {
         renumber(records, output);
       }
     }
-    if (buffer.overflowed()) {
+    if (buffer.overflowed() && bytesMax < rules.maxMessageBytes()) {
+      throw new BatchRejected(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "In the topic's codec, the batch would take over a sixteenth of the broker's heap. Send smaller batches");
+    } else if (buffer.overflowed()) {
       throw BatchValidator.tooLarge(rules.maxMessageBytes() + 1L, rules);
     }
     return finish(buffer.buffer());

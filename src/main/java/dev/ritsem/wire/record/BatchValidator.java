@@ -125,7 +125,12 @@ public final class BatchValidator {
       check.run(RecordCursor.over(batch.recordsBytes()), batch.recordsCount());
       return;
     }
-    try (InputStream records = source.decompress(batch.recordsBytes(), decompressedMax(rules))) {
+    // Snappy inflates a block at once, and a batch may be one block.
+    long bytesMax =
+        source == Compression.SNAPPY
+            ? Math.min(decompressedMax(rules), 2 * BatchBuffer.REWRITTEN_BYTES_MAX)
+            : decompressedMax(rules);
+    try (InputStream records = source.decompress(batch.recordsBytes(), bytesMax)) {
       RecordCursor cursor = RecordCursor.over(records);
       try {
         check.runCompressed(cursor, batch.recordsCount());

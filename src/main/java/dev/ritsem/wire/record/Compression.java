@@ -80,19 +80,19 @@ public enum Compression {
       throws IOException {
     ByteBuffer input = compressed.duplicate();
     try {
-      return new BoundedDecompression(open(input), decompressedBytesMax);
+      return new BoundedDecompression(open(input, decompressedBytesMax), decompressedBytesMax);
     } catch (RuntimeException e) {
       throw new IOException("not a " + wireName + " stream", e);
     }
   }
 
-  private InputStream open(ByteBuffer input) throws IOException {
+  private InputStream open(ByteBuffer input, long bytesMax) throws IOException {
     return switch (this) {
       case NONE -> new ByteBufferInputStream(input);
       case GZIP ->
           new BufferedInputStream(
               new GzipInput(new ByteBufferInputStream(input), GZIP_INPUT_BYTES), GZIP_OUTPUT_BYTES);
-      case SNAPPY -> new SnappyInput(input);
+      case SNAPPY -> new SnappyInput(input, bytesMax);
       case LZ4 ->
           new Lz4Compression.Builder()
               .build()

@@ -22,7 +22,7 @@ public final class RecordChecksums {
     /**
      * Takes the next record.
      *
-     * @param key valid during the call
+     * @param key valid during the call; beyond 64 KB, a digest stands for the rest of it
      * @param checksum of the timestamp, the value and the headers
      */
     void visit(long offset, @Nullable ByteBuffer key, boolean tombstone, long checksum);
@@ -62,8 +62,7 @@ public final class RecordChecksums {
       records.readByte();
       long timestampDelta = records.readVarlong();
       long offset = batch.baseOffset() + records.readVarint();
-      int keyLength = records.readVarint();
-      ByteBuffer key = keyLength < 0 ? null : records.read(keyLength);
+      ByteBuffer key = records.readKey();
       int valueLength = records.readVarint();
       if (end < records.consumed()) {
         throw new MalformedRecordsException("a record does not match its declared length");

@@ -5,6 +5,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordCursor {
   static final int WINDOW_BYTES = 16 * 1024;
+
+  /** The size up to which {@link #readKey} returns a key whole. */
+  static final int KEY_BYTES_MAX = 64 * 1024;
 
   private static final int PREFIX_BYTES = 5;
   private static final int VARINT_BYTES_MAX = 5;
@@ -164,6 +170,32 @@ final class RecordCursor {
       position += count;
     }
     return ByteBuffer.wrap(bytes);
+  }
+
+  /**
+   * Reads a key for comparisons. A digest replaces the end of a long one, because a few kilobytes
+   * can inflate to a key of a hundred megabytes.
+   */
+  @Nullable ByteBuffer readKey() throws IOException {
+    int length = readVarint();
+    if (length <= KEY_BYTES_MAX) {
+      return length < 0 ? null : read(length);
+    }
+    ByteBuffer start = read(KEY_BYTES_MAX);
+    MessageDigest rest = sha256();
+    copy(length - KEY_BYTES_MAX, new DigestOutputStream(OutputStream.nullOutputStream(), rest));
+    return ByteBuffer.allocate(KEY_BYTES_MAX + rest.getDigestLength())
+        .put(start)
+        .put(rest.digest())
+        .flip();
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JVM has SHA-256", e);
+    }
   }
 
   /** Writes the next bytes to a stream, a window at a time. */

@@ -31,13 +31,15 @@ final class SnappyInput extends InputStream {
   private static final byte[] NOTHING = {};
 
   private final ByteBuffer input;
+  private final long bytesMax;
   private final boolean framed;
   private byte[] compressed = NOTHING;
   private byte[] block = NOTHING;
   private int blockPosition;
   private int blockLimit;
 
-  SnappyInput(ByteBuffer input) throws IOException {
+  SnappyInput(ByteBuffer input, long bytesMax) throws IOException {
+    this.bytesMax = bytesMax;
     this.input = input;
     this.framed = skipHeader(input);
   }
@@ -121,6 +123,9 @@ final class SnappyInput extends InputStream {
     if (size < 0 || size > (long) length * EXPANSION_MAX) {
       throw new IOException(
           "snappy block of " + length + " bytes declares an invalid uncompressed size of " + size);
+    }
+    if (size > bytesMax) {
+      throw new DecompressionLimitException(bytesMax);
     }
     if (block.length < size) {
       block = new byte[size];

@@ -46,6 +46,23 @@ class BatchFilterTest {
         });
   }
 
+  @ParameterizedTest
+  @EnumSource(Compression.class)
+  void longKeysAreToldApartWithoutBeingHeld(Compression codec) {
+    List<ByteBuffer> keys = new ArrayList<>();
+    try (BatchBuilder batch = new BatchBuilder(codec)) {
+      for (int last : new int[] {1, 2, 1}) {
+        batch.append(
+            NOW_MS, ByteBuffer.allocate(300_000).put(299_999, (byte) last), null, List.of());
+      }
+      BatchFilter.apply(
+          RecordBatch.at(batch.build(), 0), (offset, key, tombstone) -> keys.add(key));
+    }
+
+    assertThat(keys).allMatch(key -> key.remaining() < 70_000);
+    assertThat(keys.get(0)).isEqualTo(keys.get(2)).isNotEqualTo(keys.get(1));
+  }
+
   private static void check(
       RecordBatch written, RecordBatch source, List<LogRecord> kept, Compression codec) {
     assertThat(written.hasValidCrc()).isTrue();

@@ -150,7 +150,7 @@ final class CommittedRecords {
               }
               for (LogRecord record : read.records()) {
                 if (offsets.contains(record.offset())) {
-                  found.put(record.offset(), record);
+                  found.put(record.offset(), record.detached());
                 }
               }
               offsets.headSet(read.next()).clear();

@@ -241,7 +241,7 @@ final class FetchOperation implements Runnable {
       PartitionData part = parts.get(i);
       // They are read again; without expired records they are a copy in the heap.
       WireRecords.release(part.records());
-      part.setRecords(NO_RECORDS);
+      part.setRecords(NO_RECORDS).setAbortedTransactions(readCommitted ? List.of() : null);
       try {
         long seen = readCommitted ? part.lastStableOffset() : part.highWatermark();
         waiters.add(find(wanted.key()).awaitProgress(seen, readCommitted, this::wake));
@@ -285,7 +285,8 @@ final class FetchOperation implements Runnable {
   }
 
   private void read(FetchedPartition wanted, PartitionView view, PartitionData part) {
-    int room = (int) Math.max(0, responseBytesMax - bytesRead);
+    int limit = Math.min(responseBytesMax, ExpiredRecords.responseBytesMax(view.config()));
+    int room = (int) Math.max(0, limit - bytesRead);
     PartitionRead read =
         PartitionRead.of(
             view,
@@ -307,6 +308,9 @@ final class FetchOperation implements Runnable {
                 ? NO_RECORDS
                 : new WireRecords(expired.removeFrom(read.log().records(), view.config())));
     answerAtOnce |= minBytes > 1 && isCatchingUp(view, read);
+    // More than the topic's limit would never come.
+    answerAtOnce |=
+        limit < responseBytesMax && bytesRead + part.records().sizeInBytes() > limit / 2;
     OffsetAndEpoch divergence = read.divergence();
     if (divergence != null) {
       answerAtOnce = true;

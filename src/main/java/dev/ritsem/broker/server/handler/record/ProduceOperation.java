@@ -72,6 +72,7 @@ final class ProduceOperation {
   private static final short FIRST_VERSION_WITH_LEADER = 10;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
   private static final long NO_OFFSET = -1;
+  private static final long GROWN_BYTES_MAX = 16 << 20;
 
   private static final Set<ErrorCode> ELSEWHERE =
       EnumSet.of(
@@ -102,6 +103,9 @@ final class ProduceOperation {
 
   /** The parts that were not passed on yet. Used on the event loop. */
   private List<Part> parts = new ArrayList<>();
+
+  /** By how much the topics' codecs have enlarged the batches. Used on the event loop. */
+  private long grownBytes;
 
   /** Parts without a result. */
   private final AtomicInteger unfinished;
@@ -244,7 +248,7 @@ final class ProduceOperation {
     checkAcks();
     RecordBatch batch = RecordBatch.at(records, records.position());
     partition.checkAppendable(batch);
-    if (batch.isCompressed() && round.decompressed.areTooMany()) {
+    if (batch.isCompressed() && (round.decompressed.areTooMany() || grownBytes > GROWN_BYTES_MAX)) {
       // A retriable error: the next request has fewer batches.
       partition.refused(batch, ErrorCode.REQUEST_TIMED_OUT);
       throw new WireException(ErrorCode.REQUEST_TIMED_OUT);
@@ -271,10 +275,17 @@ final class ProduceOperation {
         .orElse(own);
   }
 
-  private static ValidatedBatches validate(
+  private ValidatedBatches validate(
       ByteBuffer records, BatchRules rules, Round round, @Nullable SchemaScan schemas) {
-    return BatchValidator.validate(
-        records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+    ValidatedBatches batches =
+        BatchValidator.validate(
+            records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+    int grown = batches.sizeInBytes() - records.remaining();
+    if (grown > 0) {
+      grownBytes += grown;
+      reply.hold(batches.buffer().capacity());
+    }
+    return batches;
   }
 
   /** The result of {@link #validate}, which counts only after the transaction is verified. */

@@ -85,7 +85,7 @@ final class KeyScan {
   private long readBatch() throws IOException {
     if (reading == null) {
       reading = SegmentReading.from(view, index, target.firstDirtyOffset(), buffer);
-      transactions.expect(markers.takeAborted());
+      transactions.expect(markers.takeAborted(view.endOffsetOf(index)));
     }
     RecordBatch batch = reading.next();
     if (batch != null) {

@@ -21,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  * Reads ahead of a compaction to find the aborted transactions by their markers. Compaction deletes
  * records for good, so unlike Kafka's it does not rely on the transaction index. Each step reads a
  * bounded number of bytes.
+ *
+ * <p>One long transaction can make it read past millions of aborted ones. It then stops noting
+ * those that are not asked for yet, and reads that part again later.
  */
 final class MarkerScan {
+  private static final int ABORTED_MAX = 100_000;
+
+  private final int abortedMax;
   private final PublishedView view;
-  private final long fromOffset;
   private final ByteBuffer buffer;
 
   /** The first offset of each producer's open transaction, the oldest first. */
@@ -43,17 +48,40 @@ final class MarkerScan {
   /** The batches below this offset were read. */
   private long nextOffset;
 
+  /** Where reading has begun in the segment, unless that is its start. */
+  private long fromOffset;
+
+  /** The aborted transactions that begin before it were noted before a rewind. */
+  private long notedBefore = Long.MIN_VALUE;
+
+  private @Nullable Rewind rewind;
+
+  /**
+   * The state at the first batch after which aborted transactions were left out.
+   *
+   * @param leftOutFrom those that begin before this offset were still noted
+   */
+  private record Rewind(
+      long leftOutFrom, int index, long offset, Map<Long, Long> open, Set<Long> withRecords) {}
+
   MarkerScan(PublishedView view, long fromOffset, ByteBuffer buffer) {
+    this(view, fromOffset, buffer, ABORTED_MAX);
+  }
+
+  MarkerScan(PublishedView view, long fromOffset, ByteBuffer buffer, int abortedMax) {
     this.view = view;
     this.fromOffset = fromOffset;
     this.buffer = buffer;
+    this.abortedMax = abortedMax;
     this.index = view.floor(fromOffset);
     this.nextOffset = fromOffset;
   }
 
   /** Whether the outcome of each record below an offset is known. */
   boolean hasDecided(long upToOffset) {
-    return nextOffset >= upToOffset && firstOpen(Long.MAX_VALUE) >= upToOffset;
+    return nextOffset >= upToOffset
+        && firstOpen(Long.MAX_VALUE) >= upToOffset
+        && (rewind == null || upToOffset <= rewind.leftOutFrom());
   }
 
   /**
@@ -63,6 +91,9 @@ final class MarkerScan {
    * @throws WireException CORRUPT_MESSAGE if the log is damaged, or lacks a marker
    */
   long run(long upToOffset, long bytesMax) throws IOException {
+    if (rewind != null && upToOffset > rewind.leftOutFrom()) {
+      restore(rewind);
+    }
     long bytes = 0;
     while (bytes < bytesMax && !hasDecided(upToOffset)) {
       if (nextOffset >= view.highWatermark()) {
@@ -77,11 +108,33 @@ final class MarkerScan {
         close();
         nextOffset = view.endOffsetOf(index++);
       } else {
+        if (rewind == null && aborted.size() >= abortedMax && batch.baseOffset() >= upToOffset) {
+          rewind =
+              new Rewind(
+                  upToOffset,
+                  index,
+                  batch.baseOffset(),
+                  new LinkedHashMap<>(open),
+                  Set.copyOf(withRecords));
+        }
         note(batch);
         bytes += batch.sizeInBytes();
       }
     }
     return bytes;
+  }
+
+  private void restore(Rewind to) {
+    close();
+    rewind = null;
+    notedBefore = to.leftOutFrom();
+    index = to.index();
+    fromOffset = to.offset();
+    nextOffset = to.offset();
+    open.clear();
+    open.putAll(to.open());
+    withRecords.clear();
+    withRecords.addAll(to.withRecords());
   }
 
   /** A batch without records needs no marker. Any other is neither kept nor removed on a guess. */
@@ -95,10 +148,11 @@ final class MarkerScan {
     }
   }
 
-  /** The aborted transactions that were found since the last call. */
-  List<AbortedTransaction> takeAborted() {
-    List<AbortedTransaction> found = List.copyOf(aborted);
-    aborted.clear();
+  /** The aborted transactions that begin before an offset, and were not taken yet. */
+  List<AbortedTransaction> takeAborted(long upToOffset) {
+    List<AbortedTransaction> found =
+        aborted.stream().filter(one -> one.firstOffset() < upToOffset).toList();
+    aborted.removeIf(one -> one.firstOffset() < upToOffset);
     return found;
   }
 
@@ -128,6 +182,10 @@ final class MarkerScan {
   private void end(long producerId, ControlRecordType outcome, long markerOffset) {
     withRecords.remove(producerId);
     Long firstOffset = open.remove(producerId);
+    if (firstOffset != null
+        && (firstOffset < notedBefore || (rewind != null && firstOffset >= rewind.leftOutFrom()))) {
+      return;
+    }
     if (firstOffset != null && outcome == ControlRecordType.ABORT) {
       aborted.add(
           new AbortedTransaction(

@@ -143,7 +143,7 @@ final class SegmentCopy {
     int inView = view.floor(baseOffset);
     long bytes = markers.run(view.endOffsetOf(inView), bytesMax);
     if (markers.hasDecided(view.endOffsetOf(inView))) {
-      cleaner.expect(markers.takeAborted());
+      cleaner.expect(markers.takeAborted(view.endOffsetOf(inView)));
       reading = SegmentReading.from(view, inView, baseOffset, readBuffer);
     }
     return bytes;

@@ -32,6 +32,7 @@ public final class TransactionIndex {
   private static final Field LAST_STABLE_OFFSET = new Field(26, Long.BYTES);
 
   private final IndexFile file;
+  private int appended;
   private volatile boolean present;
 
   private TransactionIndex(IndexFile file, boolean present) {
@@ -54,12 +55,18 @@ public final class TransactionIndex {
     return present;
   }
 
+  /** How many transactions were added since the log was opened. For the log's writer. */
+  public int appended() {
+    return appended;
+  }
+
   public IndexFile file() {
     return file;
   }
 
   /** Writes at once, so that a flush of the segment includes the entry. */
   public void append(AbortedTransaction aborted) throws IOException {
+    appended++;
     add(aborted);
     file.write();
   }

@@ -8,6 +8,9 @@ import dev.ritsem.broker.log.index.TimeIndex;
 public final class RollRule {
   private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
+  /** Compaction and remote reads hold the aborted transactions of a segment in memory. */
+  private static final int ABORTED_MAX = 100_000;
+
   /**
    * Whether an append needs a new segment first.
    *
@@ -25,6 +28,7 @@ public final class RollRule {
     return active.sizeInBytes() > config.segmentBytes() - bytes
         || !active.fits(bytes, lastOffset)
         || mayIndexBeFull(active, config)
+        || active.transactionIndex().appended() >= ABORTED_MAX
         || ageMs(active, newestMs, nowMs) > ageMaxMs(active, config);
   }
 

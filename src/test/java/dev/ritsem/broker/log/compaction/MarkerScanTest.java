@@ -9,6 +9,10 @@ import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.wire.record.ControlRecordType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,8 +31,8 @@ class MarkerScanTest extends LogFixture {
     MarkerScan scan = scanUpTo(3);
 
     assertThat(scan.run(2, Long.MAX_VALUE)).isEqualTo(log.view().sizeInBytes());
-    assertThat(scan.takeAborted()).containsExactly(new AbortedTransaction(PRODUCER, 1, 2, 3));
-    assertThat(scan.takeAborted()).isEmpty();
+    assertThat(scan.takeAborted(2)).containsExactly(new AbortedTransaction(PRODUCER, 1, 2, 3));
+    assertThat(scan.takeAborted(2)).isEmpty();
   }
 
   @Test
@@ -38,6 +42,47 @@ class MarkerScanTest extends LogFixture {
     assertThatThrownBy(() -> scan.run(2, Long.MAX_VALUE))
         .hasMessageContaining("has no committed marker");
     assertThat(scan.hasDecided(1)).as("the records before the transaction").isTrue();
+  }
+
+  @Test
+  void aScanWithLittleMemoryFindsTheSameTransactions() throws IOException {
+    Random random = new Random(1);
+    int[] sequences = new int[4];
+    for (int i = 0; i < 300; i++) {
+      // The first producer's transactions are long.
+      int producer = random.nextInt(30) == 0 ? 0 : 1 + random.nextInt(3);
+      log.appendAsLeader(
+          random.nextBoolean()
+              ? TestBatches.transactional(100 + producer, 0, sequences[producer]++, NOW_MS, 1)
+              : TestBatches.marker(100 + producer, ControlRecordType.ABORT, NOW_MS),
+          0);
+    }
+    for (int producer = 100; producer < 104; producer++) {
+      log.appendAsLeader(TestBatches.marker(producer, ControlRecordType.ABORT, NOW_MS), 0);
+    }
+    log.advanceHighWatermark(log.view().logEndOffset());
+
+    List<List<AbortedTransaction>> all = abortedInSteps(Integer.MAX_VALUE);
+
+    assertThat(all.stream().mapToInt(List::size).sum()).isGreaterThan(50);
+    assertThat(abortedInSteps(2)).isEqualTo(all);
+    assertThat(abortedInSteps(0)).isEqualTo(all);
+  }
+
+  private List<List<AbortedTransaction>> abortedInSteps(int abortedMax) throws IOException {
+    MarkerScan scan = new MarkerScan(log.published(), 0, ByteBuffer.allocate(4096), abortedMax);
+    List<List<AbortedTransaction>> steps = new ArrayList<>();
+    for (long upTo = 5; upTo <= log.highWatermark(); upTo += 5) {
+      while (!scan.hasDecided(upTo)) {
+        long unused = scan.run(upTo, 200);
+      }
+      steps.add(
+          scan.takeAborted(upTo).stream()
+              .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
+              .toList());
+    }
+    scan.close();
+    return steps;
   }
 
   private MarkerScan scanUpTo(long highWatermark) {

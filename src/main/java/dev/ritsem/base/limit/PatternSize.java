@@ -2,6 +2,8 @@ package dev.ritsem.base.limit;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Limits the regular expressions of clients. Matching takes linear time with RE2, but counted
@@ -10,6 +12,11 @@ import java.util.Deque;
 final class PatternSize {
   /** Maximum nesting of parentheses. */
   private static final int DEPTH_MAX = 100;
+
+  /** These match nothing, so a repetition behind them applies to what precedes them. */
+  private static final Pattern NO_ATOM = Pattern.compile("\\(\\?[a-zA-Z-]*\\)|\\\\Q\\\\E|[*+?]");
+
+  private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]+:]");
 
   private PatternSize() {}
 
@@ -22,12 +29,24 @@ final class PatternSize {
     if (regex.length() > sizeMax) {
       return "longer than " + sizeMax + " characters";
     }
+    if (regex.contains("-[:")) {
+      return "ambiguous: escape the hyphen before the named class";
+    }
+    Matcher noAtom = NO_ATOM.matcher(regex);
     Deque<Long> enclosing = new ArrayDeque<>();
     long size = 0;
     long last = 0;
     for (int i = 0; i < regex.length(); i++) {
       char c = regex.charAt(i);
-      if (c == '(') {
+      if (noAtom.region(i, regex.length()).lookingAt()) {
+        i = noAtom.end() - 1;
+        size++;
+      } else if (regex.startsWith("\\Q", i)) {
+        int end = regex.indexOf("\\E", i + 2);
+        size += (end < 0 ? regex.length() : end) - i;
+        i = end < 0 ? regex.length() : end + 1;
+        last = 1;
+      } else if (c == '(') {
         enclosing.push(size);
         size = 0;
         last = 0;
@@ -38,6 +57,7 @@ final class PatternSize {
         long times = Math.max(1, largestNumber(regex, i, sizeMax));
         size += last * (times - 1);
         last *= times;
+        i = endOfCount(regex, i);
       } else if (c == '[') {
         i = endOfClass(regex, i);
         last = 1;
@@ -52,6 +72,15 @@ final class PatternSize {
       }
     }
     return "";
+  }
+
+  /** The closing brace of a count; the opening one if it is an ordinary character. */
+  private static int endOfCount(String regex, int open) {
+    int i = open + 1;
+    while (i < regex.length() && "0123456789,".indexOf(regex.charAt(i)) >= 0) {
+      i++;
+    }
+    return regex.startsWith("}", i) ? i : open;
   }
 
   /** The larger number in the braces that start here; -1 without one. */
@@ -72,9 +101,12 @@ final class PatternSize {
     if (i < regex.length() && regex.charAt(i) == '^') {
       i++;
     }
-    for (i++; i < regex.length() && regex.charAt(i) != ']'; i++) {
+    Matcher named = NAMED_CLASS.matcher(regex);
+    for (int first = i; i < regex.length() && (i == first || regex.charAt(i) != ']'); i++) {
       if (regex.charAt(i) == '\\') {
         i++;
+      } else if (named.region(i, regex.length()).lookingAt()) {
+        i = named.end() - 1;
       }
     }
     return i;

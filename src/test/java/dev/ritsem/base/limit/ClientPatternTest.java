@@ -39,6 +39,21 @@ class ClientPatternTest {
     assertInvalid(() -> ClientPattern.compile(regex));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\\Q[\\E(a{1000}){1000}",
+        "(a{1000}\\Q(\\E){1000}",
+        "a{1000}\\Q\\E{1000}",
+        "a{1000}(?i){1000}",
+        "(a{1000}[[:alpha:](]){1000}",
+        "(a{1000}[\\](]){1000}",
+        "[!-[:alpha:](a{1000}){1000}]"
+      })
+  void noSyntaxHidesARepetition(String regex) {
+    assertThat(PatternSize.tooLarge(regex, 100_000)).isNotEmpty();
+  }
+
   @Test
   void nestedGroupsAreRefused() {
     assertInvalid(() -> ClientPattern.compile("(".repeat(10_000) + "a" + ")".repeat(10_000)));

@@ -68,8 +68,9 @@ record KeyAppendRoute(
               long stored =
                   records.stream().mapToLong(record -> key.bytes().length + record.bytes()).sum();
               int bytes = ProduceRoutes.chargedBytes(call.body().length, stored);
+              int heapBytes = bytes + CLIENT_BYTES + ProduceRoutes.objectBytes(records.stream());
               return produce.withinLimits(
-                  call, bytes, bytes + CLIENT_BYTES, () -> append(key, expected, records));
+                  call, bytes, heapBytes, () -> append(key, expected, records));
             });
   }
 

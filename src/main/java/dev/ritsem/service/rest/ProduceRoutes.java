@@ -159,7 +159,7 @@ record ProduceRoutes(
             topic ->
                 waiting.during(
                     call.owner(),
-                    sentBytes,
+                    sentBytes + objectBytes(records.stream().map(TypedRecord::record)),
                     () -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
   }
 
@@ -203,9 +203,16 @@ record ProduceRoutes(
   CompletionStage<List<WrittenRecord>> write(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
     int bytes = chargedBytes(sentBytes, records.stream().mapToLong(RecordToWrite::bytes).sum());
+    int heapBytes = bytes + objectBytes(records.stream());
     return topics
         .toWrite(call.access(), call.part("topic"))
-        .thenCompose(topic -> withinLimits(call, bytes, bytes, () -> writer.write(topic, records)));
+        .thenCompose(
+            topic -> withinLimits(call, bytes, heapBytes, () -> writer.write(topic, records)));
+  }
+
+  /** Two characters of a body can stand for a record or a header. */
+  static int objectBytes(Stream<RecordToWrite> records) {
+    return records.mapToInt(RecordToWrite::objectBytes).sum();
   }
 
   /** The size of a write for the quota. Rejects a write that is too large. */

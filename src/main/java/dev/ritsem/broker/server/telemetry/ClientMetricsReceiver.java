@@ -44,7 +44,9 @@ public final class ClientMetricsReceiver {
   private static final int LABEL_CHARS_MAX = 200;
   private static final int INTERVALS_KEPT = 3;
 
-  /** What a series and a label take beside their characters. */
+  /** What a push, a series and a label take beside their characters. */
+  private static final long PUSH_BYTES = 400;
+
   private static final long SERIES_BYTES = 200;
 
   private static final long LABEL_BYTES = 150;
@@ -98,7 +100,8 @@ public final class ClientMetricsReceiver {
       this.expiryNanos =
           clock.nanoTime()
               + TimeUnit.MILLISECONDS.toNanos((long) INTERVALS_KEPT * request.intervalMs());
-      this.claim = memory.claim(request.owner(), request.bytes().remaining(), this::lose);
+      this.claim =
+          memory.claim(request.owner(), PUSH_BYTES + request.bytes().remaining(), this::lose);
     }
 
     private void lose() {

@@ -17,8 +17,16 @@ public record RecordToWrite(
     @Nullable ByteBuffer value,
     List<RecordHeader> headers,
     @Nullable Long timestampMs) {
+  private static final int RECORD_BYTES = 200;
+  private static final int HEADER_BYTES = 100;
+
   public RecordToWrite withPartition(@Nullable Integer target) {
     return new RecordToWrite(target, key, value, headers, timestampMs);
+  }
+
+  /** About what the objects take on the heap until the record is written, beside its bytes. */
+  public int objectBytes() {
+    return RECORD_BYTES + headers.size() * HEADER_BYTES;
   }
 
   /** The size of key and value. */

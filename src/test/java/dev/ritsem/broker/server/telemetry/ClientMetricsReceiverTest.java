@@ -56,6 +56,16 @@ class ClientMetricsReceiverTest {
   }
 
   @Test
+  void aPushWithoutSeriesIsCharged() {
+    SharedBudget<String> memory = new SharedBudget<>(1_000_000);
+    var charging = new ClientMetricsReceiver(new ManualClock(0), 1_000, memory, Runnable::run);
+
+    push(charging, "alice", CompressionType.NONE, new byte[] {0x0A, 0});
+
+    assertThat(memory.used()).isGreaterThan(200);
+  }
+
+  @Test
   void aHostileLengthIsRefusedWithoutAllocatingIt() {
     for (int length : new int[] {-1, 1 << 29, Integer.MAX_VALUE}) {
       byte[] bytes =

@@ -14,9 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -36,8 +34,6 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -52,8 +48,6 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
-import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
@@ -72,7 +66,7 @@ final class KafkaFloods {
   static final String DELAY_TARGET = Attacker.PREFIX + "later";
   static final String DELAY_TOPIC = DELAY_TARGET + ".delayed";
 
-  private static final int LONG_MS = 600_000;
+  static final int LONG_MS = 600_000;
   private static final int LONG_NAME = 30_000;
   private static final int LARGE = 900_000;
   private static final String METADATA = "m".repeat(4_096);
@@ -85,6 +79,9 @@ final class KafkaFloods {
               ApiKeys.PRODUCE,
               List.of(
                   Flood.filling("producer IDs", KafkaFloods::produceAsNewProducer),
+                  Flood.of("segments", LogFloods::roll),
+                  Flood.of("batches that the topic decompresses", LogFloods::inflate),
+                  Flood.of("long keys in a compacted topic", LogFloods::compactLongKeys),
                   Flood.of("delayed records", KafkaFloods::produceDelayed))),
           entry(
               ApiKeys.FETCH,
@@ -107,6 +104,7 @@ final class KafkaFloods {
                               fetch(Attacker.PARTITIONS)
                                   .setMaxWaitMs(LONG_MS)
                                   .setSessionEpoch(-1))),
+                  Flood.of("expiring records", LogFloods::fetchExpiring),
                   Flood.of("fetch sessions", attacker -> attacker.call(11, fetch(10_000))))),
           entry(
               ApiKeys.METADATA,
@@ -139,15 +137,18 @@ final class KafkaFloods {
               List.of(
                   Flood.filling(
                       "share members",
-                      attacker -> joinShare(attacker, attacker.name(0), names(attacker))))),
+                      attacker -> ShareFloods.join(attacker, attacker.name(0), names(attacker))))),
           entry(
               ApiKeys.STREAMS_GROUP_HEARTBEAT,
               List.of(Flood.filling("streams topologies", KafkaFloods::joinStreams))),
           entry(
               ApiKeys.SHARE_FETCH,
               List.of(
-                  Flood.of("share sessions and partitions", KafkaFloods::fetchShared),
-                  Flood.of("waiting share fetches", KafkaFloods::awaitShared))),
+                  Flood.of("share sessions and partitions", ShareFloods::openSession),
+                  Flood.of("waiting share fetches", ShareFloods::await))),
+          entry(
+              ApiKeys.SHARE_ACKNOWLEDGE,
+              List.of(Flood.filling("renewed records", ShareFloods::renewEveryOtherOffset))),
           entry(
               ApiKeys.INIT_PRODUCER_ID,
               List.of(
@@ -228,7 +229,6 @@ final class KafkaFloods {
           ApiKeys.LIST_CONFIG_RESOURCES,
           ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
           ApiKeys.SHARE_GROUP_DESCRIBE,
-          ApiKeys.SHARE_ACKNOWLEDGE,
           ApiKeys.ADD_RAFT_VOTER,
           ApiKeys.REMOVE_RAFT_VOTER,
           ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
@@ -245,7 +245,7 @@ final class KafkaFloods {
 
   private KafkaFloods() {}
 
-  private static <T> List<T> each(int count, IntFunction<T> element) {
+  static <T> List<T> each(int count, IntFunction<T> element) {
     return IntStream.range(0, count).mapToObj(element).toList();
   }
 
@@ -257,6 +257,7 @@ final class KafkaFloods {
     produce(
         attacker,
         Attacker.TOPIC,
+        Attacker.PARTITIONS,
         MemoryRecords.withIdempotentRecords(
             Compression.NONE,
             attacker.number(),
@@ -274,12 +275,13 @@ final class KafkaFloods {
     produce(
         attacker,
         DELAY_TOPIC,
+        Attacker.PARTITIONS,
         MemoryRecords.withRecords(
             Compression.gzip().build(),
             Stream.generate(() -> record).limit(2_000).toArray(SimpleRecord[]::new)));
   }
 
-  private static void produce(Attacker attacker, String topic, MemoryRecords records)
+  static void produce(Attacker attacker, String topic, int partitions, MemoryRecords records)
       throws IOException {
     ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(LONG_MS);
     request
@@ -289,12 +291,12 @@ final class KafkaFloods {
                 .setName(topic)
                 .setPartitionData(
                     each(
-                        Attacker.PARTITIONS,
+                        partitions,
                         i -> new PartitionProduceData().setIndex(i).setRecords(records))));
     attacker.call(9, request);
   }
 
-  private static FetchRequestData fetch(int partitions) {
+  static FetchRequestData fetch(int partitions) {
     return new FetchRequestData()
         .setMinBytes(1)
         .setSessionEpoch(0)
@@ -407,44 +409,6 @@ final class KafkaFloods {
             .setSubscribedTopicNames(List.of(Attacker.TOPIC, DELAY_TOPIC, DELAY_TARGET)));
   }
 
-  /** The requests name no partition, and wait for all those of their session. */
-  private static void awaitShared(Attacker attacker) throws IOException {
-    joinShare(attacker, Attacker.TOPIC, List.of(Attacker.TOPIC));
-    ShareFetchRequestData.FetchTopic topic =
-        new ShareFetchRequestData.FetchTopic().setTopicId(attacker.topicId());
-    topic
-        .partitions()
-        .addAll(
-            each(
-                Attacker.PARTITIONS,
-                i -> new ShareFetchRequestData.FetchPartition().setPartitionIndex(i)));
-    String member = Uuid.randomUuid().toString();
-    List<ShareFetchRequestData> requests =
-        each(
-            100,
-            epoch ->
-                new ShareFetchRequestData()
-                    .setGroupId(Attacker.TOPIC)
-                    .setMemberId(member)
-                    .setShareSessionEpoch(epoch)
-                    .setMaxWaitMs(LONG_MS)
-                    .setMinBytes(1)
-                    .setMaxRecords(1)
-                    .setBatchSize(1));
-    requests.get(0).topics().add(topic);
-    attacker.pipeline(1, requests);
-  }
-
-  private static void joinShare(Attacker attacker, String group, List<String> topics)
-      throws IOException {
-    attacker.call(
-        1,
-        new ShareGroupHeartbeatRequestData()
-            .setGroupId(group)
-            .setMemberId(Attacker.USER)
-            .setSubscribedTopicNames(topics));
-  }
-
   private static void joinStreams(Attacker attacker) throws IOException {
     attacker.call(
         0,
@@ -465,24 +429,6 @@ final class KafkaFloods {
                                 new Subtopology()
                                     .setSubtopologyId(attacker.name(200))
                                     .setSourceTopics(List.of(attacker.name(200)))))));
-  }
-
-  private static void fetchShared(Attacker attacker) throws IOException {
-    String group = attacker.name(0);
-    joinShare(attacker, group, List.of(Attacker.TOPIC));
-    ShareFetchRequestData.FetchTopic topic =
-        new ShareFetchRequestData.FetchTopic().setTopicId(attacker.topicId());
-    topic
-        .partitions()
-        .addAll(each(2_000, i -> new ShareFetchRequestData.FetchPartition().setPartitionIndex(i)));
-    ShareFetchRequestData request =
-        new ShareFetchRequestData()
-            .setGroupId(group)
-            .setMemberId(Uuid.randomUuid().toString())
-            .setMaxRecords(1)
-            .setBatchSize(1);
-    request.topics().add(topic);
-    attacker.call(1, request);
   }
 
   private static InitProducerIdResponseData init(Attacker attacker, String id) throws IOException {
@@ -558,14 +504,7 @@ final class KafkaFloods {
   private static void configureGroups(Attacker attacker) throws IOException {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     for (int i = 0; i < 1_000; i++) {
-      AlterConfigsResource group =
-          new AlterConfigsResource()
-              .setResourceType(ConfigResource.Type.GROUP.id())
-              .setResourceName(attacker.name(0));
-      group
-          .configs()
-          .add(new AlterableConfig().setName("share.auto.offset.reset").setValue("earliest"));
-      request.resources().add(group);
+      request.resources().add(ShareFloods.fromEarliest(attacker.name(0)));
     }
     attacker.call(1, request);
   }

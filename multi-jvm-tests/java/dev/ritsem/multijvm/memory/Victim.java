@@ -10,7 +10,6 @@ import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.Reachable;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
-import dev.ritsem.multijvm.WireConnection;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,6 +75,7 @@ final class Victim {
                 // Only this class uses the PLAINTEXT listener.
                 .with("super.users", "User:ANONYMOUS;User:" + ADMIN)
                 .with("delegation.token.secret.key", Attacker.PASSWORD)
+                .with("log.cleaner.backoff.ms", "500")
                 .with("group.initial.rebalance.delay.ms", "0")
                 .with("ritsem.http.address", "127.0.0.1:" + http.getPort()));
     Clients.createTopic(node, Attacker.TOPIC, Attacker.PARTITIONS, Map.of());
@@ -85,14 +85,16 @@ final class Victim {
         KafkaFloods.DELAY_TARGET,
         Attacker.PARTITIONS,
         Map.of("ritsem.delayed.delivery.enable", "true"));
+    LogFloods.TOPICS.forEach(
+        (topic, configs) ->
+            Clients.createTopic(
+                node, topic, topic.equals(LogFloods.ROLLING) ? Attacker.PARTITIONS : 1, configs));
     Clients.createTopic(node, HONEST, 1, Map.of());
     allowUsers();
-    this.topicId =
-        WireConnection.metadata(node.address(), Attacker.TOPIC)
-            .topics()
-            .iterator()
-            .next()
-            .topicId();
+    try (Admin admin = Clients.admin(node)) {
+      var described = admin.describeTopics(List.of(Attacker.TOPIC)).allTopicNames();
+      this.topicId = Clients.at(Attacker.TOPIC, Clients.answer(described)).topicId();
+    }
     serveHonestUser();
   }
 

@@ -51,8 +51,9 @@ final class PatternSize {
         size = 0;
         last = 0;
       } else if (c == ')' && !enclosing.isEmpty()) {
-        last = size;
-        size += enclosing.pop();
+        // Even an empty group takes instructions.
+        last = size + 2;
+        size = last + enclosing.pop();
       } else if (c == '{') {
         long times = Math.max(1, largestNumber(regex, i, sizeMax));
         size += last * (times - 1);

@@ -3,15 +3,19 @@ package dev.ritsem.base.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,12 +50,63 @@ class ClientPatternTest {
         "(a{1000}\\Q(\\E){1000}",
         "a{1000}\\Q\\E{1000}",
         "a{1000}(?i){1000}",
+        "((){1000}){1000}",
         "(a{1000}[[:alpha:](]){1000}",
         "(a{1000}[\\](]){1000}",
         "[!-[:alpha:](a{1000}){1000}]"
       })
   void noSyntaxHidesARepetition(String regex) {
     assertThat(PatternSize.tooLarge(regex, 100_000)).isNotEmpty();
+  }
+
+  @Test
+  void noAcceptedPatternCompilesToMuchMoreThanItsLimit() {
+    List<String> parts =
+        List.of(
+            "(",
+            "(",
+            ")",
+            "){9}",
+            "{9}",
+            "{0,9}",
+            "{9,}",
+            "a",
+            "|",
+            "*",
+            "?",
+            "[",
+            "]",
+            "^",
+            "-",
+            "\\",
+            "\\Q",
+            "\\E",
+            "(?i)",
+            "(?:",
+            "[:alpha:]",
+            "{",
+            "}",
+            "()",
+            "$");
+    Random random = new Random(1);
+    for (int i = 0; i < 300_000; i++) {
+      String regex =
+          random
+              .ints(random.nextInt(14), 0, parts.size())
+              .mapToObj(parts::get)
+              .collect(Collectors.joining());
+      if (PatternSize.tooLarge(regex, 60).isEmpty()) {
+        assertThat(programSize(regex)).as(regex).isLessThan(4 * 60);
+      }
+    }
+  }
+
+  private static int programSize(String regex) {
+    try {
+      return Pattern.compile(regex).programSize();
+    } catch (PatternSyntaxException malformed) {
+      return 0;
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.record.BatchRejected;
@@ -64,6 +65,9 @@ final class PayloadReader {
   private final FairExecutor threads =
       FairExecutor.inOrder(IdleThreads.of("ritsem-validation", THREADS), THREADS);
 
+  /** A batch holds its parsed schemas and its codec's buffers between its turns. */
+  private final Limiter<Object> batchesInWork = new Limiter<>();
+
   /**
    * A schema that records were read with.
    *
@@ -99,9 +103,11 @@ final class PayloadReader {
       boolean values,
       List<NamedSchema> used,
       RequestAccess client) {
-    Executor place = task -> threads.place(NodeRegistry.ownerOf(client)).execute(task);
+    Object owner = NodeRegistry.ownerOf(client);
+    Executor place = task -> threads.place(owner).execute(task);
     Map<NamedSchema, Known> parsed = new HashMap<>();
-    CompletionStage<Long> length = CompletableFuture.completedFuture(0L);
+    CompletionStage<Long> length =
+        batchesInWork.acquireWhenFree(owner, THREADS, place).thenApply(acquired -> 0L);
     for (NamedSchema schema : used) {
       length =
           length.thenCompose(
@@ -109,7 +115,9 @@ final class PayloadReader {
                   find(schema, client, place)
                       .thenApply(known -> hold(parsed, schema, known, before)));
     }
-    return length.thenCompose(all -> new Reading(batches, keys, values, parsed, place).begin());
+    return length
+        .thenCompose(all -> new Reading(batches, keys, values, parsed, place).begin())
+        .whenComplete((errors, failure) -> batchesInWork.release(owner, 1));
   }
 
   /**

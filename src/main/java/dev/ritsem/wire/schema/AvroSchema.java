@@ -11,20 +11,27 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
+import org.apache.avro.io.Decoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
+import org.apache.avro.io.ResolvingDecoder;
 import org.jspecify.annotations.Nullable;
 
 /** A schema of Apache Avro. */
 final class AvroSchema implements ParsedSchema {
   private final Schema schema;
+
+  /** It takes long to build, and serves one thread at a time. */
+  private final AtomicReference<@Nullable ResolvingDecoder> idleResolver = new AtomicReference<>();
+
   private final String canonicalText;
   private final long expandedBytes;
   private final long fixedBytesMax;
@@ -164,7 +171,7 @@ final class AvroSchema implements ParsedSchema {
     }
     byte[] bytes = new byte[value.remaining()];
     value.get(bytes);
-    Object read = reader().read(null, DecoderFactory.get().binaryDecoder(bytes, null));
+    Object read = read(DecoderFactory.get().binaryDecoder(bytes, null));
     LimitedJson json = new LimitedJson();
     Encoder encoder = EncoderFactory.get().jsonEncoder(schema, json);
     new GenericDatumWriter<>(schema).write(read, encoder);
@@ -172,9 +179,32 @@ final class AvroSchema implements ParsedSchema {
     json.copyTo(out);
   }
 
-  /** Without the fast reader, which caches each schema outside of our limits. */
-  private GenericDatumReader<Object> reader() {
-    return new GenericDatumReader<>(schema, schema, new GenericData().setFastReaderEnabled(false));
+  /**
+   * Avro's own reader caches what it derives from a schema outside of our limits, and never lets go
+   * of a recursive one.
+   */
+  private static final class UncachedReader extends GenericDatumReader<Object> {
+    UncachedReader(Schema schema) {
+      super(schema, schema, GenericData.get());
+    }
+
+    Object read(ResolvingDecoder resolver, Decoder input) throws IOException {
+      resolver.configure(input);
+      Object value = read(null, getSchema(), resolver);
+      resolver.drain();
+      return value;
+    }
+  }
+
+  private Object read(Decoder input) throws IOException {
+    ResolvingDecoder resolver = idleResolver.getAndSet(null);
+    if (resolver == null) {
+      resolver = DecoderFactory.get().resolvingDecoder(schema, schema, null);
+    }
+    Object value = new UncachedReader(schema).read(resolver, input);
+    // Without its input, which may be large.
+    idleResolver.set((ResolvingDecoder) resolver.configure(null));
+    return value;
   }
 
   private void checkGrammar() throws IOException {
@@ -197,7 +227,7 @@ final class AvroSchema implements ParsedSchema {
               AvroInput.BYTES_MAX));
     }
     checkGrammar();
-    Object value = reader().read(null, DecoderFactory.get().jsonDecoder(schema, json));
+    Object value = read(DecoderFactory.get().jsonDecoder(schema, json));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
     new GenericDatumWriter<>(schema).write(value, encoder);

@@ -20,8 +20,12 @@ public enum SchemaType {
   /** Characters of a schema with all those that it uses. */
   private static final int TOTAL_LENGTH_MAX = 4_000_000;
 
-  /** The weight of texts that are parsed at once, which is about 80 MB. */
-  private static final int WEIGHT_MAX = 4_000_000;
+  /**
+   * The weight of texts that are parsed at once: about 80 MB, or a twelfth of a smaller heap,
+   * because one user can have four schemas in work.
+   */
+  private static final long WEIGHT_MAX =
+      Math.min(4_000_000, Runtime.getRuntime().maxMemory() / 12 / SchemaCache.BYTES_PER_CHARACTER);
 
   /** Schemas that one schema uses, directly or not. */
   public static final int REFERENCES_MAX = 200;

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** A request as a path sees it, with what its user may do. */
 public final class HttpCall {
@@ -167,10 +166,7 @@ public final class HttpCall {
 
   /** Who must share what the server can do at the same time: the user, or the address of others. */
   public String owner() {
-    KafkaPrincipal user = access.request().principal();
-    return user.equals(KafkaPrincipal.ANONYMOUS)
-        ? access.request().clientAddress().getHostAddress()
-        : user.toString();
+    return access.account();
   }
 
   /** What the user may do, beyond the permission that the path demands. */

@@ -112,6 +112,7 @@ final class FollowRoutes {
       HttpCall call, EventStream stream, TopicFollower.Topic topic, StreamPosition position) {
     TopicFollower.Client client =
         new TopicFollower.Client(
+            call.owner(),
             () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
             bytes -> quotas.read(call.access(), bytes));
     try {

@@ -99,7 +99,7 @@ final class TopicFollower {
    * @param mayRead whether the user still has the right
    * @param charge charges read bytes; returns for how many ms no more must be read
    */
-  record Client(BooleanSupplier mayRead, LongToIntFunction charge) {}
+  record Client(String account, BooleanSupplier mayRead, LongToIntFunction charge) {}
 
   private record DecodedStep(List<FoundRecord> records, Set<Integer> missingSchemas) {}
 
@@ -174,12 +174,17 @@ final class TopicFollower {
     }
     TopicPartition partition = open.iterator().next();
     long offset = position.offsets().getOrDefault(partition.partition(), 0L);
-    return CompletableFuture.completedFuture(partition)
-        .thenCompose(next -> reader.read(next, offset, STEP_BYTES))
+    return reader
+        .inTurn(client.account(), () -> readEvents(partition, offset))
+        .exceptionallyCompose(this::pauseIfRetriable);
+  }
+
+  private CompletionStage<byte[]> readEvents(TopicPartition partition, long offset) {
+    return reader
+        .read(partition, offset, STEP_BYTES)
         .thenCompose(
             read ->
-                decode(partition, read).thenApply(found -> events(partition, offset, read, found)))
-        .exceptionallyCompose(this::pauseIfRetriable);
+                decode(partition, read).thenApply(found -> events(partition, offset, read, found)));
   }
 
   private CompletionStage<byte[]> pauseIfRetriable(Throwable failure) {

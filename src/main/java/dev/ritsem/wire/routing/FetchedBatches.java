@@ -15,7 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
  * A partition of the response to {@link RecordRequests#fetch}, copied out of memory that is used
  * again.
  *
- * @param errorCode the partition's
+ * @param errorCode the partition's; MESSAGE_TOO_LARGE if a batch would take over a sixteenth of the
+ *     heap
  * @param diverges whether the leader's log has other records before the fetch offset (KIP-595)
  * @param lastStableOffset the start of the first open transaction, or the high watermark
  * @param aborted transactions among the batches; none if uncommitted records were requested
@@ -27,6 +28,9 @@ public record FetchedBatches(
     long highWatermark,
     long lastStableOffset,
     List<AbortedTransaction> aborted) {
+
+  /** A topic's owner decides how large its batches are, and many readers may copy one at once. */
+  private static final long BYTES_MAX = Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** The batches, in a view that the caller may consume. */
   @Override
@@ -74,6 +78,9 @@ public record FetchedBatches(
   }
 
   private static FetchedBatches copy(PartitionData partition) {
+    if (partition.records() != null && partition.records().sizeInBytes() > BYTES_MAX) {
+      return refused(Errors.MESSAGE_TOO_LARGE.code());
+    }
     return new FetchedBatches(
         partition.errorCode(),
         partition.divergingEpoch().epoch() >= 0,

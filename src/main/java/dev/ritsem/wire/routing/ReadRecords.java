@@ -23,6 +23,9 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   /** A small batch can inflate to more than a node's heap. */
   private static final int COMPRESSED_VALUE_BYTES_MAX = 4 * 1024 * 1024;
 
+  /** A response takes about five times the size of its record while it is built. */
+  private static final long WHOLE_BATCH_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+
   /**
    * A record.
    *
@@ -31,7 +34,8 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   public record ReadRecord(LogRecord record, boolean isWhole) {}
 
   /**
-   * Reads batches for a client of a service; long values of compressed batches are cut.
+   * Reads batches for a client of a service; long values of compressed or very large batches are
+   * cut.
    *
    * @param offset of the first record that is wanted
    * @param aborted the aborted transactions among the batches
@@ -52,7 +56,7 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   }
 
   private static RecordIterator withShortValues(RecordBatch batch) {
-    return batch.isCompressed()
+    return batch.isCompressed() || batch.sizeInBytes() > WHOLE_BATCH_BYTES_MAX
         ? RecordIterator.outlines(batch, COMPRESSED_VALUE_BYTES_MAX)
         : RecordIterator.bounded(batch);
   }

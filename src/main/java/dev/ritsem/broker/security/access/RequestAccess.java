@@ -11,6 +11,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
@@ -112,6 +113,14 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
     return new WireException(
         error,
         "Authorization failed: requires the %s permission on %s.".formatted(operation, type));
+  }
+
+  /** Whose share of the node's resources the request takes: the user's, or else its address's. */
+  public String account() {
+    KafkaPrincipal user = request.principal();
+    return user.equals(KafkaPrincipal.ANONYMOUS)
+        ? request.clientAddress().getHostAddress()
+        : user.toString();
   }
 
   private Collection<AclOperation> allowed(

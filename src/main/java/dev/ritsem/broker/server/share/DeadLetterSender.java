@@ -4,6 +4,7 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.wire.record.RecordIterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,8 +24,12 @@ final class DeadLetterSender {
   private static final long RETRY_MS_MIN = 1_000;
   private static final long RETRY_MS_MAX = 30_000;
 
-  /** Charged until the size of a batch is known. */
+  private static final long MEMORY_RETRY_MS = 100;
+
+  /** Charged until the size of a batch is known: without copies of the records, and with them. */
   private static final long BATCH_BYTES = 2 << 20;
+
+  private static final long COPYING_BATCH_BYTES = 2L * RecordIterator.BOUNDED_BYTES_MAX;
 
   private final SharePartitionKey key;
   private final Partition partition;
@@ -66,13 +71,17 @@ final class DeadLetterSender {
   }
 
   private void send(List<GivenUpRecord> letters, long retryMs) {
-    SharedBudget<String>.Claim memory = parts.memory().tryPin(account, BATCH_BYTES);
+    DeadLetterQueue.Target target = parts.values().deadLetterTarget(key.groupId());
+    SharedBudget<String>.Claim memory =
+        parts.memory().tryPin(account, target.copiesRecords() ? COPYING_BATCH_BYTES : BATCH_BYTES);
     if (memory == null) {
-      repeatIn(RETRY_MS_MIN, retryMs);
+      repeatIn(MEMORY_RETRY_MS, retryMs);
       return;
     }
     CompletionStage<Integer> done =
-        CompletableFuture.supplyAsync(() -> write(letters, memory), parts.blockingIo())
+        CompletableFuture.supplyAsync(
+                () -> parts.deadLetters().write(key, target, partition, letters, memory::resize),
+                parts.blockingIo())
             .thenCompose(count -> count);
     Callbacks.onComplete(
         done,
@@ -80,12 +89,6 @@ final class DeadLetterSender {
           memory.release();
           ended(letters, count, fault, retryMs);
         });
-  }
-
-  private CompletionStage<Integer> write(
-      List<GivenUpRecord> letters, SharedBudget<String>.Claim memory) {
-    DeadLetterQueue.Target target = parts.values().deadLetterTarget(key.groupId());
-    return parts.deadLetters().write(key, target, partition, letters, memory::resize);
   }
 
   private void ended(

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.browse;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
 import dev.ritsem.wire.routing.BrokerClient;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
@@ -35,6 +37,10 @@ public final class TopicReader {
 
   private static final int FETCH_BYTES_MAX = 1_000_000;
 
+  private static final int READS_OF_USER_MAX = 4;
+
+  private final Limiter<String> reads = new Limiter<>();
+  private final Executor threads;
   private final ClusterReader reader;
   private final LocalMetadata metadata;
 
@@ -45,6 +51,18 @@ public final class TopicReader {
       BrokerClient brokers, BrokerId self, Executor threads, LocalMetadata metadata) {
     this.reader = new ClusterReader(brokers, self, threads);
     this.metadata = metadata;
+    this.threads = threads;
+  }
+
+  /**
+   * Runs work that holds what it has read, once the user has few enough of those. The caller has
+   * one at a time for each consumer or stream, whose number is limited.
+   */
+  public <T> CompletionStage<T> inTurn(String user, Supplier<CompletionStage<T>> work) {
+    return reads
+        .acquireWhenFree(user, READS_OF_USER_MAX, threads)
+        .thenCompose(acquired -> work.get())
+        .whenComplete((done, failure) -> reads.release(user, 1));
   }
 
   /**

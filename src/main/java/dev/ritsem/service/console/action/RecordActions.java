@@ -5,6 +5,7 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.browse.RecordPlace;
 import dev.ritsem.client.internal.browse.RecordResender;
 import dev.ritsem.client.internal.browse.RecordResender.Resent;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What users do with single records. */
 final class RecordActions {
+  /** The largest record, as it is read and as it is written. */
+  private static final long RESENDING_BYTES = 32 << 20;
+
   /** The kind of the changes that are written records. */
   static final String KIND = "records";
 
@@ -145,11 +149,10 @@ final class RecordActions {
     String to = body.optionalText("to").orElse(null);
     Set<String> origins = new HashSet<>();
     body.json().path("origins").forEach(origin -> origins.add(origin.asText()));
-    return cluster
-        .resender()
-        .resend(
-            records,
-            to == null ? new RecordResender.ToOrigin(origins) : new RecordResender.ToTopic(to))
+    RecordResender.Target target =
+        to == null ? new RecordResender.ToOrigin(origins) : new RecordResender.ToTopic(to);
+    return new UserMemory(cluster.parts().node().memory())
+        .during(call.owner(), RESENDING_BYTES, () -> cluster.resender().resend(records, target))
         .thenApply(resent -> outcome(topic, records.size(), resent, explain(call, resent, to)));
   }
 

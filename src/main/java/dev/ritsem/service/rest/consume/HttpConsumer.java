@@ -56,6 +56,7 @@ public final class HttpConsumer {
 
   private final Options options;
   private final Parts parts;
+  private final String account;
   private final PolledGroupMember.Options membership;
 
   /** Null if keys and values are not decoded. */
@@ -73,6 +74,7 @@ public final class HttpConsumer {
     this.schemas = options.withSchemas() ? parts.schemas().apply(owner).inStandardJson() : null;
     this.options = options;
     this.parts = parts;
+    this.account = owner.account();
     this.membership =
         new PolledGroupMember.Options(
             parts.connectors().apply(owner), group, options.fromStart(), options.autoCommit());
@@ -176,7 +178,7 @@ public final class HttpConsumer {
     RecordPoll poll = new RecordPoll(parts.reader(), positions, records);
     return current
         .autoCommit()
-        .thenCompose(committed -> poll.run())
+        .thenCompose(committed -> parts.reader().inTurn(account, poll::run))
         .thenCompose(reached -> current.deliver(positions, reached))
         .thenApply(areOwn -> areOwn ? records : noRecords(bytesMax));
   }

@@ -13,10 +13,21 @@ final class PatternSize {
   /** Maximum nesting of parentheses. */
   private static final int DEPTH_MAX = 100;
 
+  /** Each state of a match has a slot for each group. */
+  private static final long GROUPS_TIMES_SIZE_MAX = 1_000_000;
+
+  /** Each use of a Unicode class has its own table. Repetitions share it. */
+  private static final int UNICODE_CLASS_SIZE = 30;
+
   /** These match nothing, so a repetition behind them applies to what precedes them. */
   private static final Pattern NO_ATOM = Pattern.compile("\\(\\?[a-zA-Z-]*\\)|\\\\Q\\\\E|[*+?]");
 
+  /** Any other brace is an ordinary character. */
+  private static final Pattern COUNT =
+      Pattern.compile("\\{(0|[1-9]\\d{0,7})(?:,(0|[1-9]\\d{0,7})?)?}");
+
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]+:]");
+  private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
 
   private PatternSize() {}
 
@@ -32,7 +43,19 @@ final class PatternSize {
     if (regex.contains("-[:")) {
       return "ambiguous: escape the hyphen before the named class";
     }
+    long size =
+        expandedSize(regex, sizeMax)
+            + UNICODE_CLASS_SIZE * UNICODE_CLASS.matcher(regex).results().count();
+    long groups = regex.chars().filter(c -> c == '(').count();
+    return size > sizeMax || groups * size > GROUPS_TIMES_SIZE_MAX
+        ? "too large once repetitions and nesting are expanded"
+        : "";
+  }
+
+  /** Stops as soon as it exceeds the maximum. */
+  private static long expandedSize(String regex, int sizeMax) {
     Matcher noAtom = NO_ATOM.matcher(regex);
+    Matcher count = COUNT.matcher(regex);
     Deque<Long> enclosing = new ArrayDeque<>();
     long size = 0;
     long last = 0;
@@ -41,11 +64,11 @@ final class PatternSize {
       if (noAtom.region(i, regex.length()).lookingAt()) {
         i = noAtom.end() - 1;
         size++;
-      } else if (regex.startsWith("\\Q", i)) {
-        int end = regex.indexOf("\\E", i + 2);
-        size += (end < 0 ? regex.length() : end) - i;
-        i = end < 0 ? regex.length() : end + 1;
-        last = 1;
+      } else if (count.region(i, regex.length()).lookingAt()) {
+        long times = Math.max(1, Long.parseLong(count.group(count.group(2) == null ? 1 : 2)));
+        size += last * (times - 1) + 1;
+        last *= times;
+        i = count.end() - 1;
       } else if (c == '(') {
         enclosing.push(size);
         size = 0;
@@ -54,54 +77,35 @@ final class PatternSize {
         // Even an empty group takes instructions.
         last = size + 2;
         size = last + enclosing.pop();
-      } else if (c == '{') {
-        long times = Math.max(1, largestNumber(regex, i, sizeMax));
-        size += last * (times - 1);
-        last *= times;
-        i = endOfCount(regex, i);
-      } else if (c == '[') {
-        i = endOfClass(regex, i);
-        last = 1;
-        size++;
       } else {
-        i += c == '\\' ? 1 : 0;
+        int end = endOfAtom(regex, i);
+        size += regex.startsWith("\\Q", i) ? end - i : 1;
         last = 1;
-        size++;
+        i = end;
       }
       if (size > sizeMax || enclosing.size() > DEPTH_MAX) {
-        return "too large once repetitions and nesting are expanded";
+        return sizeMax + 1L;
       }
     }
-    return "";
+    return size + enclosing.stream().mapToLong(Long::longValue).sum();
   }
 
-  /** The closing brace of a count; the opening one if it is an ordinary character. */
-  private static int endOfCount(String regex, int open) {
-    int i = open + 1;
-    while (i < regex.length() && "0123456789,".indexOf(regex.charAt(i)) >= 0) {
-      i++;
+  /** The last character of the quotation, class, escape or character that starts here. */
+  private static int endOfAtom(String regex, int start) {
+    if (regex.startsWith("\\Q", start)) {
+      int end = regex.indexOf("\\E", start + 2);
+      return end < 0 ? regex.length() : end + 1;
     }
-    return regex.startsWith("}", i) ? i : open;
-  }
-
-  /** The larger number in the braces that start here; -1 without one. */
-  private static long largestNumber(String regex, int open, int sizeMax) {
-    long largest = -1;
-    long number = -1;
-    for (int i = open + 1; i < regex.length() && regex.charAt(i) != '}'; i++) {
-      int digit = Character.digit(regex.charAt(i), 10);
-      number = digit < 0 ? -1 : Math.min(Math.max(number, 0) * 10 + digit, sizeMax);
-      largest = Math.max(largest, number);
-    }
-    return largest;
+    return switch (regex.charAt(start)) {
+      case '[' -> endOfClass(regex, start);
+      case '\\' -> start + 1;
+      default -> start;
+    };
   }
 
   /** The end of the character class that starts here; a bracket at its start belongs to it. */
   private static int endOfClass(String regex, int open) {
-    int i = open + 1;
-    if (i < regex.length() && regex.charAt(i) == '^') {
-      i++;
-    }
+    int i = regex.startsWith("^", open + 1) ? open + 2 : open + 1;
     Matcher named = NAMED_CLASS.matcher(regex);
     for (int first = i; i < regex.length() && (i == first || regex.charAt(i) != ']'); i++) {
       if (regex.charAt(i) == '\\') {

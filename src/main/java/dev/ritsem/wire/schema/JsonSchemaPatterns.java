@@ -17,7 +17,11 @@ final class JsonSchemaPatterns {
   /** Compiling a pattern takes as long as matching it with so many characters. */
   private static final long COMPILING_WORK = 100;
 
+  /** Of all compiled patterns together: some 10 MB at most. */
+  private static final long TOTAL_SIZE_MAX = 100_000;
+
   private final Map<String, Compiled> patterns = new HashMap<>();
+  private long totalSize;
   private long work;
 
   /**
@@ -50,6 +54,11 @@ final class JsonSchemaPatterns {
     Compiled known = patterns.get(regex);
     if (known == null) {
       known = compile(regex);
+      totalSize += known.size();
+      if (totalSize > TOTAL_SIZE_MAX) {
+        patterns.clear();
+        totalSize = known.size();
+      }
       patterns.put(regex, known);
       count(COMPILING_WORK * (known.size() + regex.length()));
     }

@@ -60,6 +60,13 @@ class ClientPatternTest {
   }
 
   @Test
+  void bracesGroupsAndUnicodeClassesCount() {
+    assertInvalid(() -> ClientPattern.compile("(" + "{".repeat(2_000) + "){1000}"));
+    assertInvalid(() -> ClientPattern.compile("(a)|".repeat(7_000)));
+    assertInvalid(() -> ClientPattern.compile("\\pL".repeat(300), 1_000));
+  }
+
+  @Test
   void noAcceptedPatternCompilesToMuchMoreThanItsLimit() {
     List<String> parts =
         List.of(
@@ -70,6 +77,9 @@ class ClientPatternTest {
             "{9}",
             "{0,9}",
             "{9,}",
+            "{09}",
+            "{,9}",
+            "{{{{{{{{",
             "a",
             "|",
             "*",

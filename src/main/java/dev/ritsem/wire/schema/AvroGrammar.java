@@ -18,12 +18,14 @@ final class AvroGrammar {
 
   private AvroGrammar() {}
 
-  static boolean isTooLarge(Schema schema) {
+  /** The number of types; {@link #TYPES_MAX} or more if the grammar must not be made. */
+  static long sizeOf(Schema schema) {
     AvroGrammar grammar = new AvroGrammar();
     var unused = grammar.apart(schema);
     IdentityHashMap<Schema, Boolean> finished = new IdentityHashMap<>();
-    return grammar.total >= TYPES_MAX
-        || grammar.sizes.keySet().stream().anyMatch(record -> isEndless(record, finished));
+    return grammar.sizes.keySet().stream().anyMatch(record -> isEndless(record, finished))
+        ? TYPES_MAX
+        : grammar.total;
   }
 
   /** Whether a record contains itself without a union, array or map that could end it. */

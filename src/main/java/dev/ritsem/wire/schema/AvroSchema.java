@@ -47,8 +47,10 @@ final class AvroSchema implements ParsedSchema {
       Schema schema, List<Schema> referenced, AvroOutline outline, Optional<String> invalidName) {
     this.invalidName = invalidName;
     this.fixedBytesMax = outline.fixedBytesMax();
-    this.expandedBytes = outline.namesBytes();
-    this.isTooLargeForJson = AvroGrammar.isTooLarge(schema);
+    long types = AvroGrammar.sizeOf(schema);
+    this.isTooLargeForJson = types >= AvroGrammar.TYPES_MAX;
+    // With the grammar that the resolver keeps.
+    this.expandedBytes = outline.namesBytes() + (isTooLargeForJson ? 0 : types * Long.BYTES);
     this.schema = schema;
     this.canonicalText = schema.toString(referenced, false);
   }

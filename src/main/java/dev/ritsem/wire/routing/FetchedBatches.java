@@ -15,8 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
  * A partition of the response to {@link RecordRequests#fetch}, copied out of memory that is used
  * again.
  *
- * @param errorCode the partition's; MESSAGE_TOO_LARGE if a batch would take over a sixteenth of the
- *     heap
+ * @param errorCode the partition's
  * @param diverges whether the leader's log has other records before the fetch offset (KIP-595)
  * @param lastStableOffset the start of the first open transaction, or the high watermark
  * @param aborted transactions among the batches; none if uncommitted records were requested
@@ -67,6 +66,23 @@ public record FetchedBatches(
         .orElseGet(() -> refused(Errors.THROTTLING_QUOTA_EXCEEDED.code()));
   }
 
+  /** The same for a service, with MESSAGE_TOO_LARGE for more than a sixteenth of the heap. */
+  public static FetchedBatches onlyIfSmall(FetchResponseData response) {
+    if (sizeOf(response) <= BYTES_MAX) {
+      return only(response);
+    }
+    WireRecords.releaseAll(response);
+    return refused(Errors.MESSAGE_TOO_LARGE.code());
+  }
+
+  /** The bytes that a copy of a response's records takes. */
+  public static long sizeOf(FetchResponseData response) {
+    return response.responses().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .mapToLong(partition -> partition.records() == null ? 0 : partition.records().sizeInBytes())
+        .sum();
+  }
+
   /** These batches; throws Kafka's exception for the error code if there is one. */
   public FetchedBatches orThrow() {
     Errors.forCode(errorCode).maybeThrow();
@@ -78,9 +94,6 @@ public record FetchedBatches(
   }
 
   private static FetchedBatches copy(PartitionData partition) {
-    if (partition.records() != null && partition.records().sizeInBytes() > BYTES_MAX) {
-      return refused(Errors.MESSAGE_TOO_LARGE.code());
-    }
     return new FetchedBatches(
         partition.errorCode(),
         partition.divergingEpoch().epoch() >= 0,

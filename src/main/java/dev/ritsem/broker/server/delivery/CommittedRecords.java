@@ -9,6 +9,7 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.protocol.WireIds;
+import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.FetchedBatches;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -116,13 +118,27 @@ final class CommittedRecords {
             });
   }
 
-  /** Reads committed records from an offset on; none at the end. */
-  CompletionStage<Fetched> fetch(long offset, int maxBytes) {
+  /**
+   * Reads committed records from an offset on; none at the end.
+   *
+   * @param mayHold decides on the size of the response, whose first batch may exceed the maximum.
+   *     If it refuses, the result fails with THROTTLING_QUOTA_EXCEEDED
+   */
+  CompletionStage<Fetched> fetch(long offset, int maxBytes, LongPredicate mayHold) {
     FetchRequestData request =
         requests().fetch(id.partition(), offset, maxBytes, IsolationLevel.READ_COMMITTED);
     return askLeader(ApiKeys.FETCH, request)
-        .thenApply(response -> FetchedBatches.only((FetchResponseData) response))
+        .thenApply(response -> copy((FetchResponseData) response, mayHold))
         .thenApplyAsync(batches -> fetched(batches, offset), blocking);
+  }
+
+  private FetchedBatches copy(FetchResponseData response, LongPredicate mayHold) {
+    if (!mayHold.test(FetchedBatches.sizeOf(response))) {
+      WireRecords.releaseAll(response);
+      throw new WireException(
+          ErrorCode.THROTTLING_QUOTA_EXCEEDED, "A large batch of " + id + " waits for memory");
+    }
+    return FetchedBatches.only(response);
   }
 
   /**
@@ -131,17 +147,17 @@ final class CommittedRecords {
    * @return fails with OFFSET_NOT_AVAILABLE if one cannot be read yet: a new leader may not know
    *     for a moment that the last records are committed
    */
-  CompletionStage<Map<Long, LogRecord>> find(NavigableSet<Long> offsets) {
-    return find(new TreeSet<>(offsets), new HashMap<>());
+  CompletionStage<Map<Long, LogRecord>> find(NavigableSet<Long> offsets, LongPredicate mayHold) {
+    return find(new TreeSet<>(offsets), new HashMap<>(), mayHold);
   }
 
   private CompletionStage<Map<Long, LogRecord>> find(
-      NavigableSet<Long> offsets, Map<Long, LogRecord> found) {
+      NavigableSet<Long> offsets, Map<Long, LogRecord> found, LongPredicate mayHold) {
     if (offsets.isEmpty()) {
       return CompletableFuture.completedFuture(found);
     }
     long first = offsets.first();
-    return fetch(first, SINGLE_READ_BYTES)
+    return fetch(first, SINGLE_READ_BYTES, mayHold)
         .thenCompose(
             read -> {
               if (read.next() == first) {
@@ -154,7 +170,7 @@ final class CommittedRecords {
                 }
               }
               offsets.headSet(read.next()).clear();
-              return find(offsets, found);
+              return find(offsets, found, mayHold);
             });
   }
 

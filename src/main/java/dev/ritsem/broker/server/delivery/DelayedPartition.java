@@ -66,9 +66,6 @@ final class DelayedPartition {
   private static final int RECORDS_MAX = 500;
   private static final int READ_BYTES = 1 << 20;
 
-  /** A response, and the records that are taken from it. */
-  private static final int STEP_BYTES = 2 * READ_BYTES;
-
   private static final int READS_IN_A_ROW = 20;
   private static final int APPEND_TIMEOUT_MS = 5_000;
   private static final int ROOM_FOR_STATE_BYTES = 256;
@@ -87,6 +84,9 @@ final class DelayedPartition {
   private final Executor blocking;
   private final MemoryBudget budget;
   private final SharedBudget<String>.Claim memory;
+
+  /** Null between steps. */
+  private SharedBudget<String>.@Nullable Claim stepMemory;
 
   /** Null before the state is known. */
   private @Nullable DeliverySchedule schedule;
@@ -131,13 +131,30 @@ final class DelayedPartition {
 
   /** Returns after how many ms the next step is due, or {@link #ENDED}. */
   CompletionStage<Long> step() {
-    SharedBudget<String>.Claim reading = budget.transients().tryPin(accountOf(target), STEP_BYTES);
-    if (reading == null) {
+    if (!mayHold(READ_BYTES)) {
       return CompletableFuture.completedFuture(POLL_MS);
     }
     return CompletableFuture.completedFuture(this)
         .thenCompose(DelayedPartition::work)
-        .whenComplete((nextMs, failure) -> reading.release());
+        .whenComplete((nextMs, failure) -> endStep());
+  }
+
+  /** Claims the memory for a response and what is made of it, until the end of the step. */
+  private boolean mayHold(long responseBytes) {
+    SharedBudget<String>.Claim before = stepMemory;
+    if (before != null && before.amount() >= 2 * responseBytes) {
+      return true;
+    }
+    endStep();
+    stepMemory = budget.transients().tryPin(accountOf(target), 2 * responseBytes);
+    return stepMemory != null;
+  }
+
+  private void endStep() {
+    if (stepMemory != null) {
+      stepMemory.release();
+      stepMemory = null;
+    }
   }
 
   private CompletionStage<Long> work() {
@@ -174,7 +191,7 @@ final class DelayedPartition {
     if (known.mayRead() && readsInRow < READS_IN_A_ROW) {
       return source
           .records()
-          .fetch(known.next(), READ_BYTES)
+          .fetch(known.next(), READ_BYTES, this::mayHold)
           .thenCompose(read -> onRead(known, read));
     }
     readsInRow = 0;
@@ -263,7 +280,10 @@ final class DelayedPartition {
     }
     TreeSet<Long> offsets = new TreeSet<>();
     due.forEach(waiting -> offsets.add(waiting.offset()));
-    return source.records().find(offsets).thenCompose(records -> append(known, due, records));
+    return source
+        .records()
+        .find(offsets, this::mayHold)
+        .thenCompose(records -> append(known, due, records));
   }
 
   private static int sizeOf(LogRecord record) {

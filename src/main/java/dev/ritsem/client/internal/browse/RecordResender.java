@@ -186,7 +186,7 @@ public final class RecordResender {
             ApiKeys.FETCH,
             RecordFetch.request(source, place.offset(), FETCH_BYTES, IsolationLevel.READ_COMMITTED),
             FetchResponseData.class)
-        .thenApply(response -> FetchedBatches.only(response).orThrow());
+        .thenApply(response -> FetchedBatches.onlyIfSmall(response).orThrow());
   }
 
   private static LogRecord find(FetchedBatches fetched, RecordPlace place) {

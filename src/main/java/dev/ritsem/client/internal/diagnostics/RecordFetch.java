@@ -34,7 +34,7 @@ public final class RecordFetch {
             ApiKeys.FETCH,
             request(source, offset, maxBytes, isolation),
             FetchResponseData.class)
-        .thenApply(response -> FetchedBatches.only(response).orThrow());
+        .thenApply(response -> FetchedBatches.onlyIfSmall(response).orThrow());
   }
 
   /** The request, whose response {@link FetchedBatches#only} reads. */

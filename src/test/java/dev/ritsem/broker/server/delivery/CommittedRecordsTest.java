@@ -51,7 +51,7 @@ class CommittedRecordsTest {
 
     CommittedRecords.Fetched fetched =
         records(offset -> response(all).setAbortedTransactions(aborted))
-            .fetch(5, 1_000)
+            .fetch(5, 1_000, size -> true)
             .toCompletableFuture()
             .get();
 
@@ -64,7 +64,7 @@ class CommittedRecordsTest {
     ByteBuffer bytes = batch(5, NO_PRODUCER);
     bytes.put(bytes.limit() - 2, (byte) 1);
 
-    assertThat(records(offset -> response(bytes)).fetch(5, 1_000))
+    assertThat(records(offset -> response(bytes)).fetch(5, 1_000, size -> true))
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("The batch at offset 5 is corrupt");
@@ -76,7 +76,11 @@ class CommittedRecordsTest {
         ByteBuffer.allocate(1_000).put(batch(5, NO_PRODUCER)).put(batch(70, NO_PRODUCER)).flip();
 
     assertThat(
-            records(offset -> response(bytes)).fetch(5, 1_000).toCompletableFuture().get().next())
+            records(offset -> response(bytes))
+                .fetch(5, 1_000, size -> true)
+                .toCompletableFuture()
+                .get()
+                .next())
         .isEqualTo(6);
   }
 
@@ -84,7 +88,11 @@ class CommittedRecordsTest {
   void aDeletedRecordIsMissing() throws Exception {
     CommittedRecords records = records(offset -> response(batch(offset + 1, NO_PRODUCER)));
 
-    assertThat(records.find(new TreeSet<>(List.of(5L, 6L, 8L))).toCompletableFuture().get())
+    assertThat(
+            records
+                .find(new TreeSet<>(List.of(5L, 6L, 8L)), size -> true)
+                .toCompletableFuture()
+                .get())
         .containsOnlyKeys(6L);
   }
 
@@ -96,7 +104,11 @@ class CommittedRecordsTest {
             offset -> response(offset < 7 ? batch(offset, NO_PRODUCER) : ByteBuffer.allocate(0)));
 
     assertThatThrownBy(
-            () -> records.find(new TreeSet<>(List.of(5L, 7L))).toCompletableFuture().get())
+            () ->
+                records
+                    .find(new TreeSet<>(List.of(5L, 7L)), size -> true)
+                    .toCompletableFuture()
+                    .get())
         .cause()
         .isInstanceOfSatisfying(
             WireException.class,
@@ -112,8 +124,10 @@ class CommittedRecordsTest {
     ByteBuffer bytes = batch.build();
     CommittedRecords records = records(offset -> response(bytes.duplicate()));
 
-    CommittedRecords.Fetched first = records.fetch(0, 1_000).toCompletableFuture().get();
-    CommittedRecords.Fetched rest = records.fetch(first.next(), 1_000).toCompletableFuture().get();
+    CommittedRecords.Fetched first =
+        records.fetch(0, 1_000, size -> true).toCompletableFuture().get();
+    CommittedRecords.Fetched rest =
+        records.fetch(first.next(), 1_000, size -> true).toCompletableFuture().get();
 
     assertThat(first.records()).extracting(LogRecord::offset).containsExactly(0L, 1L, 2L);
     assertThat(rest.records()).extracting(LogRecord::offset).containsExactly(3L, 4L);
@@ -173,7 +187,11 @@ class CommittedRecordsTest {
     CommittedRecords records = records(offset -> response(bytes.duplicate()));
 
     assertThat(
-            records.find(new TreeSet<>(List.of(0L, 1L, 2L))).toCompletableFuture().get().keySet())
+            records
+                .find(new TreeSet<>(List.of(0L, 1L, 2L)), size -> true)
+                .toCompletableFuture()
+                .get()
+                .keySet())
         .containsExactly(2L);
   }
 }

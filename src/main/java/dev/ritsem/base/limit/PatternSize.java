@@ -63,11 +63,14 @@ final class PatternSize {
       char c = regex.charAt(i);
       if (noAtom.region(i, regex.length()).lookingAt()) {
         i = noAtom.end() - 1;
-        size++;
+        size += 2;
+        last += 2;
       } else if (count.region(i, regex.length()).lookingAt()) {
         long times = Math.max(1, Long.parseLong(count.group(count.group(2) == null ? 1 : 2)));
-        size += last * (times - 1) + 1;
-        last *= times;
+        // Each optional repetition has a branch of its own.
+        long repeated = (last + (count.group().contains(",") ? 1 : 0)) * times + 1;
+        size += repeated - last;
+        last = repeated;
         i = count.end() - 1;
       } else if (c == '(') {
         enclosing.push(size);

@@ -62,6 +62,7 @@ class ClientPatternTest {
   @Test
   void bracesGroupsAndUnicodeClassesCount() {
     assertInvalid(() -> ClientPattern.compile("(" + "{".repeat(2_000) + "){1000}"));
+    assertInvalid(() -> ClientPattern.compile("a" + "*\\Q\\E+\\Q\\E".repeat(250) + "{1000}"));
     assertInvalid(() -> ClientPattern.compile("(a)|".repeat(7_000)));
     assertInvalid(() -> ClientPattern.compile("\\pL".repeat(300), 1_000));
   }
@@ -78,6 +79,8 @@ class ClientPatternTest {
             "{0,9}",
             "{9,}",
             "{09}",
+            "*\\Q\\E+\\Q\\E*\\Q\\E+\\Q\\E",
+            "\\Q\\E{9}",
             "{,9}",
             "{{{{{{{{",
             "a",

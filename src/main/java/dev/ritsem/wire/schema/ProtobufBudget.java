@@ -9,8 +9,11 @@ import com.google.protobuf.WireFormat;
 import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,9 @@ final class ProtobufBudget {
   private static final int MESSAGE_BYTES = 200;
   private static final int BYTES_PER_DECLARED_FIELD = 4;
   private static final int SCALAR_BYTES = 24;
+
+  /** protobuf-java makes a text with the whole path of each missing required field. */
+  private static final int MISSING_FIELD_BYTES = 64;
 
   /** A Value, its ListValue, and the first element. */
   private static final int MESSAGES_PER_LIST = 3;
@@ -51,6 +57,24 @@ final class ProtobufBudget {
     return types.stream().mapToLong(ProtobufBudget::sizeOf).max().orElse(MESSAGE_BYTES);
   }
 
+  /** What the names of its missing required fields can take, for the worst of some types. */
+  static long sizeOfMissing(List<Descriptor> types) {
+    long longestName =
+        types.stream()
+            .flatMap(type -> type.getFields().stream())
+            .mapToLong(field -> field.getName().length())
+            .max()
+            .orElse(0);
+    long required = types.stream().mapToLong(type -> required(type).size()).max().orElse(0);
+    return required * (MISSING_FIELD_BYTES + DEPTH_MAX * longestName);
+  }
+
+  private static Set<FieldDescriptor> required(Descriptor type) {
+    return type.getFields().stream()
+        .filter(FieldDescriptor::isRequired)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
   /**
    * Counts the messages in JSON or in Protobuf's text format. With well-known types, each element
    * of a list can be a message, and a list itself two.
@@ -70,10 +94,11 @@ final class ProtobufBudget {
    * @throws SchemaLimitException if it has too many parts or levels
    */
   void addMessage(Descriptor type, ByteBuffer encoded) throws IOException {
-    addMessage(type, CodedInputStream.newInstance(encoded.duplicate()), 0);
+    addMessage(type, CodedInputStream.newInstance(encoded.duplicate()), 0, 0);
   }
 
-  private void addMessage(Descriptor type, CodedInputStream in, int depth) throws IOException {
+  private void addMessage(Descriptor type, CodedInputStream in, int depth, long pathLength)
+      throws IOException {
     if (depth > DEPTH_MAX) {
       throw new SchemaLimitException(
           "the value is nested more than %s levels deep".formatted(DEPTH_MAX));
@@ -83,6 +108,7 @@ final class ProtobufBudget {
       addPacked(Any.parseFrom(in), depth);
       return;
     }
+    Set<FieldDescriptor> missing = required(type);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       FieldDescriptor field = field(type, WireFormat.getTagFieldNumber(tag));
       int wireType = WireFormat.getTagWireType(tag);
@@ -90,12 +116,15 @@ final class ProtobufBudget {
           || wireType == WireFormat.WIRETYPE_END_GROUP) {
         throw new IOException("the value has a group, which is not supported");
       }
+      if (field != null && wireType == field.getLiteType().getWireType()) {
+        missing.remove(field);
+      }
       if (field == null || wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         add(field == null ? MESSAGE_BYTES : SCALAR_BYTES);
         in.skipField(tag);
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         int outer = in.pushLimit(in.readRawVarint32());
-        addMessage(field.getMessageType(), in, depth + 1);
+        addMessage(field.getMessageType(), in, depth + 1, pathLength + field.getName().length());
         in.popLimit(outer);
       } else {
         int length = in.readRawVarint32();
@@ -103,13 +132,15 @@ final class ProtobufBudget {
         add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
       }
     }
+    missing.forEach(
+        field -> add(MISSING_FIELD_BYTES + 2 * (pathLength + field.getName().length())));
   }
 
   private void addPacked(Any any, int depth) throws IOException {
     add(any.getSerializedSize());
     Descriptor type = types.find(any.getTypeUrl().substring(any.getTypeUrl().lastIndexOf('/') + 1));
     if (type != null) {
-      addMessage(type, any.getValue().newCodedInput(), depth + 1);
+      addMessage(type, any.getValue().newCodedInput(), depth + 1, 0);
     }
   }
 

@@ -79,6 +79,34 @@ final class ProtobufDescriptorReader {
         ProtobufOptions.elements(file.getOptions()));
   }
 
+  /** Counts the names that {@link #read} would make of a descriptor that a client has sent. */
+  static void checkNames(FileDescriptorProto file) throws InvalidSchemaException {
+    SchemaNames names = new SchemaNames();
+    for (List<Integer> imports :
+        List.of(file.getPublicDependencyList(), file.getWeakDependencyList())) {
+      for (int index : imports) {
+        names.checked(file.getDependency(index));
+      }
+    }
+    checkNames(file.getMessageTypeList(), names.checked(file.getPackage()), names);
+  }
+
+  private static void checkNames(List<DescriptorProto> messages, String outer, SchemaNames names)
+      throws InvalidSchemaException {
+    for (DescriptorProto message : messages) {
+      String scope = names.checked(ProtobufScopes.inside(outer, message.getName()));
+      // A field of a map repeats the types of its entry.
+      long longestEntry =
+          message.getNestedTypeList().stream()
+              .filter(nested -> nested.getOptions().getMapEntry())
+              .mapToLong(DescriptorProto::getSerializedSize)
+              .max()
+              .orElse(0);
+      names.count(message.getFieldCount() * longestEntry);
+      checkNames(message.getNestedTypeList(), scope, names);
+    }
+  }
+
   private List<TypeElement> types(
       List<DescriptorProto> messages, List<EnumDescriptorProto> enums, String scope) {
     return Stream.<TypeElement>concat(

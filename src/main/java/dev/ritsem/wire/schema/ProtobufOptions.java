@@ -19,9 +19,13 @@ import java.util.Map;
 
 /** Converts options between Wire's elements and the messages of a descriptor. */
 final class ProtobufOptions {
+  /** Of all options of a file. A list of extension ranges repeats its options for each. */
+  private static final long CHARACTERS_MAX = 4_000_000;
+
   private final ExtensionRegistry extensions;
   private final long messageBytes;
   private final ProtobufBudget budget;
+  private long characters;
 
   /** For compiling the options of one file. */
   ProtobufOptions(ProtobufFiles files) {
@@ -42,6 +46,10 @@ final class ProtobufOptions {
           option.isParenthesized()
               ? '[' + extension(option.getName(), scope) + ']'
               : option.getName();
+      characters += name.length() + value.length();
+      if (characters > CHARACTERS_MAX) {
+        throw new SchemaLimitException("its options are too long once each range has its own");
+      }
       try {
         budget.addText(value, messageBytes);
         Message.Builder one = target.getDefaultInstanceForType().newBuilderForType();

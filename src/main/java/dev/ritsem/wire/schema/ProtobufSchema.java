@@ -87,7 +87,19 @@ final class ProtobufSchema implements ParsedSchema {
     }
     return BASE64.matcher(text).matches()
         ? ofDescriptor(text, files)
-        : new ProtobufSchema(text, files, false);
+        : new ProtobufSchema(text, files, false).withCheckedOptions();
+  }
+
+  /** Only the options of extension ranges can be longer in a descriptor than in the text. */
+  private ProtobufSchema withCheckedOptions() throws InvalidSchemaException {
+    try {
+      if (canonicalText.contains("extensions")) {
+        FileDescriptorProto unused = compiled.descriptor();
+      }
+      return this;
+    } catch (SchemaLimitException e) {
+      throw invalid("The schema", e);
+    }
   }
 
   // Wire throws many kinds of exceptions for texts that are not valid.
@@ -116,11 +128,15 @@ final class ProtobufSchema implements ParsedSchema {
     }
   }
 
-  private static String textOf(byte[] descriptor, ExtensionRegistry options) throws IOException {
+  private static String textOf(byte[] descriptor, ExtensionRegistry options)
+      throws IOException, InvalidSchemaException {
     new ProtobufBudget(options, JsonFormat.TypeRegistry.getEmptyTypeRegistry())
         .addMessage(FileDescriptorProto.getDescriptor(), ByteBuffer.wrap(descriptor));
-    return ProtobufText.canonical(
-        ProtobufDescriptorReader.read(FileDescriptorProto.parseFrom(descriptor, options)));
+    FileDescriptorProto file = FileDescriptorProto.parseFrom(descriptor, options);
+    ProtobufDescriptorReader.checkNames(file);
+    String text = ProtobufText.canonical(ProtobufDescriptorReader.read(file));
+    SchemaType.PROTOBUF.checkWeight(text, List.of());
+    return text;
   }
 
   private static InvalidSchemaException invalid(String what, Exception e) {

@@ -11,6 +11,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The messages of one file. In front of a message stands which one of the file's it is: the number
@@ -31,6 +33,7 @@ final class ProtobufValues {
   private final List<Descriptor> topLevel;
   private final JsonFormat.TypeRegistry types;
   private final long largestBytes;
+  private final long missingBytes;
 
   /** Types of the schema with names that protobuf-java would take for those of its own. */
   private final List<String> forged;
@@ -39,6 +42,7 @@ final class ProtobufValues {
     this.topLevel = files.main().getMessageTypes();
     this.types = JsonFormat.TypeRegistry.newBuilder().add(files.messages()).build();
     this.largestBytes = ProtobufBudget.sizeOfLargest(files.messages());
+    this.missingBytes = ProtobufBudget.sizeOfMissing(files.messages());
     this.forged =
         files.messages().stream()
             .filter(type -> !isWellKnown(type))
@@ -59,18 +63,38 @@ final class ProtobufValues {
   byte[] encode(String json) throws IOException {
     DynamicMessage.Builder message = DynamicMessage.newBuilder(at(topLevel, 0));
     try {
-      budget().addText(json, largestBytes);
+      // The parser checks the required fields of an Any, whose key may be written with escapes.
+      boolean mayHaveAny = json.contains("@type") || json.contains("\\u00");
+      budget().addText(json, largestBytes + (mayHaveAny ? missingBytes : 0));
     } catch (SchemaLimitException e) {
       throw new IOException(e.getMessage(), e);
     }
     JsonFormat.parser().usingTypeRegistry(types).merge(json, message);
     if (!message.isInitialized()) {
-      throw new IOException("the value is missing " + message.getInitializationErrorString());
+      throw new IOException("the value is missing " + firstMissing(message));
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.write(0);
     message.buildPartial().writeTo(bytes);
     return bytes.toByteArray();
+  }
+
+  /** The path of one missing required field; a list of all can be far larger than the value. */
+  private static String firstMissing(MessageOrBuilder message) {
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.isRequired() && !message.hasField(field)) {
+        return field.getName();
+      }
+    }
+    for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
+      for (Object value :
+          field.getValue() instanceof List<?> all ? all : List.of(field.getValue())) {
+        if (value instanceof Message inner && !inner.isInitialized()) {
+          return field.getKey().getName() + "." + firstMissing(inner);
+        }
+      }
+    }
+    return "a required field";
   }
 
   /** Reads all that is left of a value. */

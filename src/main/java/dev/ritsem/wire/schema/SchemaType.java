@@ -95,6 +95,16 @@ public enum SchemaType {
               TOTAL_LENGTH_MAX,
               REFERENCES_MAX));
     }
+    checkWeight(text, references);
+    // The libraries of a type are loaded with its first schema.
+    return switch (this) {
+      case AVRO -> AvroSchema.parse(text, references);
+      case PROTOBUF -> ProtobufSchema.parse(text, references);
+      case JSON -> JsonSchema.parse(text, references);
+    };
+  }
+
+  void checkWeight(String text, List<ReferencedSchema> references) throws InvalidSchemaException {
     if (weight(text, references) > WEIGHT_MAX) {
       throw new InvalidSchemaException(
           String.format(
@@ -102,11 +112,5 @@ public enum SchemaType {
               "The schema and its references would take more than %,d bytes of memory",
               WEIGHT_MAX * SchemaCache.BYTES_PER_CHARACTER));
     }
-    // The libraries of a type are loaded with its first schema.
-    return switch (this) {
-      case AVRO -> AvroSchema.parse(text, references);
-      case PROTOBUF -> ProtobufSchema.parse(text, references);
-      case JSON -> JsonSchema.parse(text, references);
-    };
   }
 }

@@ -3,7 +3,10 @@ package dev.ritsem.wire.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +71,15 @@ class SchemaLimitsTest {
 
   private static Stream<Arguments> protobuf() {
     return Stream.of(
+        protobuf(
+            "options for many ranges",
+            "message M { extensions %s [(x) = \"%s\"]; }"
+                .formatted(each(10_000, i -> "" + (i + 1)), "a".repeat(100_000)),
+            "options are too long"),
+        protobuf(
+            "a descriptor with many maps of one type",
+            descriptorWithMaps(),
+            "fully qualified names"),
         protobuf("deep messages", nested("message A {", "", "}", 50_000), "100 nesting levels"),
         protobuf(
             "deep behind comments",
@@ -192,6 +204,37 @@ class SchemaLimitsTest {
             nested("{\"properties\":{\"a\":", "{\"type\":\"integer\"}", "}}", 240),
             nested("{\"properties\":{\"a\":", "{\"type\":\"string\"}", "}}", 240)),
         avro("cycles of different lengths", cycle(43), cycle(47)));
+  }
+
+  private static String descriptorWithMaps() {
+    DescriptorProto.Builder message = DescriptorProto.newBuilder().setName("M");
+    DescriptorProto.Builder entry = message.addNestedTypeBuilder().setName("E");
+    entry.getOptionsBuilder().setMapEntry(true);
+    entry.addFieldBuilder().setName("key").setNumber(1).setTypeName("K");
+    entry.addFieldBuilder().setName("value").setNumber(2).setTypeName("V".repeat(200_000));
+    for (int i = 1; i <= 5_000; i++) {
+      message.addFieldBuilder().setName("f" + i).setNumber(i).setTypeName("E");
+    }
+    return Base64.getEncoder()
+        .encodeToString(
+            FileDescriptorProto.newBuilder().addMessageType(message).build().toByteArray());
+  }
+
+  @Test
+  void missingRequiredFieldsAreNotAllNamed() throws Exception {
+    ParsedSchema schema =
+        SchemaType.PROTOBUF.parse(
+            "message A { repeated B b = 1; } message B { %s }"
+                .formatted(
+                    each(2_000, i -> "required int32 f%s = %<s".formatted(i + 1)).replace(',', ';')
+                        + ";"),
+            List.of());
+    ByteBuffer value = ByteBuffer.allocate(1 + 2 * 1_000).put((byte) 0);
+    while (value.hasRemaining()) {
+      value.put((byte) 0x0A).put((byte) 0);
+    }
+
+    assertThat(schema.problemOf(value.flip())).contains("would take more than");
   }
 
   private static String patterns(String letter) {

@@ -278,6 +278,9 @@ final class DelayedPartition {
       return maintain(known)
           .thenApply(done -> Math.min(idleMs, Math.max(0, known.nextDueMs() - nowMs)));
     }
+    if (!mayHold(due.stream().mapToLong(WaitingRecord::bytes).sum())) {
+      return CompletableFuture.completedFuture(POLL_MS);
+    }
     TreeSet<Long> offsets = new TreeSet<>();
     due.forEach(waiting -> offsets.add(waiting.offset()));
     return source
@@ -287,8 +290,7 @@ final class DelayedPartition {
   }
 
   private static int sizeOf(LogRecord record) {
-    return Math.toIntExact(
-        BatchBuilder.sizeInBytesMax(record.key(), record.value(), record.headers()));
+    return Math.toIntExact(record.bytesInMemory());
   }
 
   private CompletionStage<Long> append(

@@ -29,11 +29,33 @@ public enum Compression {
   private static final int GZIP_INPUT_BYTES = 8 * 1024;
   private static final int GZIP_OUTPUT_BYTES = 16 * 1024;
 
-  // The codecs' buffers (a 64 KiB block, a 128 KiB window) are retained per thread: validation runs
-  // on few
-  // threads, and allocating new ones costs more than decompressing a small batch.
+  /** Allocating a codec's buffers costs more than decompressing a small batch. */
   private static final ThreadLocal<BufferSupplier> BUFFERS =
-      ThreadLocal.withInitial(BufferSupplier::create);
+      ThreadLocal.withInitial(SmallBuffers::new);
+
+  /** Keeps the usual blocks and windows. A stream may be closed by another thread than its own. */
+  private static final class SmallBuffers extends BufferSupplier {
+    private static final int KEPT_BYTES_MAX = 256 * 1024;
+
+    private final BufferSupplier kept = BufferSupplier.create();
+
+    @Override
+    public synchronized ByteBuffer get(int capacity) {
+      return kept.get(capacity);
+    }
+
+    @Override
+    public synchronized void release(ByteBuffer buffer) {
+      if (buffer.capacity() <= KEPT_BYTES_MAX) {
+        kept.release(buffer);
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      kept.close();
+    }
+  }
 
   private final int id;
   private final String wireName;

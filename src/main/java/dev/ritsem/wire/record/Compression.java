@@ -33,26 +33,29 @@ public enum Compression {
   private static final ThreadLocal<BufferSupplier> BUFFERS =
       ThreadLocal.withInitial(SmallBuffers::new);
 
-  /** Keeps the usual blocks and windows. A stream may be closed by another thread than its own. */
+  /** Keeps the usual blocks and windows of one thread. Its streams may move to other threads. */
   private static final class SmallBuffers extends BufferSupplier {
     private static final int KEPT_BYTES_MAX = 256 * 1024;
 
+    private final Thread owner = Thread.currentThread();
     private final BufferSupplier kept = BufferSupplier.create();
 
     @Override
-    public synchronized ByteBuffer get(int capacity) {
-      return kept.get(capacity);
+    public ByteBuffer get(int capacity) {
+      return Thread.currentThread().equals(owner)
+          ? kept.get(capacity)
+          : ByteBuffer.allocate(capacity);
     }
 
     @Override
-    public synchronized void release(ByteBuffer buffer) {
-      if (buffer.capacity() <= KEPT_BYTES_MAX) {
+    public void release(ByteBuffer buffer) {
+      if (buffer.capacity() <= KEPT_BYTES_MAX && Thread.currentThread().equals(owner)) {
         kept.release(buffer);
       }
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
       kept.close();
     }
   }

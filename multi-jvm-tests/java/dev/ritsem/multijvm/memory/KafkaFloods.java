@@ -39,11 +39,14 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -114,6 +117,10 @@ final class KafkaFloods {
               List.of(
                   Flood.filling("offsets with metadata", attacker -> commit(attacker, METADATA)),
                   Flood.of("small offsets", attacker -> commit(attacker, "")))),
+          entry(ApiKeys.LIST_GROUPS, List.of(Flood.of("lists of groups", KafkaFloods::listGroups))),
+          entry(
+              ApiKeys.OFFSET_FETCH,
+              List.of(Flood.of("offsets of many groups", KafkaFloods::fetchOffsets))),
           entry(
               ApiKeys.JOIN_GROUP,
               List.of(
@@ -182,12 +189,10 @@ final class KafkaFloods {
   static final Set<ApiKeys> OTHERS =
       EnumSet.of(
           ApiKeys.LIST_OFFSETS,
-          ApiKeys.OFFSET_FETCH,
           ApiKeys.FIND_COORDINATOR,
           ApiKeys.HEARTBEAT,
           ApiKeys.LEAVE_GROUP,
           ApiKeys.DESCRIBE_GROUPS,
-          ApiKeys.LIST_GROUPS,
           ApiKeys.SASL_HANDSHAKE,
           ApiKeys.API_VERSIONS,
           ApiKeys.DELETE_TOPICS,
@@ -336,6 +341,32 @@ final class KafkaFloods {
                                     new OffsetCommitRequestPartition()
                                         .setPartitionIndex(i)
                                         .setCommittedMetadata(metadata))))));
+  }
+
+  private static void listGroups(Attacker attacker) throws IOException {
+    addGroups(attacker);
+    attacker.burst(10, 4, new ListGroupsRequestData());
+  }
+
+  private static void fetchOffsets(Attacker attacker) throws IOException {
+    addGroups(attacker);
+    attacker.burst(
+        10,
+        8,
+        new OffsetFetchRequestData()
+            .setGroups(
+                each(
+                    900,
+                    i ->
+                        new OffsetFetchRequestGroup()
+                            .setGroupId(Attacker.PREFIX + i)
+                            .setTopics(null))));
+  }
+
+  private static void addGroups(Attacker attacker) throws IOException {
+    for (int i = 0; i < 300; i++) {
+      commit(attacker, "");
+    }
   }
 
   private static JoinGroupRequestData join(String group, int metadataBytes) {

@@ -7,6 +7,7 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.ResponseTurns;
 import dev.ritsem.broker.server.forwarding.EnvelopeHandler;
 import dev.ritsem.broker.server.handler.cluster.ApiVersionsHandler;
 import dev.ritsem.broker.server.handler.cluster.RitsemCallHandler;
@@ -80,6 +81,7 @@ public final class RequestHandlers {
   public Map<ApiKeys, RequestHandler<?>> all(
       BrokerId self, ImagePublisher images, Predicate<BrokerId> suspected, Clock clock) {
     Map<ApiKeys, RequestHandler<?>> all = new EnumMap<>(handlers);
+    ResponseTurns.addTo(all);
     RequestHandler<EnvelopeRequestData> envelopes =
         (request, context, reply) ->
             (RitsemCall.isIn(request) ? calls : registry).handle(request, context, reply);

@@ -1,0 +1,123 @@
+package dev.ritsem.broker.server;
+
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.limit.Limiter;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Limits how many responses coordinators build for one user at a time. Such a response can be as
+ * large as the state that it describes, and is charged only when it is complete. Other requests
+ * wait for their turn, charged as requests. Thread-safe.
+ */
+public final class ResponseTurns {
+  private static final int AT_A_TIME = 2;
+
+  private static final Set<ApiKeys> APIS =
+      EnumSet.of(
+          ApiKeys.OFFSET_FETCH,
+          ApiKeys.LIST_GROUPS,
+          ApiKeys.DESCRIBE_GROUPS,
+          ApiKeys.CONSUMER_GROUP_DESCRIBE,
+          ApiKeys.SHARE_GROUP_DESCRIBE,
+          ApiKeys.STREAMS_GROUP_DESCRIBE,
+          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.LIST_TRANSACTIONS,
+          ApiKeys.DESCRIBE_TRANSACTIONS);
+
+  private final Limiter<Queue> inWork = new Limiter<>();
+
+  /**
+   * @param group empty unless the request is for the offsets of one group, which consumers wait for
+   */
+  private record Queue(String account, String group) {}
+
+  private ResponseTurns() {}
+
+  /** Makes the handlers of such responses take turns. */
+  public static void addTo(Map<ApiKeys, RequestHandler<?>> handlers) {
+    ResponseTurns turns = new ResponseTurns();
+    APIS.forEach(api -> handlers.computeIfPresent(api, (same, handler) -> turns.around(handler)));
+  }
+
+  private <Q extends ApiMessage> RequestHandler<Q> around(RequestHandler<Q> handler) {
+    return (request, context, reply) -> {
+      Queue queue = new Queue(reply.account(), groupOf(request));
+      Callbacks.logFailure(
+          inWork
+              .acquireWhenFree(queue, AT_A_TIME, context.connection().eventLoop())
+              .thenRun(() -> handle(handler, request, context, new Turn(queue, reply))));
+    };
+  }
+
+  private static String groupOf(ApiMessage request) {
+    if (!(request instanceof OffsetFetchRequestData fetch) || fetch.groups().size() > 1) {
+      return "";
+    }
+    return fetch.groups().isEmpty() ? fetch.groupId() : fetch.groups().get(0).groupId();
+  }
+
+  private static <Q extends ApiMessage> void handle(
+      RequestHandler<Q> handler, Q request, RequestContext context, Reply reply) {
+    try {
+      handler.handle(request, context, reply);
+    } catch (WireException refusal) {
+      reply.send(KafkaRequests.refused(context, request, refusal));
+    } catch (RuntimeException | Error e) {
+      RequestTask.failed(context.api(), reply, e);
+    }
+  }
+
+  /** Ends with the reply. */
+  private final class Turn implements Reply {
+    private final Queue queue;
+    private final Reply client;
+    private final AtomicBoolean isOver = new AtomicBoolean();
+
+    Turn(Queue queue, Reply client) {
+      this.queue = queue;
+      this.client = client;
+    }
+
+    private void end(Runnable reply) {
+      try {
+        reply.run();
+      } finally {
+        if (isOver.compareAndSet(false, true)) {
+          inWork.release(queue, 1);
+        }
+      }
+    }
+
+    @Override
+    public void send(ApiMessage response) {
+      end(() -> client.send(response));
+    }
+
+    @Override
+    public void sendNothing() {
+      end(client::sendNothing);
+    }
+
+    @Override
+    public void closeConnection(String reason) {
+      end(() -> client.closeConnection(reason));
+    }
+
+    @Override
+    public String account() {
+      return client.account();
+    }
+
+    @Override
+    public void hold(long bytes) {
+      client.hold(bytes);
+    }
+  }
+}

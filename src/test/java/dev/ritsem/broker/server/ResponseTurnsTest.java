@@ -1,0 +1,77 @@
+package dev.ritsem.broker.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ResponseTurnsTest {
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final Map<ApiKeys, RequestHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
+  private final List<Reply> inWork = new ArrayList<>();
+
+  private record Client(String listenerName, ScheduledExecutorService eventLoop)
+      implements Connection {}
+
+  private record Discarded(String account) implements Reply {
+    @Override
+    public void send(ApiMessage response) {}
+
+    @Override
+    public void sendNothing() {}
+
+    @Override
+    public void closeConnection(String reason) {}
+  }
+
+  @BeforeEach
+  void addHandler() {
+    handlers.put(ApiKeys.OFFSET_FETCH, (request, context, reply) -> inWork.add(reply));
+    ResponseTurns.addTo(handlers);
+  }
+
+  @Test
+  void aUsersRequestsForOneGroupTakeTurns() {
+    for (int i = 0; i < 5; i++) {
+      fetch("mallory", "large");
+    }
+    assertThat(inWork).hasSize(2);
+
+    inWork.get(0).send(new OffsetFetchResponseData());
+    inWork.get(1).closeConnection("a fault");
+    channel.runPendingTasks();
+
+    assertThat(inWork).hasSize(4);
+  }
+
+  @Test
+  void otherUsersAndGroupsDoNotWait() {
+    fetch("mallory", "large");
+    fetch("mallory", "large");
+
+    fetch("mallory", "other");
+    fetch("alice", "large");
+
+    assertThat(inWork).hasSize(4);
+  }
+
+  @SuppressWarnings("unchecked")
+  private void fetch(String user, String group) {
+    Connection client = new Client("PLAINTEXT", channel.eventLoop());
+    ((RequestHandler<OffsetFetchRequestData>) handlers.get(ApiKeys.OFFSET_FETCH))
+        .handle(
+            new OffsetFetchRequestData().setGroupId(group),
+            new RequestContext(client, ApiKeys.OFFSET_FETCH, (short) 7, 0, null, false),
+            new Discarded(user));
+  }
+}

@@ -5,6 +5,7 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /**
  * The members that answer interactive queries, and their partitions (KIP-535). Each change has a
@@ -20,7 +22,9 @@ import java.util.TreeSet;
 final class StreamsEndpoints {
   private static final int MS_PER_S = 1_000;
 
-  private List<EndpointPartitions> endpoints = List.of();
+  /** The list itself can be several times as large as the group. */
+  private UUID digest = digestOf(List.of());
+
   private int epoch;
 
   /**
@@ -35,12 +39,8 @@ final class StreamsEndpoints {
     return epoch;
   }
 
-  List<EndpointPartitions> endpoints() {
-    return endpoints;
-  }
-
   /** Computes the partitions from the assignment of the members. */
-  void update(StreamsGroupCore core) {
+  List<EndpointPartitions> update(StreamsGroupCore core) {
     List<EndpointPartitions> now = new ArrayList<>();
     for (StreamsMember member : core.state().members()) {
       Endpoint endpoint = member.requireMetadata().userEndpoint();
@@ -54,10 +54,16 @@ final class StreamsEndpoints {
                 partitions(core, copies)));
       }
     }
-    if (!now.equals(endpoints)) {
-      endpoints = List.copyOf(now);
+    UUID next = digestOf(now);
+    if (!next.equals(digest)) {
+      digest = next;
       epoch++;
     }
+    return now;
+  }
+
+  private static UUID digestOf(List<EndpointPartitions> endpoints) {
+    return UUID.nameUUIDFromBytes(endpoints.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /** The partitions of the input topics that belong to the tasks. */

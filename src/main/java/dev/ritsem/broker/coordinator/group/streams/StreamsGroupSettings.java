@@ -48,6 +48,8 @@ public final class StreamsGroupSettings {
               Setting.ofList(name, List.of())
                   .rule("free of duplicates", tags -> new HashSet<>(tags).size() == tags.size())
                   .rule("free of empty tags", tags -> !tags.contains(""))
+                  .rule(
+                      "at most 500 characters long", tags -> String.join(",", tags).length() <= 500)
                   .documentation(
                       "Client tags, such as rack or zone, across which a task and its standby"
                           + " replicas are spread."),

@@ -78,7 +78,7 @@ final class StreamsHeartbeats {
     core.update(changed, nowMs, output);
     core.reconcile(memberId, heartbeat.ownedTasks(), heartbeat.joins(), nowMs, output);
     core.timers().restartSession(core.require(memberId), output);
-    endpoints.update(core);
+    var served = endpoints.update(core);
 
     StreamsMember member = core.require(memberId);
     AssignedTasks has = member.current().assigned();
@@ -98,7 +98,7 @@ final class StreamsHeartbeats {
                 : Math.min(options.taskOffsetIntervalMs(), WARMUP_REPORT_MS),
             options.recoveryLagMax(),
             endpoints.epoch(),
-            endpoints.epoch() == heartbeat.endpointEpoch() ? null : endpoints.endpoints(),
+            endpoints.epoch() == heartbeat.endpointEpoch() ? null : served,
             resolved == null ? List.of() : resolved.missing()));
   }
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -195,7 +196,7 @@ final class BoundedReader implements Readable {
     if (version != TRUSTED
         && lastNumber >= KeyCollisions.ELEMENTS_MIN
         && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
-      if (KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::slice)) {
+      if (KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::lookAhead)) {
         throw malformed("the keys of " + lastNumber + " elements collide");
       }
       // A check that has run out of time has found nothing.
@@ -206,7 +207,30 @@ final class BoundedReader implements Readable {
 
   @Override
   public Readable slice() {
-    return new BoundedReader(buffer.slice(), time, version, bytes -> true);
+    return new BoundedReader(buffer.slice(), time, version, memory);
+  }
+
+  /** Readers of the next elements, which are dropped one by one: the largest one is charged. */
+  private Supplier<Readable> lookAhead() {
+    LargestElement largest = new LargestElement();
+    Readable reader = new BoundedReader(buffer.slice(), time, version, largest);
+    return () -> {
+      largest.current = 0;
+      return reader;
+    };
+  }
+
+  private final class LargestElement implements LongPredicate {
+    private long current;
+    private long charged;
+
+    @Override
+    public boolean test(long bytes) {
+      current += bytes;
+      long more = Math.max(0, current - charged);
+      charged += more;
+      return more == 0 || memory.test(more);
+    }
   }
 
   void reserve(long bytes) {

@@ -58,9 +58,10 @@ public final class KeyCollisions {
    *
    * @param message the class that is being read
    * @param count elements of the array
-   * @param elements returns a new reader at the first element
+   * @param elements begins anew at the first element; its result is asked before each element
    */
-  static boolean areIn(Class<?> message, int count, short version, Supplier<Readable> elements) {
+  static boolean areIn(
+      Class<?> message, int count, short version, Supplier<Supplier<Readable>> elements) {
     for (Constructor<?> element : KEYED.get(message)) {
       int[] hashes = new int[count];
       if (readHashes(element, version, elements.get(), hashes) && isSlow(hashes)) {
@@ -72,10 +73,10 @@ public final class KeyCollisions {
 
   /** False if the array has other elements, or invalid ones, which reading the message reports. */
   private static boolean readHashes(
-      Constructor<?> element, short version, Readable from, int[] hashes) {
+      Constructor<?> element, short version, Supplier<Readable> from, int[] hashes) {
     try {
       for (int i = 0; i < hashes.length; i++) {
-        hashes[i] = element.newInstance(from, version).hashCode();
+        hashes[i] = element.newInstance(from.get(), version).hashCode();
       }
       return true;
     } catch (ReflectiveOperationException e) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The regular expressions of one JSON Schema, matched in linear time and up to a limit. */
 final class JsonSchemaPatterns {
   /** Sizes with all repetitions expanded. Most patterns are small. */
-  private static final int[] SIZES = {100, 1_000};
+  private static final int[] SIZES = {100, 2_500};
 
   /** Characters times sizes: a second at most. */
   private static final long WORK_MAX = 100_000_000;

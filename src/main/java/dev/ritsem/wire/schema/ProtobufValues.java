@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The messages of one file. In front of a message stands which one of the file's it is: the number
@@ -29,6 +30,8 @@ import java.util.Map;
  */
 final class ProtobufValues {
   private static final int NESTED_MAX = 100;
+
+  private static final Pattern ESCAPED_ASCII = Pattern.compile("\\\\u00[4-7]");
 
   private final List<Descriptor> topLevel;
   private final JsonFormat.TypeRegistry types;
@@ -64,7 +67,7 @@ final class ProtobufValues {
     DynamicMessage.Builder message = DynamicMessage.newBuilder(at(topLevel, 0));
     try {
       // The parser checks the required fields of an Any, whose key may be written with escapes.
-      boolean mayHaveAny = json.contains("@type") || json.contains("\\u00");
+      boolean mayHaveAny = json.contains("@type") || ESCAPED_ASCII.matcher(json).find();
       budget().addText(json, largestBytes + (mayHaveAny ? missingBytes : 0));
     } catch (SchemaLimitException e) {
       throw new IOException(e.getMessage(), e);

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -68,7 +69,7 @@ class ResponseTurnsTest {
   @SuppressWarnings("unchecked")
   private void fetch(String user, String group) {
     Connection client = new Client("PLAINTEXT", channel.eventLoop());
-    ((RequestHandler<OffsetFetchRequestData>) handlers.get(ApiKeys.OFFSET_FETCH))
+    ((RequestHandler<OffsetFetchRequestData>) requireNonNull(handlers.get(ApiKeys.OFFSET_FETCH)))
         .handle(
             new OffsetFetchRequestData().setGroupId(group),
             new RequestContext(client, ApiKeys.OFFSET_FETCH, (short) 7, 0, null, false),

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.group;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareState;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
@@ -45,10 +48,23 @@ public final class DescribeShareGroupOffsetsHandler
     implements RequestHandler<DescribeShareGroupOffsetsRequestData> {
   private static final long UNKNOWN = -1;
 
+  /** Of one request. Each takes two internal requests, which cost far more than its four bytes. */
+  private static final int LOOKUPS_AT_A_TIME = 200;
+
   private final GroupCoordinator groups;
   private final PartitionLookup partitions;
   private final SharePersister persister;
   private final LogEnds ends;
+
+  /** One request in work. */
+  private record Call(TopicPermissions permissions, Limiter<String> lookups, Executor eventLoop) {
+    <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> lookup) {
+      return lookups
+          .acquireWhenFree("", LOOKUPS_AT_A_TIME, eventLoop)
+          .thenCompose(acquired -> lookup.get())
+          .whenComplete((found, failure) -> lookups.release("", 1));
+    }
+  }
 
   public DescribeShareGroupOffsetsHandler(
       GroupCoordinator groups, PartitionLookup partitions, SharePersister persister, LogEnds ends) {
@@ -62,6 +78,7 @@ public final class DescribeShareGroupOffsetsHandler
   public void handle(
       DescribeShareGroupOffsetsRequestData request, RequestContext context, Reply reply) {
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
+    Call call = new Call(permissions, new Limiter<>(), context.connection().eventLoop());
     NamedGroups.of(
             request.groups().stream().map(DescribeShareGroupOffsetsRequestGroup::groupId).toList(),
             context.access(),
@@ -74,7 +91,7 @@ public final class DescribeShareGroupOffsetsHandler
             part -> {
               DescribeShareGroupOffsetsRequestGroup group = request.groups().get(part.place());
               if (isDenied(group.topics(), permissions)) {
-                Callbacks.logFailure(describe(group, Map.of(), permissions).thenAccept(part::put));
+                Callbacks.logFailure(describe(group, Map.of(), call).thenAccept(part::put));
                 return;
               }
               groups.tell(
@@ -83,8 +100,8 @@ public final class DescribeShareGroupOffsetsHandler
                       new CoordinatorReply<
                           Map<TopicId, TopicPartitions>,
                           CompletionStage<DescribeShareGroupOffsetsResponseGroup>>(
-                          known -> describe(group, known, permissions),
-                          why -> refusedOrUnknown(group, why, permissions),
+                          known -> describe(group, known, call),
+                          why -> refusedOrUnknown(group, why, call),
                           answer -> answer.thenAccept(part::put),
                           reply)));
             });
@@ -99,16 +116,15 @@ public final class DescribeShareGroupOffsetsHandler
 
   /** As in Kafka, partitions of a missing group are partitions without an offset. */
   private CompletionStage<DescribeShareGroupOffsetsResponseGroup> refusedOrUnknown(
-      DescribeShareGroupOffsetsRequestGroup group, Refusal why, TopicPermissions permissions) {
+      DescribeShareGroupOffsetsRequestGroup group, Refusal why, Call call) {
     return why.error() == ErrorCode.GROUP_ID_NOT_FOUND
-        ? describe(group, Map.of(), permissions)
+        ? describe(group, Map.of(), call)
         : CompletableFuture.completedFuture(refused(group.groupId(), why));
   }
 
   private CompletionStage<DescribeShareGroupOffsetsResponseGroup> describe(
-      DescribeShareGroupOffsetsRequestGroup group,
-      Map<TopicId, TopicPartitions> known,
-      TopicPermissions permissions) {
+      DescribeShareGroupOffsetsRequestGroup group, Map<TopicId, TopicPartitions> known, Call call) {
+    TopicPermissions permissions = call.permissions();
     List<DescribeShareGroupOffsetsResponseTopic> topics = new ArrayList<>();
     List<CompletableFuture<?>> open = new ArrayList<>();
     List<DescribeShareGroupOffsetsRequestTopic> wanted = group.topics();
@@ -116,7 +132,7 @@ public final class DescribeShareGroupOffsetsHandler
       known.forEach(
           (id, topic) -> {
             if (permissions.allow(topic.topic())) {
-              topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), open));
+              topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), call, open));
             }
           });
     } else {
@@ -130,6 +146,7 @@ public final class DescribeShareGroupOffsetsHandler
                     topic.topicName(),
                     image == null ? TopicId.ZERO : image.id(),
                     topic.partitions(),
+                    call,
                     open));
       }
     }
@@ -149,6 +166,7 @@ public final class DescribeShareGroupOffsetsHandler
       String name,
       TopicId id,
       Collection<Integer> numbers,
+      Call call,
       List<CompletableFuture<?>> open) {
     DescribeShareGroupOffsetsResponseTopic topic =
         new DescribeShareGroupOffsetsResponseTopic()
@@ -165,9 +183,12 @@ public final class DescribeShareGroupOffsetsHandler
       if (image != null && image.partition(number) != null) {
         SharePartitionKey key = new SharePartitionKey(groupId, id, number);
         open.add(
-            persister
-                .summary(key)
-                .thenCombine(ends.of(name, number), (state, end) -> answer(part, state, end))
+            call.inTurn(
+                    () ->
+                        persister
+                            .summary(key)
+                            .thenCombine(
+                                ends.of(name, number), (state, end) -> answer(part, state, end)))
                 .exceptionally(failure -> refused(part, Refusal.of(failure)))
                 .toCompletableFuture());
       }

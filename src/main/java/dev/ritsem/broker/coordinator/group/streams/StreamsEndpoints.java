@@ -1,11 +1,15 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
+import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
-import java.nio.charset.StandardCharsets;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +17,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 
 /**
  * The members that answer interactive queries, and their partitions (KIP-535). Each change has a
@@ -22,10 +25,19 @@ import java.util.UUID;
 final class StreamsEndpoints {
   private static final int MS_PER_S = 1_000;
 
-  /** The list itself can be several times as large as the group. */
-  private UUID digest = digestOf(List.of());
-
+  private Assignment current = Assignment.NONE;
   private int epoch;
+
+  private record Server(Endpoint endpoint, AssignedTasks tasks) {}
+
+  /**
+   * What the partitions follow from. It shares its parts with the group's state, whereas the
+   * partitions themselves can be many times as large as the group.
+   */
+  private record Assignment(
+      List<Server> servers, List<Subtopology> subtopologies, long topicsHash) {
+    static final Assignment NONE = new Assignment(List.of(), List.of(), 0);
+  }
 
   /**
    * The group was loaded: later epochs have to differ from those of the previous coordinator, which
@@ -39,46 +51,60 @@ final class StreamsEndpoints {
     return epoch;
   }
 
-  /** Computes the partitions from the assignment of the members. */
+  /**
+   * Follows the members. Returns an immutable view, which computes each element when it is read.
+   */
   List<EndpointPartitions> update(StreamsGroupCore core) {
-    List<EndpointPartitions> now = new ArrayList<>();
-    for (StreamsMember member : core.state().members()) {
-      Endpoint endpoint = member.requireMetadata().userEndpoint();
-      if (endpoint != null) {
-        SortedSet<TaskId> copies = new TreeSet<>(member.current().assigned().standby());
-        copies.addAll(member.current().assigned().warmup());
-        now.add(
-            new EndpointPartitions(
-                endpoint,
-                partitions(core, member.current().assigned().active()),
-                partitions(core, copies)));
+    Assignment now = assignmentOf(core.state());
+    epoch += now.equals(current) ? 0 : 1;
+    current = now;
+    TopicsImage topics = core.topics();
+    return new AbstractList<>() {
+      @Override
+      public EndpointPartitions get(int index) {
+        Server server = now.servers().get(index);
+        SortedSet<TaskId> copies = new TreeSet<>(server.tasks().standby());
+        copies.addAll(server.tasks().warmup());
+        return new EndpointPartitions(
+            server.endpoint(),
+            partitions(now, topics, server.tasks().active()),
+            partitions(now, topics, copies));
       }
-    }
-    UUID next = digestOf(now);
-    if (!next.equals(digest)) {
-      digest = next;
-      epoch++;
-    }
-    return now;
+
+      @Override
+      public int size() {
+        return now.servers().size();
+      }
+    };
   }
 
-  private static UUID digestOf(List<EndpointPartitions> endpoints) {
-    return UUID.nameUUIDFromBytes(endpoints.toString().getBytes(StandardCharsets.UTF_8));
+  private static Assignment assignmentOf(StreamsGroupState state) {
+    List<Server> servers = new ArrayList<>();
+    for (StreamsMember member : state.members()) {
+      Endpoint endpoint = member.requireMetadata().userEndpoint();
+      if (endpoint != null) {
+        servers.add(new Server(endpoint, member.current().assigned()));
+      }
+    }
+    StreamsTopology topology = state.topology();
+    StreamsGroupMetadata group = state.group();
+    return servers.isEmpty()
+        ? Assignment.NONE
+        : new Assignment(
+            servers,
+            topology == null ? List.of() : topology.subtopologies(),
+            group == null ? 0 : group.metadataHash());
   }
 
   /** The partitions of the input topics that belong to the tasks. */
   private static SortedMap<String, SortedSet<Integer>> partitions(
-      StreamsGroupCore core, Collection<TaskId> tasks) {
+      Assignment assignment, TopicsImage topics, Collection<TaskId> tasks) {
     SortedMap<String, SortedSet<Integer>> partitions = new TreeMap<>();
-    StreamsTopology topology = core.state().topology();
-    if (topology == null) {
-      return partitions;
-    }
     for (TaskId task : tasks) {
-      for (Subtopology subtopology : topology.subtopologies()) {
+      for (Subtopology subtopology : assignment.subtopologies()) {
         if (subtopology.id().equals(task.subtopologyId())) {
           for (String topic : subtopology.inputs()) {
-            if (task.partition() < core.partitions(topic)) {
+            if (topics.partition(new TopicPartition(topic, task.partition())) != null) {
               partitions.computeIfAbsent(topic, name -> new TreeSet<>()).add(task.partition());
             }
           }

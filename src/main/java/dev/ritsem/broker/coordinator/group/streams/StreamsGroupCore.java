@@ -98,6 +98,10 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     return topology == null ? null : resolved;
   }
 
+  TopicsImage topics() {
+    return topics;
+  }
+
   int partitions(String topic) {
     TopicImage image = topics.find(topic);
     return image == null ? 0 : image.partitions().size();

@@ -23,6 +23,9 @@ public final class ResponseEncoder {
   /** The objects of one partition in a fetch response; a session lets a small request have many. */
   private static final int FETCHED_PARTITION_BYTES = 130;
 
+  /** Short fields take up to six times their encoded size as objects, and long ones no more. */
+  private static final long OBJECT_BYTES_PER_BYTE = 2;
+
   private static final short FIRST_FLEXIBLE_HEADER = 1;
   private static final int LENGTH_AND_CORRELATION_BYTES = 8;
   private static final int EMPTY_TAGS_BYTES = 1;
@@ -73,18 +76,21 @@ public final class ResponseEncoder {
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     body.addSize(size, new ObjectSerializationCache(), version);
     AtomicInteger inFiles = new AtomicInteger();
+    AtomicInteger inRecords = new AtomicInteger();
     WireRecords.forEach(
         body,
         records -> {
+          inRecords.addAndGet(records == null ? 0 : records.sizeInBytes());
           if (records instanceof WireRecords wire && !wire.slice().isInMemory()) {
             inFiles.addAndGet(wire.sizeInBytes());
           }
         });
-    long objects =
+    long objectBytes =
         body instanceof FetchResponseData fetch
-            ? fetch.responses().stream().mapToLong(topic -> topic.partitions().size()).sum()
-            : 0;
-    return (long) size.totalSize() - inFiles.get() + objects * FETCHED_PARTITION_BYTES;
+            ? FETCHED_PARTITION_BYTES
+                * fetch.responses().stream().mapToLong(topic -> topic.partitions().size()).sum()
+            : OBJECT_BYTES_PER_BYTE * (size.totalSize() - inRecords.get());
+    return (long) size.totalSize() - inFiles.get() + objectBytes;
   }
 
   /** The number of bytes in record slices that are passed on. */

@@ -37,6 +37,8 @@ public final class InternalTopicCreation {
   /** How long a topic is not created again after a failure. */
   private static final Duration FAILURE_PAUSE = Duration.ofSeconds(10);
 
+  private static final int REASON_LENGTH_MAX = 500;
+
   /** Topics with a running or failed creation; more wait for a later heartbeat. */
   private static final int TOPICS_MAX = 10_000;
 
@@ -141,7 +143,9 @@ public final class InternalTopicCreation {
     }
   }
 
-  private void failed(String topic, String why) {
+  private void failed(String topic, String message) {
+    // It is kept, and may quote a config of any length.
+    String why = message.substring(0, Math.min(message.length(), REASON_LENGTH_MAX));
     log.warn("Internal topic {} was not created: {}", topic, why);
     attempts.put(topic, new Attempt(clock.nanoTime() + FAILURE_PAUSE.toNanos(), why));
   }

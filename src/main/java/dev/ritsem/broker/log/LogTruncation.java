@@ -78,9 +78,8 @@ final class LogTruncation {
     } else if (offset < chain.firstBase()) {
       // The remote segments may be of the abandoned history, and the producer state at the offset
       // is unknown. So a tiered log starts over as a new replica.
-      restartAt(
-          log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset,
-          isShort && removed == Removed.SPARE ? Removed.KEPT : removed);
+      Removed all = isShort && removed == Removed.SPARE ? Removed.KEPT : removed;
+      restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, all);
     } else {
       log.integrity().truncatingFrom(offset);
       truncate(offset, log.logStartOffset(), () -> cut(offset, isShort ? Removed.KEPT : removed));

@@ -3,6 +3,7 @@ package dev.ritsem.broker.security.access;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
@@ -28,6 +30,37 @@ import org.jspecify.annotations.Nullable;
  * @param authorizer decides; null if everything is allowed
  */
 public record RequestAccess(AuthorizableRequestContext request, @Nullable Authorizer authorizer) {
+  private static final int DETACHED_CLIENT_ID_MAX = 255;
+
+  private record Detached(
+      String listenerName,
+      SecurityProtocol securityProtocol,
+      KafkaPrincipal principal,
+      InetAddress clientAddress,
+      int requestType,
+      int requestVersion,
+      @Nullable String clientId,
+      int correlationId)
+      implements AuthorizableRequestContext {}
+
+  /** The same permissions without a reference to the connection, for keeping after the request. */
+  public RequestAccess detached() {
+    String clientId = request.clientId();
+    return new RequestAccess(
+        new Detached(
+            request.listenerName(),
+            request.securityProtocol(),
+            request.principal(),
+            request.clientAddress(),
+            request.requestType(),
+            request.requestVersion(),
+            clientId == null
+                ? null
+                : clientId.substring(0, Math.min(clientId.length(), DETACHED_CLIENT_ID_MAX)),
+            request.correlationId()),
+        authorizer);
+  }
+
   /** The client as operators read it: its principal, client id and address. */
   public String client() {
     return nameOf(request);

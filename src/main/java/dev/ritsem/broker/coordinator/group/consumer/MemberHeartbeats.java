@@ -112,9 +112,6 @@ final class MemberHeartbeats {
         core.intervals()
             .intervalMs(core.timers().heartbeatIntervalMs(), core.state().size(), mayHold, nowMs);
     waiting.intervalSent(member.id(), nextMs);
-    if (waiting.remembered() > 2 * core.state().size()) {
-      waiting.retain(id -> core.state().find(id) != null);
-    }
     output.answer(
         reply,
         new ConsumerHeartbeatResult(
@@ -145,6 +142,9 @@ final class MemberHeartbeats {
           advance(memberId, member, nowMs, output);
         }
       }
+    }
+    if (waiting.remembered() > core.state().size()) {
+      waiting.retain(id -> core.state().find(id) != null);
     }
   }
 

@@ -69,12 +69,11 @@ final class WaitingHeartbeats {
     sentIntervalsMs.keySet().removeIf(members.negate());
   }
 
-  /** Removes and returns the held response; null if there is none. */
   int remembered() {
     return sentIntervalsMs.size();
   }
 
-  /** The members with held heartbeats, oldest first. */
+  /** Removes and returns the held response; null if there is none. */
   @Nullable ResponseCallback<ConsumerHeartbeatResult> take(
       String memberId, StateMachineOutput<GroupEvent> output) {
     ResponseCallback<ConsumerHeartbeatResult> reply = replies.remove(memberId);
@@ -84,6 +83,7 @@ final class WaitingHeartbeats {
     return reply;
   }
 
+  /** The members with held heartbeats, oldest first. */
   List<String> members() {
     return List.copyOf(replies.keySet());
   }

@@ -55,7 +55,8 @@ final class TaskReports {
       confirmed.put(member.id(), AssignedTasks.NONE);
     } else if (owned != null) {
       AssignedTasks before = confirmed.getOrDefault(member.id(), AssignedTasks.NONE);
-      confirmed.put(member.id(), before.plus(owned).common(member.held()));
+      // In this order, it keeps the member's objects and not those of the request.
+      confirmed.put(member.id(), member.held().common(before.plus(owned)));
     }
     return new Report(owned, confirmed.get(member.id()), joins);
   }

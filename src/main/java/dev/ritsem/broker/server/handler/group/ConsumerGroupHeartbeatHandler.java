@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -72,7 +73,9 @@ public final class ConsumerGroupHeartbeatHandler
     }
     GroupClientInfo client = GroupClientInfo.of(context);
     boolean dynamic = request.instanceId() == null;
-    boolean mayWait = BackgroundHeartbeatClients.include(context.connection().softwareName());
+    boolean mayWait =
+        BackgroundHeartbeatClients.include(context.connection().softwareName())
+            && MemberConnections.mayRemember(request.groupId(), request.memberId());
     groups.tell(
         new ConsumerHeartbeat(
             context.version(),
@@ -88,7 +91,7 @@ public final class ConsumerGroupHeartbeatHandler
             owned(request.topicPartitions()),
             client.id(),
             client.host(),
-            topic -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
+            mayDescribe(access.detached()),
             null,
             mayWait,
             CoordinatorReply.to(
@@ -104,11 +107,15 @@ public final class ConsumerGroupHeartbeatHandler
                 },
                 ConsumerGroupHeartbeatHandler::refused)));
     if (mayWait) {
-      context
-          .connection()
-          .onNextRequest(
-              () -> groups.tell(new ReleaseHeartbeat(request.groupId(), request.memberId())));
+      // The listener outlives the request, so it must not refer to it.
+      ReleaseHeartbeat release = new ReleaseHeartbeat(request.groupId(), request.memberId());
+      context.connection().onNextRequest(() -> groups.tell(release));
     }
+  }
+
+  /** A group with a pattern keeps it. */
+  private static Predicate<String> mayDescribe(RequestAccess access) {
+    return topic -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 
   private void check(ConsumerGroupHeartbeatRequestData request) {

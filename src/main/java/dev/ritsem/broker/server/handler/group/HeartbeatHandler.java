@@ -34,7 +34,9 @@ public final class HeartbeatHandler implements RequestHandler<HeartbeatRequestDa
   public void handle(HeartbeatRequestData request, RequestContext context, Reply reply) {
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     GroupLimits.checkGroupId(request.groupId());
-    boolean mayWait = BackgroundHeartbeatClients.include(context.connection().softwareName());
+    boolean mayWait =
+        BackgroundHeartbeatClients.include(context.connection().softwareName())
+            && MemberConnections.mayRemember(request.groupId(), request.memberId());
     groups.tell(
         new Heartbeat(
             request.groupId(),
@@ -52,10 +54,9 @@ public final class HeartbeatHandler implements RequestHandler<HeartbeatRequestDa
                 },
                 refusal -> answer(refusal.error()))));
     if (mayWait) {
-      context
-          .connection()
-          .onNextRequest(
-              () -> groups.tell(new ReleaseHeartbeat(request.groupId(), request.memberId())));
+      // The listener outlives the request, so it must not refer to it.
+      ReleaseHeartbeat release = new ReleaseHeartbeat(request.groupId(), request.memberId());
+      context.connection().onNextRequest(() -> groups.tell(release));
     }
   }
 

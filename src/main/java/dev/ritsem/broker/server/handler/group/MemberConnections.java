@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * member is known; the others time out as in Kafka.
  */
 public final class MemberConnections {
+  private static final int IDS_LENGTH_MAX = 1_000;
+
   private final GroupCoordinator groups;
 
   /** Bounded by the number of connections. */
@@ -28,6 +30,14 @@ public final class MemberConnections {
   }
 
   /**
+   * Whether a connection may remember a member. Its charge does not cover long IDs; those members
+   * get their responses at once and time out, as in Kafka.
+   */
+  static boolean mayRemember(String groupId, String memberId) {
+    return groupId.length() + memberId.length() <= IDS_LENGTH_MAX;
+  }
+
+  /**
    * A dynamic member sent a request. Any thread.
    *
    * @param memberId null if it has left
@@ -37,10 +47,10 @@ public final class MemberConnections {
       return;
     }
     LastMember before = byConnection.get(connection);
-    if (memberId == null) {
+    if (memberId == null || !mayRemember(groupId, memberId)) {
       // Updated in place, because the connection reports its end only once.
       if (before != null) {
-        byConnection.replace(connection, before, new LastMember(groupId, ""));
+        byConnection.replace(connection, before, new LastMember("", ""));
       }
     } else if (before == null) {
       connection.eventLoop().execute(() -> begin(connection, new LastMember(groupId, memberId)));

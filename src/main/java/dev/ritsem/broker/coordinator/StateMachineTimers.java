@@ -14,7 +14,12 @@ final class StateMachineTimers {
   /** The deadline of no timer. */
   static final long NEVER = Long.MAX_VALUE;
 
-  private final Map<String, Deadline> deadlines = new HashMap<>();
+  private static final int SHRINK_FACTOR = 8;
+
+  private Map<String, Deadline> deadlines = new HashMap<>();
+
+  /** The most timers that the map has had. */
+  private int peak;
 
   /** Lower bound of all deadlines; may be too early after a timer was postponed or cancelled. */
   private long boundMs = NEVER;
@@ -29,14 +34,21 @@ final class StateMachineTimers {
   void schedule(String timer, long atMs) {
     deadlines.put(timer, new Deadline(timer, atMs, scheduled++));
     boundMs = Math.min(boundMs, atMs);
+    peak = Math.max(peak, deadlines.size());
   }
 
   void cancel(String timer) {
     deadlines.remove(timer);
+    // The table of a hash map never shrinks, and its entity is charged only for what it has now.
+    if (peak > SHRINK_FACTOR * (deadlines.size() + SHRINK_FACTOR)) {
+      deadlines = new HashMap<>(deadlines);
+      peak = deadlines.size();
+    }
   }
 
   void clear() {
-    deadlines.clear();
+    deadlines = new HashMap<>();
+    peak = 0;
     boundMs = NEVER;
   }
 
@@ -59,7 +71,11 @@ final class StateMachineTimers {
   /** Removes the timer if it is due, and returns whether it was. */
   boolean fires(String timer, long nowMs) {
     Deadline deadline = deadlines.get(timer);
-    return deadline != null && deadline.atMs() <= nowMs && deadlines.remove(timer, deadline);
+    boolean isDue = deadline != null && deadline.atMs() <= nowMs;
+    if (isDue) {
+      cancel(timer);
+    }
+    return isDue;
   }
 
   /** The due timers in order; does not remove them. */

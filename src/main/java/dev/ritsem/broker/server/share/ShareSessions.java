@@ -125,13 +125,13 @@ public final class ShareSessions {
   }
 
   private void charge(ShareSession session) {
-    session
-        .memory()
-        .resize(
-            SESSION_BYTES
-                + HeapSize.of(session.groupId())
-                + HeapSize.of(session.memberId())
-                + (long) session.size() * PARTITION_BYTES);
+    long bytes =
+        SESSION_BYTES
+            + HeapSize.of(session.groupId())
+            + HeapSize.of(session.memberId())
+            + (long) session.size() * PARTITION_BYTES;
+    // The table of its partitions never shrinks.
+    session.memory().resize(Math.max(bytes, session.memory().amount()));
     if (session.memory().isLost()) {
       end(session);
       throw new WireException(

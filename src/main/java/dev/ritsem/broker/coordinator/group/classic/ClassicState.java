@@ -182,7 +182,11 @@ final class ClassicState {
   }
 
   long heapBytes() {
-    return groupMembers.heapBytes() + loggedBytes + topicBytes + HeapSize.of(protocolType);
+    return groupMembers.heapBytes()
+        + loggedBytes
+        + topicBytes
+        + HeapSize.of(protocolType)
+        + HeapSize.of(protocolName);
   }
 
   /** About how much more new assignments take than the logged ones. */

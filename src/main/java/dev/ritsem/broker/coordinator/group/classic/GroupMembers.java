@@ -38,6 +38,9 @@ final class GroupMembers {
   /** A client that has yet to join with its id, which has up to 300 characters. */
   private static final int PENDING_BYTES = 800;
 
+  /** A place in the hash tables, which never shrink. */
+  private static final int SLOT_BYTES = 20;
+
   private static final int PROTOCOL_BYTES = 150;
   private static final int TOPIC_BYTES = 90;
 
@@ -53,6 +56,9 @@ final class GroupMembers {
 
   /** About what the members take in the heap. */
   private long memberBytes;
+
+  /** The most members that it has had, with pending ones. */
+  private int peak;
 
   /** Number of members with a pending JoinGroup. */
   private int awaitingJoin;
@@ -118,6 +124,7 @@ final class GroupMembers {
    */
   @Nullable String expect(String memberId) {
     pending.add(memberId);
+    notePeak();
     if (pending.size() <= PENDING_MAX) {
       return null;
     }
@@ -141,6 +148,7 @@ final class GroupMembers {
       throw new IllegalStateException("duplicate member for instance " + member.instanceId());
     }
     pending.remove(member.memberId());
+    notePeak();
     count(member, 1);
     if (member.isAwaitingJoin()) {
       awaitingJoin++;
@@ -318,7 +326,11 @@ final class GroupMembers {
 
   /** About what the members and the expected clients take in the heap. */
   long heapBytes() {
-    return memberBytes + (long) pending.size() * PENDING_BYTES;
+    return memberBytes + (long) pending.size() * PENDING_BYTES + (long) peak * SLOT_BYTES;
+  }
+
+  private void notePeak() {
+    peak = Math.max(peak, members.size() + pending.size());
   }
 
   /**

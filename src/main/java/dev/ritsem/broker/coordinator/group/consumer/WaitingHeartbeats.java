@@ -31,6 +31,9 @@ final class WaitingHeartbeats {
   /** Minimum time for which a response is held, in ms. */
   private static final int WORTH_MS = 100;
 
+  /** An ID may stay for a while after its member has left, and is not charged then. */
+  private static final int ID_LENGTH_MAX = 1_000;
+
   static final String TIMER = ConsumerGroup.TIMERS + "wait:";
 
   private final Map<String, ResponseCallback<ConsumerHeartbeatResult>> replies =
@@ -41,7 +44,9 @@ final class WaitingHeartbeats {
 
   /** The member received an interval. */
   void intervalSent(String memberId, int intervalMs) {
-    sentIntervalsMs.put(memberId, intervalMs);
+    if (memberId.length() <= ID_LENGTH_MAX) {
+      sentIntervalsMs.put(memberId, intervalMs);
+    }
   }
 
   /** Whether the member's next heartbeat is late enough to hold a response. */

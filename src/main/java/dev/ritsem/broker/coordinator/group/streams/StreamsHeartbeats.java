@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
@@ -217,7 +218,7 @@ final class StreamsHeartbeats {
 
   private void noteShutdown(StreamsHeartbeat heartbeat) {
     if (heartbeat.shutdownApplication()) {
-      shutdownBy = heartbeat.memberId();
+      shutdownBy = ClientNames.kept(heartbeat.memberId());
     }
   }
 

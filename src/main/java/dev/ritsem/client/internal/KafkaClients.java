@@ -21,8 +21,9 @@ public final class KafkaClients {
 
   /** Whether a deserialization error can carry its record (KIP-1036, since 3.8). */
   public static final boolean ERRORS_CARRY_RECORDS =
-      Arrays.stream(RecordDeserializationException.class.getMethods())
-          .anyMatch(method -> method.getName().equals("origin"));
+      has("org.apache.kafka.common.errors.RecordDeserializationException")
+          && Arrays.stream(RecordDeserializationException.class.getMethods())
+              .anyMatch(method -> method.getName().equals("origin"));
 
   /** Whether it is 4.2 or later, which completed the types of share groups. */
   private static final boolean IS_CURRENT =

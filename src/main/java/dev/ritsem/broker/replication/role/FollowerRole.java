@@ -415,7 +415,10 @@ public final class FollowerRole implements ReplicaRole {
         log.id().topicPartition(),
         before.latestEpoch(),
         before.highWatermark());
-    cut(before.highWatermark(), log::replaceFrom);
+    // The high watermark may be old, and a leader of an unclean election may lack these records.
+    boolean mayBeLastCopy =
+        mayLose(new OffsetRange(before.highWatermark(), before.logEndOffset()), before);
+    cut(before.highWatermark(), mayBeLastCopy ? log::setAsideFrom : log::replaceFrom);
   }
 
   private void truncate(FollowerFetchResponse.Diverging response) {

@@ -226,10 +226,13 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     switch (work) {
       case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
       case REMOVAL -> {
+        long strayRetentionMs = parts.settings().get().get(LogSettings.STRAY_RETENTION_MS);
         directory.removeDeleted(
             here.stream().map(ReplicaHandle::log).filter(Objects::nonNull).toList(),
-            parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
-        directory.removeSpares(here.stream().filter(this::mayDropSpares));
+            strayRetentionMs);
+        if (strayRetentionMs >= 0) {
+          directory.removeSpares(here.stream().filter(this::mayDropSpares));
+        }
       }
       case CLOSE ->
           directory.close(
@@ -249,7 +252,9 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     }
     PartitionRegistration partition =
         SelfHealing.Parts.registration(parts.image().get(), replica.id(), parts.self());
+    // Without the lease, the image may be from before the replica left the ISR.
     return partition != null
+        && replica.holdsLease()
         && partition.isr().contains(parts.self())
         && partition.leader() != null
         && replica.lag() == 0;

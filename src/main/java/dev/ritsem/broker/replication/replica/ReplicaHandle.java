@@ -277,7 +277,7 @@ public final class ReplicaHandle implements Partition {
   }
 
   /** Whether this replica may speak for the partition. */
-  boolean holdsLease() {
+  public boolean holdsLease() {
     return lease.held();
   }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +78,7 @@ final class JournalIndex {
   }
 
   void apply(JournalEntry entry, Location location) {
+    location.segment().persistenceIds().add(entry.persistenceId());
     if (entry instanceof JournalEntry.Event event) {
       apply(event, location);
     } else if (entry instanceof JournalEntry.Deletion deletion) {
@@ -86,15 +86,15 @@ final class JournalIndex {
     }
   }
 
-  /** Removes some ids, so that their entries are obsolete, and returns them. */
-  List<String> removeIf(Predicate<String> isOver) {
-    List<String> over = entries.keySet().stream().filter(isOver).toList();
-    for (String id : over) {
-      Entries removed = entries.remove(id);
-      removed.events.values().forEach(JournalIndex::forget);
-      forget(removed.deletion);
-    }
-    return over;
+  boolean contains(String persistenceId) {
+    return entries.containsKey(persistenceId);
+  }
+
+  /** Removes an id, so that its entries are obsolete. */
+  void remove(String persistenceId) {
+    Entries removed = entries.remove(persistenceId);
+    removed.events.values().forEach(JournalIndex::forget);
+    forget(removed.deletion);
   }
 
   /** Whether the record at this place is the one that counts. */

@@ -6,8 +6,10 @@ import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.disk.JournalFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +26,9 @@ final class JournalSegment extends JournalFile {
 
   /** Estimated size of the live records. Maintained by {@link JournalIndex}. */
   private long liveBytes;
+
+  /** The ids with an entry here, live or obsolete. Maintained by {@link JournalIndex}. */
+  private final Set<String> persistenceIds = new HashSet<>();
 
   JournalSegment(Disk disk, Path directory, long baseOffset) throws IOException {
     super(disk, directory.resolve(String.format(Locale.ROOT, "%020d", baseOffset) + SUFFIX));
@@ -49,6 +54,10 @@ final class JournalSegment extends JournalFile {
 
   void addLiveBytes(long bytes) {
     liveBytes += bytes;
+  }
+
+  Set<String> persistenceIds() {
+    return persistenceIds;
   }
 
   String name() {

@@ -195,13 +195,24 @@ final class JournalStore implements AutoCloseable {
   }
 
   /**
-   * Drops ids that are never used again, with their highest sequence numbers. Nothing is written:
-   * entries that no compaction has removed yet are back after the next start, until they are
-   * dropped again.
+   * Drops ids that are never used again. Entries that no compaction has removed yet are back after
+   * the next start, until they are dropped again. So the checkpoint keeps an id until its last
+   * entry is gone, or what is left would pass for an earlier state.
    */
   void drop(Predicate<String> isOver) {
-    for (String id : index.removeIf(isOver)) {
-      unconfirmed.remove(id);
+    for (String id : index.persistenceIds()) {
+      if (isOver.test(id)) {
+        unconfirmed.remove(id);
+        checkpoint.raise(id, index.highestSequenceNr(id));
+        index.remove(id);
+        forgetIfGone(id);
+      }
+    }
+  }
+
+  private void forgetIfGone(String id) {
+    if (!index.contains(id)
+        && segments.stream().noneMatch(segment -> segment.persistenceIds().contains(id))) {
       checkpoint.remove(id);
     }
   }
@@ -321,6 +332,7 @@ final class JournalStore implements AutoCloseable {
     emptiest.delete();
     disk.forceDirectory(directory);
     checkpoint.remove(emptiest.name());
+    emptiest.persistenceIds().forEach(this::forgetIfGone);
     return true;
   }
 

@@ -117,6 +117,28 @@ class JournalStoreTest {
     assertThat(bytesOnDisk()).isLessThan(2 * SEGMENT_BYTES);
     reopen();
     assertThat(numbers("kept")).containsExactly(1L);
+    assertThat(store.persistenceIdCount()).isLessThan(2 * SEGMENT_BYTES / EVENT_BYTES);
+  }
+
+  @Test
+  void whatIsLeftOfADroppedIdDoesNotLookComplete() throws IOException {
+    store.write(List.of(event("over", 1)));
+    for (long n = 1; store.segmentCount() == 1; n++) {
+      store.write(List.of(event("kept", n)));
+    }
+    store.write(List.of(event("over", 2)));
+
+    store.drop("over"::equals);
+    fillAndCompact("other");
+    for (long n = 1; n <= 400; n++) {
+      store.write(List.of(event("more", n)));
+      store.deleteTo("more", n);
+      store.compact();
+    }
+    reopen();
+
+    assertThat(numbers("over")).containsExactly(1L);
+    assertThat(store.highestSequenceNr("over")).isEqualTo(2);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.Sha256;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.time.Clock;
@@ -12,8 +13,6 @@ import dev.ritsem.broker.server.SocketServerSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
 import java.util.Base64;
 import java.util.Comparator;
@@ -253,12 +252,7 @@ public final class HttpLogin implements AutoCloseable {
 
   /** Passwords do not stay in memory. */
   private static String digest(String authorization) {
-    try {
-      byte[] bytes = authorization.getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(authorization));
   }
 
   private record Credentials(String user, String password) {}

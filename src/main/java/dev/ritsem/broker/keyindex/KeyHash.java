@@ -1,13 +1,13 @@
 package dev.ritsem.broker.keyindex;
 
+import dev.ritsem.base.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** The first 128 bits of a key's SHA-256 hash, which stand for the key in the index. */
 public record KeyHash(long high, long low) implements Comparable<KeyHash> {
   private static final ThreadLocal<MessageDigest> DIGESTS =
-      ThreadLocal.withInitial(KeyHash::newDigest);
+      ThreadLocal.withInitial(Sha256::newDigest);
 
   /** Leaves the buffer's position unchanged. */
   public static KeyHash of(ByteBuffer key) {
@@ -20,14 +20,6 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
   /** Stands for the key's erasure markers, which are next to its records in the index. */
   KeyHash markers() {
     return new KeyHash(high, ~low);
-  }
-
-  private static MessageDigest newDigest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM must have SHA-256", e);
-    }
   }
 
   @Override

@@ -1,11 +1,11 @@
 package dev.ritsem.broker.security;
 
+import dev.ritsem.base.Sha256;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue.Section;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -96,11 +96,6 @@ public final class TokenPasswords {
 
   /** Identifies a password and does not reveal it. */
   public static String hash(byte[] password) {
-    try {
-      return Base64.getEncoder()
-          .encodeToString(MessageDigest.getInstance("SHA-256").digest(password));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM does not support SHA-256", e);
-    }
+    return Base64.getEncoder().encodeToString(Sha256.of(password));
   }
 }

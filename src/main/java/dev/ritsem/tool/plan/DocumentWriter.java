@@ -1,9 +1,7 @@
 package dev.ritsem.tool.plan;
 
+import dev.ritsem.base.Sha256;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -239,12 +237,7 @@ public final class DocumentWriter {
   }
 
   private static String digest(String name) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest).substring(0, DIGEST_LENGTH);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    byte[] digest = Sha256.of(name);
+    return HexFormat.of().formatHex(digest).substring(0, DIGEST_LENGTH);
   }
 }

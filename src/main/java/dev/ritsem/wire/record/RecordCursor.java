@@ -1,5 +1,6 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -7,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -182,20 +182,12 @@ final class RecordCursor {
       return length < 0 ? null : read(length);
     }
     ByteBuffer start = read(KEY_BYTES_MAX);
-    MessageDigest rest = sha256();
+    MessageDigest rest = Sha256.newDigest();
     copy(length - KEY_BYTES_MAX, new DigestOutputStream(OutputStream.nullOutputStream(), rest));
     return ByteBuffer.allocate(KEY_BYTES_MAX + rest.getDigestLength())
         .put(start)
         .put(rest.digest())
         .flip();
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JVM has SHA-256", e);
-    }
   }
 
   /** Writes the next bytes to a stream, a window at a time. */

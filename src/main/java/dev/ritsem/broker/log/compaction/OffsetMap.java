@@ -1,9 +1,9 @@
 package dev.ritsem.broker.log.compaction;
 
+import dev.ritsem.base.Sha256;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The newest offset of each key of a log's dirty part, in memory of a fixed size: a key is known by
@@ -36,7 +36,7 @@ final class OffsetMap {
     this.slotCount = slotCount;
     this.sizeMax = sizeMax;
     this.slots = new long[slotCount * LONGS_PER_SLOT];
-    this.digest = sha256();
+    this.digest = Sha256.newDigest();
     this.hash = new byte[digest.getDigestLength()];
     this.hashLongs = ByteBuffer.wrap(hash);
   }
@@ -123,14 +123,6 @@ final class OffsetMap {
         return at;
       }
       slot = slot + 1 == slotCount ? 0 : slot + 1;
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.log.digest;
 
+import dev.ritsem.base.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -22,7 +22,7 @@ final class LatestRecords {
   private static final int SLOTS_MIN = 16;
 
   private final int keysMax;
-  private final MessageDigest sha256 = sha256();
+  private final MessageDigest sha256 = Sha256.newDigest();
 
   private final byte[] salt;
 
@@ -95,13 +95,5 @@ final class LatestRecords {
     long[] slots = new long[count];
     Arrays.fill(slots, FREE);
     return slots;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
   }
 }

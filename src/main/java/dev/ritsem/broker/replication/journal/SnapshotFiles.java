@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.journal;
 
+import dev.ritsem.base.Sha256;
 import dev.ritsem.broker.log.disk.BadSectors;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;
@@ -12,8 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -221,13 +220,7 @@ final class SnapshotFiles {
   }
 
   private static String hash(String persistenceId) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(persistenceId.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    byte[] digest = Sha256.of(persistenceId);
+    return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier.storage;
 
+import dev.ritsem.base.Sha256;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.file.FileFaults;
@@ -56,7 +57,7 @@ final class S3Client implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final Pattern CONTENT_RANGE =
       Pattern.compile("bytes \\d+-(\\d{1,18})/(\\d{1,18})");
-  private static final String NO_BODY_SHA256 = S3Signature.hex(S3Signature.sha256().digest());
+  private static final String NO_BODY_SHA256 = S3Signature.hex(Sha256.newDigest().digest());
 
   private final S3Bucket bucket;
   private final S3Credentials credentials;
@@ -241,7 +242,7 @@ final class S3Client implements AutoCloseable {
   }
 
   private static String sha256(ByteSource body) throws RemoteStorageException {
-    MessageDigest digest = S3Signature.sha256();
+    MessageDigest digest = Sha256.newDigest();
     byte[] buffer = new byte[BUFFER_BYTES];
     try (InputStream in = body.open()) {
       for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {

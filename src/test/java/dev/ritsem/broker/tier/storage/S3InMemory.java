@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier.storage;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.ritsem.base.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -98,7 +99,7 @@ final class S3InMemory implements AutoCloseable {
 
   private void treat(HttpExchange exchange, String path, String query) throws IOException {
     byte[] body = exchange.getRequestBody().readAllBytes();
-    String hash = S3Signature.hex(S3Signature.sha256().digest(body));
+    String hash = S3Signature.hex(Sha256.of(body));
     if (!hash.equals(exchange.getRequestHeaders().getFirst("x-amz-content-sha256"))) {
       respond(exchange, 400, error("XAmzContentSHA256Mismatch"));
       return;

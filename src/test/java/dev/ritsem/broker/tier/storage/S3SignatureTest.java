@@ -2,8 +2,8 @@ package dev.ritsem.broker.tier.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.Sha256;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class S3SignatureTest {
           "AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", "");
 
   private static String sha256(String text) {
-    return S3Signature.hex(S3Signature.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+    return S3Signature.hex(Sha256.of(text));
   }
 
   private String sign(String method, String path, Map<String, String> headers, String hash) {

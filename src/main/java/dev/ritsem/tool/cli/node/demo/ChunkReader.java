@@ -1,12 +1,12 @@
 package dev.ritsem.tool.cli.node.demo;
 
 import akka.util.ByteString;
+import dev.ritsem.base.Sha256;
 import dev.ritsem.tool.cli.node.demo.FileChunks.DemoFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class ChunkReader {
   private static final class OpenedFiles {
     private final String label;
     private final InputStream input;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private long nextChunk;
 
     OpenedFiles(String label, InputStream input) {
@@ -92,14 +92,6 @@ final class ChunkReader {
     if (file != null) {
       open = null;
       file.input.close();
-    }
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.tool.cli.node.demo;
 
+import dev.ritsem.base.Sha256;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ final class FileReassembly {
   }
 
   private static final class OpenFile {
-    private final MessageDigest digest = ChunkReader.sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private long nextChunk;
   }
 

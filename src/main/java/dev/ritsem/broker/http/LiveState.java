@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.Sha256;
 import dev.ritsem.base.concurrent.Callbacks;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,7 +28,7 @@ final class LiveState {
   private final EventStream stream;
 
   /** Needs no lock: an update schedules the next one only after it has sent its event. */
-  private byte[] last = {};
+  private byte[] lastHash = {};
 
   /**
    * @param permission what the user must be allowed to do on the cluster
@@ -97,10 +98,11 @@ final class LiveState {
   }
 
   private void send(String name, byte[] json) {
-    if (Arrays.equals(last, json)) {
+    byte[] hash = Sha256.of(json);
+    if (Arrays.equals(lastHash, hash)) {
       stream.send("alive", NOTHING);
     } else {
-      last = json;
+      lastHash = hash;
       stream.send(name, json);
     }
   }

@@ -1,6 +1,8 @@
 package dev.ritsem.broker.coordinator.transaction;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionMetadata;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionState;
@@ -24,7 +26,7 @@ final class TransactionMarkers {
   private final int coordinatorEpoch;
   private final MarkerSender sender;
 
-  /** Null if no end was prepared, or if its append was refused. */
+  /** Null unless an end is prepared, or its completion is being appended. */
   private @Nullable MarkerHandover handover;
 
   private long lastNumber;
@@ -104,6 +106,29 @@ final class TransactionMarkers {
       }
       case FAILED, OVERDUE -> false;
     };
+  }
+
+  /** Forgets the partitions once the completion is committed; a refused one still needs them. */
+  void completed(StateMachineOutput<?> output) {
+    MarkerHandover finished = handover;
+    if (finished != null) {
+      output.answer(new Release(), finished);
+    }
+  }
+
+  private final class Release implements ResponseCallback<MarkerHandover> {
+    @Override
+    @SuppressWarnings("ReferenceEquality") // The next transaction may have ended meanwhile.
+    public void send(MarkerHandover finished) {
+      if (handover == finished) {
+        handover = null;
+      }
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      // The completion is appended again.
+    }
   }
 
   /** The state was restored after a refused append. */

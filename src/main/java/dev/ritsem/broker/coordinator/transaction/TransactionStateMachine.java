@@ -305,6 +305,7 @@ public final class TransactionStateMachine
   private void complete(
       TransactionMetadata prepared, long nowMs, StateMachineOutput<TransactionEvent> output) {
     change(prepared.completed(nowMs), output);
+    markers.completed(output);
     output.cancel(MARKERS_TIMER);
     output.cancel(WAITING_TIMER);
     for (AddPartitions next = waiting.peek(); next != null; next = waiting.peek()) {

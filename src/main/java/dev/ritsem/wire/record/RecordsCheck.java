@@ -156,10 +156,7 @@ final class RecordsCheck {
     } else if (createTime && timestamp != RecordBatch.NO_TIMESTAMP) {
       if (timestamp < oldestMs || timestamp > newestMs) {
         timestampError = true;
-        reject(
-            index,
-            "Timestamp %s of message with offset delta %s is out of range. The timestamp should be within [%s, %s]"
-                .formatted(timestamp, index, oldestMs, newestMs));
+        reject(index, errorCount < RECORD_ERRORS_MAX ? outOfRange(index, timestamp) : "");
       }
     } else if (batchHasLogAppendTime) {
       timestampError = true;
@@ -169,6 +166,11 @@ final class RecordsCheck {
       checkSchemas(index, schemas.problem());
     }
     maxTimestamp = Math.max(maxTimestamp, timestamp);
+  }
+
+  private String outOfRange(int index, long timestamp) {
+    return "Timestamp %s of message with offset delta %s is out of range. The timestamp should be within [%s, %s]"
+        .formatted(timestamp, index, oldestMs, newestMs);
   }
 
   private void checkSchemas(int index, String problem) {

@@ -74,6 +74,9 @@ final class ProduceOperation {
   private static final long NO_OFFSET = -1;
   private static final long GROWN_BYTES_MAX = 16 << 20;
 
+  /** A small compressed request can contain millions of rejected records. */
+  private static final int RECORD_ERRORS_MAX = KeySequences.BATCH_RECORDS_MAX;
+
   private static final Set<ErrorCode> ELSEWHERE =
       EnumSet.of(
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -98,8 +101,10 @@ final class ProduceOperation {
   private final TopicPermissions permissions;
   private final ProduceResponseData response = new ProduceResponseData();
 
-  /** A small compressed request can contain millions of rejected records. */
-  private final AtomicInteger recordErrorsLeft = new AtomicInteger(KeySequences.BATCH_RECORDS_MAX);
+  private final AtomicInteger recordErrorsLeft = new AtomicInteger(RECORD_ERRORS_MAX);
+
+  /** For how many records validation has built an error. Used on the event loop. */
+  private int invalidRecords;
 
   /** The parts that were not passed on yet. Used on the event loop. */
   private List<Part> parts = new ArrayList<>();
@@ -248,7 +253,9 @@ final class ProduceOperation {
     checkAcks();
     RecordBatch batch = RecordBatch.at(records, records.position());
     partition.checkAppendable(batch);
-    if (batch.isCompressed() && (round.decompressed.areTooMany() || grownBytes > GROWN_BYTES_MAX)) {
+    if (invalidRecords > RECORD_ERRORS_MAX
+        || (batch.isCompressed()
+            && (round.decompressed.areTooMany() || grownBytes > GROWN_BYTES_MAX))) {
       // A retriable error: the next request has fewer batches.
       partition.refused(batch, ErrorCode.REQUEST_TIMED_OUT);
       throw new WireException(ErrorCode.REQUEST_TIMED_OUT);
@@ -277,9 +284,15 @@ final class ProduceOperation {
 
   private ValidatedBatches validate(
       ByteBuffer records, BatchRules rules, Round round, @Nullable SchemaScan schemas) {
-    ValidatedBatches batches =
-        BatchValidator.validate(
-            records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+    ValidatedBatches batches;
+    try {
+      batches =
+          BatchValidator.validate(
+              records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+    } catch (BatchRejected e) {
+      invalidRecords += e.recordErrors().size();
+      throw e;
+    }
     int grown = batches.sizeInBytes() - records.remaining();
     if (grown > 0) {
       grownBytes += grown;

@@ -24,4 +24,5 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     LeadershipLease lease,
     Executor blockingIo,
     MemoryBudget memory,
-    MemoryUse use) {}
+    MemoryUse use,
+    AppendBacklog backlog) {}

@@ -118,7 +118,8 @@ public final class CoordinatorRuntime<
             parts.lease(),
             parts.blockingIo(),
             parts.memory(),
-            parts.use());
+            parts.use(),
+            new AppendBacklog(parts.memory().limit()));
     ConcurrentMap<Integer, CoordinatorHandle> handles = new ConcurrentHashMap<>();
     UndeliveredMessages.listen(system);
     ActorRef<CoordinatorSupervisor.Command> supervisor =

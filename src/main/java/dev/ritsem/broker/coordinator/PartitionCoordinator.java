@@ -46,9 +46,6 @@ import org.slf4j.LoggerFactory;
 final class PartitionCoordinator<
         E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>
     extends AbstractBehavior<PartitionCoordinator.Command> {
-  /** Bytes of waiting appends; beyond it, requests are refused. */
-  static final long WAITING_BYTES_MAX = 32L * 1024 * 1024;
-
   /** Markers that may wait to be appended; others are refused with a retriable error. */
   private static final int MARKERS_MAX = 10_000;
 
@@ -173,6 +170,7 @@ final class PartitionCoordinator<
   private final TimerScheduler<Command> timers;
   private final HeldRequests held;
   private final AppendQueue appends;
+  private final AppendBacklog.Part backlog;
   private final RunningStateMachines<E, Q, M> machines;
 
   /** Null if only the coordinator writes to its topic. */
@@ -199,6 +197,7 @@ final class PartitionCoordinator<
     this.partition = partition;
     this.timers = timers;
     this.appends = new AppendQueue(shared.settings().codec());
+    this.backlog = shared.backlog().new Part();
     this.machines =
         new RunningStateMachines<>(shared, factory, leadership.image(), this::appendSoon);
   }
@@ -275,7 +274,8 @@ final class PartitionCoordinator<
     if (!message.claim()) {
       return;
     }
-    if (appends.waitingBytes() > WAITING_BYTES_MAX) {
+    backlog.resize(appends.waitingBytes());
+    if (backlog.isFull()) {
       message
           .request()
           .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes are waiting to be appended");
@@ -322,6 +322,7 @@ final class PartitionCoordinator<
 
   /** After each call of state machines: sets their timer, or stops if one cannot go on. */
   private Behavior<Command> proceed() {
+    backlog.resize(appends.waitingBytes());
     Failure failure = machines.failure();
     if (failure != null) {
       logger.error(
@@ -513,6 +514,7 @@ final class PartitionCoordinator<
     }
     machines.stopAll();
     appends.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    backlog.resize(0);
     return this;
   }
 }

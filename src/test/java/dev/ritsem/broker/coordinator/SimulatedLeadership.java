@@ -83,7 +83,8 @@ public final class SimulatedLeadership<
                 LeadershipLease.ALWAYS,
                 Runnable::run,
                 MemoryBudget.unlimited(),
-                MemoryUse.GROUPS),
+                MemoryUse.GROUPS,
+                new AppendBacklog(Long.MAX_VALUE)),
             factory,
             ClusterImage.EMPTY,
             appends::offer);

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * can be repeated. Thread-safe.
  */
 public final class ShareGroupStates {
+  private static final int BYTES_AT_A_TIME = 256 * 1024;
+  private static final int REQUEST_BYTES = 1024;
+
   private final GroupCoordinator groups;
   private final SharePersister persister;
 
@@ -132,28 +136,34 @@ public final class ShareGroupStates {
       String groupId,
       Map<TopicId, TopicPartitions> topics,
       Function<SharePartitionKey, CompletionStage<ErrorCode>> request) {
-    Map<SharePartitionKey, CompletableFuture<ErrorCode>> sent = new HashMap<>();
+    List<SharePartitionKey> keys = new ArrayList<>();
     topics.forEach(
         (id, topic) ->
-            topic
-                .partitions()
-                .forEach(
-                    partition -> {
-                      SharePartitionKey key = new SharePartitionKey(groupId, id, partition);
-                      sent.put(
-                          key,
-                          request
-                              .apply(key)
-                              .exceptionally(SharePersister::errorOf)
-                              .toCompletableFuture());
-                    }));
-    List<CompletableFuture<ErrorCode>> all = new ArrayList<>(sent.values());
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> {
-              Map<SharePartitionKey, ErrorCode> errors = new HashMap<>();
-              sent.forEach((key, result) -> errors.put(key, result.join()));
-              return new Results(errors);
-            });
+            topic.partitions().forEach(one -> keys.add(new SharePartitionKey(groupId, id, one))));
+    // Each request has a copy of the group ID.
+    int atATime = Math.max(1, BYTES_AT_A_TIME / (groupId.length() + REQUEST_BYTES));
+    Map<SharePartitionKey, ErrorCode> errors = new ConcurrentHashMap<>();
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (int from = 0; from < keys.size(); from += atATime) {
+      List<SharePartitionKey> next = keys.subList(from, Math.min(keys.size(), from + atATime));
+      done = done.thenCompose(before -> sendAll(next, request, errors));
+    }
+    return done.thenApply(all -> new Results(errors));
+  }
+
+  private static CompletionStage<Void> sendAll(
+      List<SharePartitionKey> keys,
+      Function<SharePartitionKey, CompletionStage<ErrorCode>> request,
+      Map<SharePartitionKey, ErrorCode> errors) {
+    return CompletableFuture.allOf(
+        keys.stream()
+            .map(
+                key ->
+                    request
+                        .apply(key)
+                        .exceptionally(SharePersister::errorOf)
+                        .thenAccept(error -> errors.put(key, error))
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 }

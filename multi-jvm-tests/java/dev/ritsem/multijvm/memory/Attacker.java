@@ -3,8 +3,10 @@ package dev.ritsem.multijvm.memory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ritsem.multijvm.WireConnection;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -139,6 +141,22 @@ final class Attacker {
    * @param json with single quotes for double ones
    */
   int http(String route, String type, String json) throws IOException {
+    return statusOf(send(route, "Content-Type: " + type, json));
+  }
+
+  /** Opens an event stream, and leaves it open with nothing unread. */
+  void readFirstEvent(String route) throws IOException {
+    InputStream events = send(route, "Accept: text/event-stream", "");
+    if (statusOf(events) == 200) {
+      BufferedReader lines = new BufferedReader(new InputStreamReader(events, UTF_8));
+      String line = lines.readLine();
+      while (line != null && !line.startsWith("data:")) {
+        line = lines.readLine();
+      }
+    }
+  }
+
+  private InputStream send(String route, String header, String json) throws IOException {
     byte[] body = json.replace('\'', '"').getBytes(UTF_8);
     String login = Base64.getEncoder().encodeToString((USER + ":" + PASSWORD).getBytes(UTF_8));
     Socket socket = dial(victim.http());
@@ -150,12 +168,12 @@ final class Attacker {
                     route + " HTTP/1.1",
                     "Host: localhost",
                     "Authorization: Basic " + login,
-                    "Content-Type: " + type,
+                    header,
                     "Content-Length: " + body.length,
                     "\r\n")
                 .getBytes(UTF_8));
     socket.getOutputStream().write(body);
-    return statusOf(socket.getInputStream());
+    return socket.getInputStream();
   }
 
   private static int statusOf(InputStream response) throws IOException {

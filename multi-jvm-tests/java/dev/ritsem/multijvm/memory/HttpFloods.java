@@ -33,6 +33,8 @@ final class HttpFloods {
               attacker -> attacker.http("POST " + TOPIC, RECORDS, MANY_RECORDS)),
           "POST /registry/subjects/{subject}/versions",
           Flood.of("schemas", HttpFloods::register),
+          "GET /api/transactions",
+          Flood.times(30, "live pages", HttpFloods::watchTransactions),
           "POST /login",
           Flood.of("HTTP sessions", attacker -> attacker.http("POST /login", JSON, "")));
 
@@ -88,6 +90,14 @@ final class HttpFloods {
             .collect(Collectors.joining(","));
     attacker.http(
         "POST " + group + "/instances/one/subscription", JSON, "{'topics':[" + topics + "]}");
+  }
+
+  /** JSON needs six bytes for each character of these IDs. */
+  private static void watchTransactions(Attacker attacker) throws IOException {
+    for (int i = 0; i < 50; i++) {
+      KafkaFloods.init(attacker, Attacker.PREFIX + i + "\1".repeat(30_000));
+    }
+    attacker.readFirstEvent("GET /api/transactions");
   }
 
   private static void register(Attacker attacker) throws IOException {

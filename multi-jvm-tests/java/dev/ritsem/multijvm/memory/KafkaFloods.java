@@ -19,6 +19,9 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -71,6 +75,8 @@ final class KafkaFloods {
 
   static final int LONG_MS = 600_000;
   private static final int LONG_NAME = 30_000;
+  private static final String WIDE_TOPIC = Attacker.PREFIX + "wide";
+  private static final int WIDE_PARTITIONS = 500;
   private static final int LARGE = 900_000;
   private static final String METADATA = "m".repeat(4_096);
   private static final byte[] SERIES = HostileMetrics.manySeries();
@@ -83,6 +89,7 @@ final class KafkaFloods {
               List.of(
                   Flood.filling("producer IDs", KafkaFloods::produceAsNewProducer),
                   Flood.of("segments", LogFloods::roll),
+                  Flood.of("rejected records in a transaction", LogFloods::rejectInTransaction),
                   Flood.of("batches that the topic decompresses", LogFloods::inflate),
                   Flood.of("long keys in a compacted topic", LogFloods::compactLongKeys),
                   Flood.of("delayed records", KafkaFloods::produceDelayed))),
@@ -169,6 +176,14 @@ final class KafkaFloods {
               ApiKeys.ADD_PARTITIONS_TO_TXN,
               List.of(Flood.of("partitions of open transactions", KafkaFloods::addPartitions))),
           entry(
+              ApiKeys.END_TXN,
+              List.of(
+                  Flood.times(2_500, "finished transactions", KafkaFloods::finishWideTransaction))),
+          entry(
+              ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+              List.of(
+                  Flood.of("share offsets of a long group ID", KafkaFloods::alterShareOffsets))),
+          entry(
               ApiKeys.CREATE_TOPICS,
               List.of(
                   Flood.filling("topics", attacker -> create(attacker, attacker.name(0), 500)))),
@@ -199,7 +214,6 @@ final class KafkaFloods {
           ApiKeys.DELETE_RECORDS,
           ApiKeys.OFFSET_FOR_LEADER_EPOCH,
           ApiKeys.ADD_OFFSETS_TO_TXN,
-          ApiKeys.END_TXN,
           ApiKeys.WRITE_TXN_MARKERS,
           ApiKeys.DESCRIBE_ACLS,
           ApiKeys.CREATE_ACLS,
@@ -243,7 +257,6 @@ final class KafkaFloods {
           ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
           ApiKeys.STREAMS_GROUP_DESCRIBE,
           ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
           ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
           ApiKeys.UNREGISTER_CONTROLLER,
           ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
@@ -462,7 +475,7 @@ final class KafkaFloods {
                                     .setSourceTopics(List.of(attacker.name(200)))))));
   }
 
-  private static InitProducerIdResponseData init(Attacker attacker, String id) throws IOException {
+  static InitProducerIdResponseData init(Attacker attacker, String id) throws IOException {
     attacker.call(3, new FindCoordinatorRequestData().setKey(Attacker.PREFIX).setKeyType((byte) 1));
     return attacker.call(
         4,
@@ -494,7 +507,11 @@ final class KafkaFloods {
   }
 
   private static void addPartitions(Attacker attacker) throws IOException {
-    String id = attacker.name(0);
+    begin(attacker, attacker.name(0), Attacker.TOPIC, Attacker.PARTITIONS);
+  }
+
+  private static InitProducerIdResponseData begin(
+      Attacker attacker, String id, String topic, int partitions) throws IOException {
     InitProducerIdResponseData producer = init(attacker, id);
     AddPartitionsToTxnRequestData request =
         new AddPartitionsToTxnRequestData()
@@ -503,11 +520,39 @@ final class KafkaFloods {
             .setV3AndBelowProducerEpoch(producer.producerEpoch());
     request
         .v3AndBelowTopics()
-        .add(
-            new AddPartitionsToTxnTopic()
-                .setName(Attacker.TOPIC)
-                .setPartitions(each(Attacker.PARTITIONS, i -> i)));
+        .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(each(partitions, i -> i)));
     attacker.call(3, request);
+    return producer;
+  }
+
+  private static void finishWideTransaction(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    String id = attacker.name(0);
+    InitProducerIdResponseData producer = begin(attacker, id, WIDE_TOPIC, WIDE_PARTITIONS);
+    attacker.call(
+        3,
+        new EndTxnRequestData()
+            .setTransactionalId(id)
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch()));
+  }
+
+  /** Each partition's record has the group ID in its key. */
+  private static void alterShareOffsets(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    AlterShareGroupOffsetsRequestData request =
+        new AlterShareGroupOffsetsRequestData().setGroupId(Attacker.PREFIX + "g".repeat(LONG_NAME));
+    request
+        .topics()
+        .add(
+            new AlterShareGroupOffsetsRequestTopic()
+                .setTopicName(WIDE_TOPIC)
+                .setPartitions(
+                    each(
+                        WIDE_PARTITIONS,
+                        i -> new AlterShareGroupOffsetsRequestPartition().setPartitionIndex(i))));
+    attacker.call(0, request);
+    attacker.pipeline(50, 0, request);
   }
 
   private static void create(Attacker attacker, String topic, int partitions) throws IOException {

@@ -25,14 +25,16 @@ final class BatchRewriter {
 
   /**
    * @param offsetsInOrder whether the records can be copied unchanged
+   * @param recordBytes their size without compression
    * @throws BatchRejected if the result is larger than the topic allows
    */
-  RecordBatch rewrite(boolean offsetsInOrder) throws IOException {
+  RecordBatch rewrite(boolean offsetsInOrder, long recordBytes) throws IOException {
     int bytesMax = Math.min(rules.maxMessageBytes(), BatchBuffer.rewrittenBytesMax(batch));
     BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), bytesMax);
     try (InputStream input =
             source.decompress(batch.recordsBytes(), BatchValidator.decompressedMax(rules));
-        OutputStream output = target.compress(buffer, rules.levels().of(target))) {
+        OutputStream output =
+            target.compress(buffer, rules.levels().forBytes(recordBytes).of(target))) {
       RecordCursor records = RecordCursor.over(input);
       if (offsetsInOrder) {
         records.copyAll(output);

@@ -89,7 +89,7 @@ public final class BatchValidator {
     Compression source = compressionOf(batch);
     RecordsCheck check = new RecordsCheck(batch, rules, nowMs, schemas);
     try {
-      checkRecords(batch, source, check, rules, decompressed);
+      long recordBytes = checkRecords(batch, source, check, rules, decompressed);
       check.throwIfRejected();
       boolean logAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
       long maxTimestamp = logAppendTime ? nowMs : check.maxTimestamp();
@@ -97,7 +97,8 @@ public final class BatchValidator {
       RecordBatch storable =
           target == source && check.offsetsInOrder()
               ? batch
-              : new BatchRewriter(batch, source, target, rules).rewrite(check.offsetsInOrder());
+              : new BatchRewriter(batch, source, target, rules)
+                  .rewrite(check.offsetsInOrder(), recordBytes);
       storable.setMaxTimestamp(rules.timestampType(), maxTimestamp);
       return new ValidatedBatches(
           bytesOf(storable),
@@ -114,7 +115,8 @@ public final class BatchValidator {
     }
   }
 
-  private static void checkRecords(
+  /** Returns their size without compression. */
+  private static long checkRecords(
       RecordBatch batch,
       Compression source,
       RecordsCheck check,
@@ -123,7 +125,7 @@ public final class BatchValidator {
       throws IOException {
     if (source == Compression.NONE) {
       check.run(RecordCursor.over(batch.recordsBytes()), batch.recordsCount());
-      return;
+      return batch.sizeInBytes();
     }
     // Snappy inflates a block at once, and a batch may be one block.
     long bytesMax =
@@ -134,6 +136,7 @@ public final class BatchValidator {
       RecordCursor cursor = RecordCursor.over(records);
       try {
         check.runCompressed(cursor, batch.recordsCount());
+        return cursor.consumed();
       } finally {
         decompressed.add(cursor.consumed());
       }

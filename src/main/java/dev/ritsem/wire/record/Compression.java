@@ -1,9 +1,12 @@
 package dev.ritsem.wire.record;
 
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Lz4Compression;
@@ -28,6 +31,8 @@ public enum Compression {
   private static final Compression[] BY_ID = values();
   private static final int GZIP_INPUT_BYTES = 8 * 1024;
   private static final int GZIP_OUTPUT_BYTES = 16 * 1024;
+  private static final int ZSTD_SMALL_LEVEL_MAX = 6;
+  private static final int ZSTD_TABLE_BITS = 20;
 
   /** Allocating a codec's buffers costs more than decompressing a small batch. */
   private static final ThreadLocal<BufferSupplier> BUFFERS =
@@ -135,6 +140,9 @@ public enum Compression {
    * @param level from {@link CompressionLevels#of}; ignored by codecs without levels
    */
   OutputStream compress(BatchBuffer target, int level) {
+    if (this == ZSTD && level > ZSTD_SMALL_LEVEL_MAX) {
+      return zstdWithSmallTables(target, level);
+    }
     org.apache.kafka.common.compress.Compression codec =
         switch (this) {
           case NONE -> org.apache.kafka.common.compress.Compression.NONE;
@@ -144,5 +152,18 @@ public enum Compression {
           case ZSTD -> org.apache.kafka.common.compress.Compression.zstd().level(level).build();
         };
     return codec.wrapForOutput(target, RecordBatch.MAGIC_V2);
+  }
+
+  /** Level 22 would take 700 MB outside the heap, and clear them for every batch. */
+  private static OutputStream zstdWithSmallTables(BatchBuffer target, int level) {
+    try {
+      return new BufferedOutputStream(
+          new ZstdOutputStreamNoFinalizer(target, level)
+              .setWindowLog(ZSTD_TABLE_BITS)
+              .setHashLog(ZSTD_TABLE_BITS)
+              .setChainLog(ZSTD_TABLE_BITS));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot compress with zstd at level " + level, e);
+    }
   }
 }

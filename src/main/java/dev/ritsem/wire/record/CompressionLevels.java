@@ -11,6 +11,21 @@ package dev.ritsem.wire.record;
 public record CompressionLevels(int gzip, int lz4, int zstd) {
   public static final CompressionLevels DEFAULTS = new CompressionLevels(-1, 9, 3);
 
+  /** The highest levels take about a second for so many bytes. */
+  private static final long SLOW_BYTES_MAX = 1 << 20;
+
+  private static final int GZIP_DEFAULT = 6;
+
+  /** For records that a client waits for on an event loop: large ones get the defaults at most. */
+  CompressionLevels forBytes(long uncompressed) {
+    return uncompressed <= SLOW_BYTES_MAX
+        ? this
+        : new CompressionLevels(
+            Math.min(gzip, GZIP_DEFAULT),
+            Math.min(lz4, DEFAULTS.lz4),
+            Math.min(zstd, DEFAULTS.zstd));
+  }
+
   /** The level for a codec; 0 for those without levels. */
   public int of(Compression compression) {
     return switch (compression) {

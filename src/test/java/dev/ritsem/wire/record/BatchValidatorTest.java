@@ -53,6 +53,31 @@ class BatchValidatorTest {
   }
 
   @Test
+  void theHighestLevelOfZstdNeedsOnlyASmallWindow() {
+    BatchRules rules =
+        new BatchRules(
+            Integer.MAX_VALUE,
+            Integer.MAX_VALUE,
+            Optional.of(Compression.ZSTD),
+            new CompressionLevels(9, 17, 22),
+            TimestampType.CREATE_TIME,
+            HOUR_MS,
+            HOUR_MS,
+            false);
+    try (BatchBuilder plain = new BatchBuilder(Compression.NONE)) {
+      plain.append(NOW_MS, null, ByteBuffer.allocate(500_000), List.of());
+
+      ByteBuffer stored =
+          BatchValidator.validate(plain.build(), rules, NOW_MS, Origin.CLIENT).buffer();
+
+      // The sixth byte of a frame has the window's exponent (RFC 8878).
+      int windowLog = 10 + (Byte.toUnsignedInt(stored.get(RecordBatch.HEADER_BYTES + 5)) >> 3);
+      assertThat(windowLog).isEqualTo(20);
+      assertThat(validate(stored).recordCount()).isOne();
+    }
+  }
+
+  @Test
   void noBatchAtAllIsInvalid() {
     assertRejected(ByteBuffer.allocate(0), ErrorCode.INVALID_RECORD);
     assertRejected(ByteBuffer.allocate(11), ErrorCode.INVALID_RECORD);
@@ -365,7 +390,7 @@ class BatchValidatorTest {
         new BatchRewriter(
             RecordBatch.at(plain, 0), Compression.NONE, compression, BatchRules.INTERNAL);
     try {
-      return rewriter.rewrite(true).buffer();
+      return rewriter.rewrite(true, 0).buffer();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

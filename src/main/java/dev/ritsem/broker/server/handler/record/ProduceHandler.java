@@ -10,8 +10,10 @@ import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TransactionVerification;
 import dev.ritsem.wire.routing.BrokerClient;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends records. Versions 3 to 13: from 8 on errors name single records (KIP-467), from 10 on
@@ -19,9 +21,9 @@ import org.apache.kafka.common.message.ProduceRequestData;
  * the broker adds partitions to transactions (KIP-890), from 13 on topics have ids (KIP-516).
  *
  * <p>Batches are checked on the connection's event loop and passed to the partitions; the response
- * is sent when the last of them is done. Only batches whose schemas have to be looked up or read
- * wait before that, and those behind them. With acks=0 there is none, and an error closes the
- * connection, because the client would not notice it otherwise.
+ * is sent when the last of them is done. Only the batches of {@link SlowProducers}, and those whose
+ * schemas have to be looked up or read, wait before that, and those behind them. With acks=0 there
+ * is none, and an error closes the connection, because the client would not notice it otherwise.
  */
 public final class ProduceHandler implements RequestHandler<ProduceRequestData> {
   private final PartitionLookup partitions;
@@ -30,6 +32,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   private final LeaderConfirmation confirmation;
   private final Supplier<Settings> settings;
   private final Clock clock;
+  private final SlowProducers slow;
   private final ProduceOrder order = new ProduceOrder();
 
   /**
@@ -49,6 +52,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     this.confirmation = new LeaderConfirmation(partitions, brokers);
     this.settings = settings;
     this.clock = clock;
+    this.slow = new SlowProducers(clock);
   }
 
   @Override
@@ -56,6 +60,33 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     ProduceOperation operation =
         new ProduceOperation(
             request, context, reply, partitions, confirmation, verification, schemas, settings);
-    order.run(new ProduceOrder.Task(context, reply, () -> operation.run(clock.nowMs())));
+    order.run(new ProduceOrder.Task(context, reply, new Turns(operation, context, reply)::next));
+  }
+
+  /** The work on one request. */
+  private final class Turns {
+    private final ProduceOperation operation;
+    private final RequestContext context;
+    private final String account;
+    private boolean hasWaited;
+
+    Turns(ProduceOperation operation, RequestContext context, Reply reply) {
+      this.operation = operation;
+      this.context = context;
+      this.account = reply.account();
+    }
+
+    @Nullable CompletionStage<?> next() {
+      if (!hasWaited && slow.contain(account)) {
+        hasWaited = true;
+        return slow.nextTurn(context.connection(), account);
+      }
+      hasWaited = false;
+      long start = clock.nanoTime();
+      CompletionStage<?> awaited =
+          operation.run(clock.nowMs(), () -> clock.nanoTime() - start > SlowProducers.TURN_NANOS);
+      slow.worked(account, start);
+      return awaited;
+    }
   }
 }

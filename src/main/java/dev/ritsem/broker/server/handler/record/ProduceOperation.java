@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -154,9 +155,10 @@ final class ProduceOperation {
   /**
    * Passes the batches on to their partitions.
    *
+   * @param isTimeUp whether the remaining batches should be left for another call
    * @return what some batches wait for, and then this has to be called again; null if none waits
    */
-  @Nullable CompletionStage<?> run(long nowMs) {
+  @Nullable CompletionStage<?> run(long nowMs, BooleanSupplier isTimeUp) {
     if (parts.isEmpty()) {
       finish();
       return null;
@@ -169,8 +171,12 @@ final class ProduceOperation {
             new DecompressedBytes(),
             new ArrayList<>(0));
     List<Part> waiting = new ArrayList<>(0);
-    for (Part part : parts) {
-      if (!mayUseId) {
+    for (int i = 0; i < parts.size(); i++) {
+      Part part = parts.get(i);
+      if (i > 0 && isTimeUp.getAsBoolean()) {
+        waiting.addAll(parts.subList(i, parts.size()));
+        break;
+      } else if (!mayUseId) {
         part.reject(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null, List.of());
       } else if (!produce(part, round)) {
         waiting.add(part);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the produce requests of a connection in order. Most are done with their records at once; if
- * one waits for schemas, the later ones of its connection wait behind it. There are no more of them
- * than a connection may have unanswered.
+ * one waits for schemas or its turn, the later ones of its connection wait behind it. There are no
+ * more of them than a connection may have unanswered.
  */
 final class ProduceOrder {
   /** The requests behind one that waits; each connection's are used on its event loop. */

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.AskedVerifier;
 import dev.ritsem.broker.server.handler.HandlerCalls;
@@ -20,12 +22,15 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
@@ -65,6 +70,53 @@ class ProduceFaultTest {
         .forEach(topic -> errors.add(ErrorCode.of(topic.partitionResponses().get(0).errorCode())));
     assertThat(errors).containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_SERVER_ERROR);
     assertThat(good.log().view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void slowBatchesTakeTurnsAndKeepTheirOrder() {
+    LedPartitions partitions = new LedPartitions();
+    partitions.add(new TopicId(1, 1), "good", 0);
+    ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1);
+    AtomicLong nanos = new AtomicLong();
+    Clock racing =
+        new Clock() {
+          @Override
+          public long nowMs() {
+            return 0;
+          }
+
+          @Override
+          public long nanoTime() {
+            return nanos.addAndGet(SlowProducers.TURN_NANOS + 1);
+          }
+        };
+    TopicProduceData topic = batch("good");
+    topic.setPartitionData(
+        Stream.generate(() -> batch("good").partitionData().get(0)).limit(3).toList());
+    try {
+      ProduceResponseData response =
+          HandlerCalls.call(
+              new ProduceHandler(
+                  new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+                  (broker, api, sent, highest) -> new CompletableFuture<>(),
+                  new AskedVerifier(),
+                  NoSchemas.INSTANCE,
+                  Settings::defaults,
+                  racing),
+              9,
+              new ProduceRequestData()
+                  .setAcks((short) 1)
+                  .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator())),
+              ProduceResponseData.class,
+              new InProcessConnection("PLAINTEXT", loop));
+
+      assertThat(response.responses().iterator().next().partitionResponses())
+          .extracting(PartitionProduceResponse::baseOffset)
+          .containsExactly(0L, 1L, 2L);
+      assertThat(loop.getTaskCount()).as("turns").isGreaterThanOrEqualTo(2);
+    } finally {
+      loop.shutdownNow();
+    }
   }
 
   private static TopicProduceData batch(String topic) {

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * that delete-records may move the start past an open transaction.
  */
 public interface LogView {
+  /**
+   * How many lookups by time one caller should run at once. Each holds a batch, and up to an eighth
+   * of the heap to decompress it.
+   */
+  int TIME_LOOKUPS_MAX = (int) Math.max(1, Runtime.getRuntime().maxMemory() / (200 << 20));
+
   /** The first offset that may be read. */
   long logStartOffset();
 

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import akka.actor.Cancellable;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
@@ -21,6 +22,7 @@ import dev.ritsem.broker.coordinator.share.ShareStateFormat;
 import dev.ritsem.broker.coordinator.share.ShareStateMachine;
 import dev.ritsem.broker.coordinator.share.ShareStatePruning;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest;
+import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.server.delivery.DeadLetterTopics;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ShareVersion;
@@ -125,7 +127,7 @@ public final class ShareFeature implements Feature {
                 node.memory().transients(),
                 node.timers()::afterMs,
                 node.clock(),
-                node.blockingIo()));
+                FairExecutor.inOrder(node.blockingIo(), LogView.TIME_LOOKUPS_MAX).of(this)));
     addStateHandlers(node, states, stateMetrics);
     addMemberHandlers(node, persister);
     ShareSessions sessions =

@@ -5,6 +5,7 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
@@ -60,20 +61,21 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   private static final int UNKNOWN_EPOCH = -1;
 
   private final PartitionLookup partitions;
-  private final Executor blocking;
+  private final FairExecutor lookups;
 
   /**
    * @param blocking where files may be read
    */
   public ListOffsetsHandler(PartitionLookup partitions, Executor blocking) {
     this.partitions = partitions;
-    this.blocking = blocking;
+    this.lookups = FairExecutor.inOrder(blocking, LogView.TIME_LOOKUPS_MAX);
   }
 
   @Override
   public void handle(ListOffsetsRequestData request, RequestContext context, Reply reply) {
     if (readsFiles(request)) {
-      RequestTask.run(blocking, context, reply, () -> answer(request, context, reply));
+      RequestTask.run(
+          lookups.of(reply.account()), context, reply, () -> answer(request, context, reply));
     } else {
       // A fetch before this request may still wait. An end offset read now could be older than its
       // records, and the consumer would compute a negative lag. There are no searches to wait for.
@@ -205,12 +207,13 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     boolean searches = wanted.timestamp() >= 0 || wanted.timestamp() == MAX_TIMESTAMP;
     CompletableFuture<Void> opening = searches ? view.opening(view.logStartOffset()) : null;
     if (opening != null) {
-      return opening.thenComposeAsync(open -> find(topic, wanted, request, version), blocking);
+      return opening.thenComposeAsync(
+          open -> find(topic, wanted, request, version), lookups.of(topic));
     }
     boolean readCommitted = request.isolationLevel() == READ_COMMITTED;
     long end = readCommitted ? view.lastStableOffset() : view.highWatermark();
     return (wanted.timestamp() >= 0
-            ? view.offsetForTimestamp(wanted.timestamp(), request.timeoutMs(), blocking)
+            ? view.offsetForTimestamp(wanted.timestamp(), request.timeoutMs(), lookups.of(topic))
                 .thenApply(found -> found.filter(record -> record.offset() < end))
             : CompletableFuture.completedFuture(
                 named(view, wanted.timestamp(), end, partition.config().isTiered())))

@@ -40,8 +40,13 @@ public final class ProducerStates {
   /** Idle producers are removed earlier if there are many; their clients gave up long before. */
   private static final long CROWDED_EXPIRATION_MS = 3_600_000;
 
+  static final int WITHOUT_RECORDS_MAX = 16;
+
   private final TopicPartition partition;
   private final Map<Long, ProducerState> producers = new HashMap<>();
+
+  /** The producers of which the log has only markers, the oldest first. */
+  private final List<ProducerState> withoutRecords = new ArrayList<>();
 
   /** Producer ids of the open transactions, by first offset. */
   private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
@@ -106,6 +111,7 @@ public final class ProducerStates {
 
   public void clear() {
     producers.clear();
+    withoutRecords.clear();
     openTransactions.clear();
     open.clear();
     endedAboveHighWatermark.clear();
@@ -267,8 +273,12 @@ public final class ProducerStates {
     }
     long producerId = batch.producerId();
     unknownProducers.forget(producerId);
+    if (batch.isControl() && !producers.containsKey(producerId)) {
+      addWithoutRecords(producerId);
+    }
     ProducerState state = producers.computeIfAbsent(producerId, ProducerState::new);
     if (!batch.isControl()) {
+      withoutRecords.remove(state);
       boolean wasOpen = state.hasOpenTransaction();
       short epochBefore = state.epoch();
       state.add(batch);
@@ -281,6 +291,18 @@ public final class ProducerStates {
       return null;
     }
     return marker == null ? null : end(state, batch, marker);
+  }
+
+  /**
+   * A marker cannot be refused, so its state has to be bounded here. A late batch of a forgotten
+   * producer is still rejected when its transaction is verified.
+   */
+  private void addWithoutRecords(long producerId) {
+    if (withoutRecords.size() == WITHOUT_RECORDS_MAX) {
+      ProducerState oldest = withoutRecords.remove(0);
+      producers.remove(oldest.producerId(), oldest);
+    }
+    withoutRecords.add(producers.computeIfAbsent(producerId, ProducerState::new));
   }
 
   private @Nullable AbortedTransaction end(

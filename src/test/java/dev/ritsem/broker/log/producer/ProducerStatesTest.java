@@ -339,6 +339,20 @@ class ProducerStatesTest {
     assertThat(producers.firstUnstableOffset()).isEqualTo(-1);
   }
 
+  @Test
+  void onlyTheNewestProducersWithoutRecordsAreKept() {
+    end(PRODUCER, ControlRecordType.ABORT);
+    append(batch(0, 0, 1));
+
+    for (long other = 100; other < 200; other++) {
+      end(other, ControlRecordType.ABORT);
+    }
+
+    assertThat(producers.size()).isEqualTo(1 + ProducerStates.WITHOUT_RECORDS_MAX);
+    assertThat(producers.find(PRODUCER)).isNotNull();
+    assertThat(producers.find(199)).isNotNull();
+  }
+
   private void end(long producerId, ControlRecordType outcome) {
     ByteBuffer marker = BatchBuilder.endTransaction(outcome, 3, producerId, (short) 0, NOW_MS);
     RecordBatch batch = RecordBatch.at(marker, marker.position());

@@ -18,6 +18,27 @@ public interface ResponseCallback<R> {
     return MemoryBudget.NODE;
   }
 
+  /** The same callback with another account. */
+  default ResponseCallback<R> paidBy(String payer) {
+    ResponseCallback<R> original = this;
+    return new ResponseCallback<>() {
+      @Override
+      public void send(R response) {
+        original.send(response);
+      }
+
+      @Override
+      public String account() {
+        return payer;
+      }
+
+      @Override
+      public void refuse(ErrorCode error, @Nullable String message) {
+        original.refuse(error, message);
+      }
+    };
+  }
+
   /**
    * Fails the request.
    *

@@ -2,6 +2,9 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.Portions;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
@@ -31,6 +34,14 @@ public final class ShareGroupStates {
   private static final int BYTES_AT_A_TIME = 256 * 1024;
   private static final int REQUEST_BYTES = 1024;
 
+  /** What is held for a partition until the last one has its result. */
+  private static final int RESULT_BYTES = 300;
+
+  private static final long PENDING_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+  /** The bytes of the initializations in progress, by account. */
+  private final Limiter<String> pending = new Limiter<>();
+
   private final GroupCoordinator groups;
   private final SharePersister persister;
 
@@ -58,15 +69,28 @@ public final class ShareGroupStates {
   /**
    * Creates or resets state, and reports it to the group.
    *
+   * @param account pays for the state
    * @param startOffset of each partition
    * @return the error of each partition
    */
   public CompletionStage<Map<SharePartitionKey, ErrorCode>> initialize(
-      String groupId, ShareStateChange change, ToLongFunction<SharePartitionKey> startOffset) {
+      String groupId,
+      ShareStateChange change,
+      String account,
+      ToLongFunction<SharePartitionKey> startOffset) {
+    List<SharePartitionKey> keys = keys(groupId, change.partitions());
+    long bytes =
+        Math.min(PENDING_BYTES_MAX / 4, keys.size() * (RESULT_BYTES + requestBytes(groupId)));
+    boolean isAdmitted =
+        pending.tryAcquire(account, bytes, PENDING_BYTES_MAX, PENDING_BYTES_MAX / 4);
     return forEach(
-            groupId,
-            change.partitions(),
-            key -> persister.initialize(key, change.stateEpoch(), startOffset.applyAsLong(key)))
+            keys,
+            key ->
+                isAdmitted
+                    ? persister.initialize(
+                        key, change.stateEpoch(), startOffset.applyAsLong(key), account)
+                    : CompletableFuture.completedFuture(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+        .whenComplete((results, failure) -> pending.release(account, isAdmitted ? bytes : 0))
         .thenCompose(
             results -> {
               AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
@@ -89,7 +113,7 @@ public final class ShareGroupStates {
     groups.tell(new DeleteShareStates(groupId, topics, marked));
     return marked.thenCompose(
         partitions ->
-            forEach(groupId, partitions, persister::delete)
+            forEach(keys(groupId, partitions), persister::delete)
                 .thenCompose(results -> deleted(groupId, partitions.keySet(), results)));
   }
 
@@ -132,38 +156,36 @@ public final class ShareGroupStates {
     return noted.thenApply(done -> errors);
   }
 
-  private static CompletionStage<Results> forEach(
-      String groupId,
-      Map<TopicId, TopicPartitions> topics,
-      Function<SharePartitionKey, CompletionStage<ErrorCode>> request) {
+  /** Each request has a copy of the group ID. */
+  private static long requestBytes(String groupId) {
+    return REQUEST_BYTES + HeapSize.of(groupId);
+  }
+
+  private static List<SharePartitionKey> keys(
+      String groupId, Map<TopicId, TopicPartitions> topics) {
     List<SharePartitionKey> keys = new ArrayList<>();
     topics.forEach(
         (id, topic) ->
             topic.partitions().forEach(one -> keys.add(new SharePartitionKey(groupId, id, one))));
-    // Each request has a copy of the group ID.
-    int atATime = Math.max(1, BYTES_AT_A_TIME / (groupId.length() + REQUEST_BYTES));
-    Map<SharePartitionKey, ErrorCode> errors = new ConcurrentHashMap<>();
-    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
-    for (int from = 0; from < keys.size(); from += atATime) {
-      List<SharePartitionKey> next = keys.subList(from, Math.min(keys.size(), from + atATime));
-      done = done.thenCompose(before -> sendAll(next, request, errors));
-    }
-    return done.thenApply(all -> new Results(errors));
+    return keys;
   }
 
-  private static CompletionStage<Void> sendAll(
+  private static CompletionStage<Results> forEach(
       List<SharePartitionKey> keys,
-      Function<SharePartitionKey, CompletionStage<ErrorCode>> request,
-      Map<SharePartitionKey, ErrorCode> errors) {
-    return CompletableFuture.allOf(
-        keys.stream()
-            .map(
-                key ->
-                    request
-                        .apply(key)
-                        .exceptionally(SharePersister::errorOf)
-                        .thenAccept(error -> errors.put(key, error))
-                        .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
+      Function<SharePartitionKey, CompletionStage<ErrorCode>> request) {
+    Map<SharePartitionKey, ErrorCode> errors = new ConcurrentHashMap<>();
+    Function<SharePartitionKey, CompletionStage<?>> noted =
+        key ->
+            request
+                .apply(key)
+                .exceptionally(SharePersister::errorOf)
+                .thenAccept(error -> errors.put(key, error));
+    long each = requestBytes(keys.isEmpty() ? "" : keys.get(0).groupId());
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (List<SharePartitionKey> portion :
+        Portions.of(keys, (int) Math.max(1, BYTES_AT_A_TIME / each))) {
+      done = done.thenCompose(before -> Portions.all(portion, noted));
+    }
+    return done.thenApply(all -> new Results(errors));
   }
 }

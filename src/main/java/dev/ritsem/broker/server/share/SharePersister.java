@@ -82,9 +82,9 @@ public final class SharePersister {
     }
   }
 
-  /** Creates or resets the state. */
+  /** Creates or resets the state, at the expense of an account. */
   public CompletionStage<ErrorCode> initialize(
-      SharePartitionKey key, int stateEpoch, long startOffset) {
+      SharePartitionKey key, int stateEpoch, long startOffset, String account) {
     InitializeShareGroupStateRequestData request =
         new InitializeShareGroupStateRequestData()
             .setGroupId(key.groupId())
@@ -98,6 +98,7 @@ public final class SharePersister {
                                     .setPartition(key.partition())
                                     .setStateEpoch(stateEpoch)
                                     .setStartOffset(startOffset)))));
+    PayerTag.add(request, account);
     return ask(
         key,
         ApiKeys.INITIALIZE_SHARE_GROUP_STATE,

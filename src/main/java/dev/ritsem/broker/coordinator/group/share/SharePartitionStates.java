@@ -34,6 +34,9 @@ final class SharePartitionStates {
   /** After this time an attempt to create state counts as lost. */
   private static final long ATTEMPT_MS = 30_000;
 
+  /** What the group itself holds for a partition. */
+  private static final long PARTITION_BYTES = 200;
+
   private final ShareGroupCore core;
 
   /** Attempts of this coordinator by topic; the time of the newest. */
@@ -50,6 +53,7 @@ final class SharePartitionStates {
   /** Finds subscribed partitions without state and marks them; null if there are none. */
   @Nullable ShareStateChange begin(long nowMs, StateMachineOutput<GroupEvent> output) {
     Map<TopicId, TopicPartitions> missing = new HashMap<>();
+    long bytes = 0;
     for (TopicImage topic : core.subscribed()) {
       SortedSet<Integer> without = new TreeSet<>();
       for (int partition = 0; partition < topic.partitions().size(); partition++) {
@@ -60,7 +64,8 @@ final class SharePartitionStates {
       if (attempt != null && nowMs - attempt < ATTEMPT_MS) {
         without.removeAll(of(core.state().initializing(), topic.id()));
       }
-      if (!without.isEmpty()) {
+      bytes += bytesOf(without);
+      if (!without.isEmpty() && output.hasMemory(bytes)) {
         attempts.put(topic.id(), nowMs);
         missing.put(topic.id(), new TopicPartitions(topic.name(), without));
       }
@@ -109,6 +114,13 @@ final class SharePartitionStates {
    * initialized: after a reset that failed, {@link #begin} would replace their state.
    */
   void reset(ResetShareState request, long nowMs, StateMachineOutput<GroupEvent> output) {
+    long bytes = 0;
+    for (Map.Entry<TopicId, TopicPartitions> topic : request.partitions().entrySet()) {
+      Set<Integer> added = new HashSet<>(topic.getValue().partitions());
+      added.removeAll(of(core.state().initialized(), topic.getKey()));
+      bytes += bytesOf(added);
+    }
+    output.requireMemory(bytes);
     core.raiseEpoch(output);
     Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
     request
@@ -190,6 +202,10 @@ final class SharePartitionStates {
       StateMachineOutput<GroupEvent> output) {
     output.append(
         new ShareGroupStatePartitionMetadata(core.groupId(), initializing, initialized, deleting));
+  }
+
+  private static long bytesOf(Set<Integer> partitions) {
+    return partitions.size() * PARTITION_BYTES;
   }
 
   private static Set<Integer> of(Map<TopicId, TopicPartitions> topics, TopicId id) {

@@ -37,6 +37,9 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 public final class AlterShareGroupOffsetsHandler
     implements RequestHandler<AlterShareGroupOffsetsRequestData> {
+  /** What the maps of a request, and the copies in its group, take. */
+  private static final long PARTITION_BYTES = 600;
+
   private final GroupCoordinator groups;
   private final PartitionLookup partitions;
   private final ShareGroupStates states;
@@ -95,6 +98,7 @@ public final class AlterShareGroupOffsetsHandler
       reply.send(response);
       return;
     }
+    reply.hold(answers.size() * PARTITION_BYTES);
     groups.tell(
         new ResetShareState(
             request.groupId(),
@@ -114,7 +118,7 @@ public final class AlterShareGroupOffsetsHandler
       AlterShareGroupOffsetsResponseData response,
       Reply reply) {
     ResponseSender.sendWhenDone(
-        states.initialize(groupId, change, key -> offsets.getOrDefault(key, 0L)),
+        states.initialize(groupId, change, reply.account(), key -> offsets.getOrDefault(key, 0L)),
         errors -> {
           answers.forEach(
               (key, part) ->

@@ -3,6 +3,8 @@ package dev.ritsem.broker.server.handler.group;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.Portions;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -48,19 +51,40 @@ public final class DescribeShareGroupOffsetsHandler
     implements RequestHandler<DescribeShareGroupOffsetsRequestData> {
   private static final long UNKNOWN = -1;
 
-  /** Of one request. Each takes two internal requests, which cost far more than its four bytes. */
-  private static final int LOOKUPS_AT_A_TIME = 200;
+  private static final int LOOKUPS_IN_A_PORTION = 50;
+
+  /** Of one request. */
+  private static final int PORTIONS_AT_A_TIME = 4;
+
+  /** The two internal requests of a running lookup, without the group ID. */
+  private static final long LOOKUP_BYTES = 3_000;
+
+  private static final long PARTITION_BYTES = 100;
 
   private final GroupCoordinator groups;
   private final PartitionLookup partitions;
   private final SharePersister persister;
   private final LogEnds ends;
 
+  private record Lookup(
+      SharePartitionKey key, String topic, DescribeShareGroupOffsetsResponsePartition answer) {}
+
   /** One request in work. */
-  private record Call(TopicPermissions permissions, Limiter<String> lookups, Executor eventLoop) {
+  private record Call(
+      TopicPermissions permissions,
+      Limiter<String> lookups,
+      Executor eventLoop,
+      Reply reply,
+      AtomicInteger unpaidLookups) {
+    /** Charges for the partitions of a group, and for as many lookups as can run at once. */
+    void hold(String groupId, int count) {
+      int running = Math.min(count, unpaidLookups.getAndUpdate(left -> Math.max(0, left - count)));
+      reply.hold(count * PARTITION_BYTES + running * (LOOKUP_BYTES + HeapSize.of(groupId)));
+    }
+
     <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> lookup) {
       return lookups
-          .acquireWhenFree("", LOOKUPS_AT_A_TIME, eventLoop)
+          .acquireWhenFree("", PORTIONS_AT_A_TIME, eventLoop)
           .thenCompose(acquired -> lookup.get())
           .whenComplete((found, failure) -> lookups.release("", 1));
     }
@@ -78,7 +102,13 @@ public final class DescribeShareGroupOffsetsHandler
   public void handle(
       DescribeShareGroupOffsetsRequestData request, RequestContext context, Reply reply) {
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
-    Call call = new Call(permissions, new Limiter<>(), context.connection().eventLoop());
+    Call call =
+        new Call(
+            permissions,
+            new Limiter<>(),
+            context.connection().eventLoop(),
+            reply,
+            new AtomicInteger(LOOKUPS_IN_A_PORTION * PORTIONS_AT_A_TIME));
     NamedGroups.of(
             request.groups().stream().map(DescribeShareGroupOffsetsRequestGroup::groupId).toList(),
             context.access(),
@@ -126,13 +156,13 @@ public final class DescribeShareGroupOffsetsHandler
       DescribeShareGroupOffsetsRequestGroup group, Map<TopicId, TopicPartitions> known, Call call) {
     TopicPermissions permissions = call.permissions();
     List<DescribeShareGroupOffsetsResponseTopic> topics = new ArrayList<>();
-    List<CompletableFuture<?>> open = new ArrayList<>();
+    List<Lookup> open = new ArrayList<>();
     List<DescribeShareGroupOffsetsRequestTopic> wanted = group.topics();
     if (wanted == null) {
       known.forEach(
           (id, topic) -> {
             if (permissions.allow(topic.topic())) {
-              topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), call, open));
+              topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), open));
             }
           });
     } else {
@@ -146,11 +176,13 @@ public final class DescribeShareGroupOffsetsHandler
                     topic.topicName(),
                     image == null ? TopicId.ZERO : image.id(),
                     topic.partitions(),
-                    call,
                     open));
       }
     }
-    return CompletableFuture.allOf(open.toArray(CompletableFuture[]::new))
+    call.hold(group.groupId(), open.size());
+    return Portions.all(
+            Portions.of(open, LOOKUPS_IN_A_PORTION),
+            portion -> call.inTurn(() -> Portions.all(portion, this::lookUp)))
         .thenApply(
             done ->
                 new DescribeShareGroupOffsetsResponseGroup()
@@ -162,12 +194,7 @@ public final class DescribeShareGroupOffsetsHandler
    * @param id zero for a missing topic, which has no offsets
    */
   private DescribeShareGroupOffsetsResponseTopic topic(
-      String groupId,
-      String name,
-      TopicId id,
-      Collection<Integer> numbers,
-      Call call,
-      List<CompletableFuture<?>> open) {
+      String groupId, String name, TopicId id, Collection<Integer> numbers, List<Lookup> open) {
     DescribeShareGroupOffsetsResponseTopic topic =
         new DescribeShareGroupOffsetsResponseTopic()
             .setTopicName(name)
@@ -181,19 +208,19 @@ public final class DescribeShareGroupOffsetsHandler
               .setLag(UNKNOWN);
       topic.partitions().add(part);
       if (image != null && image.partition(number) != null) {
-        SharePartitionKey key = new SharePartitionKey(groupId, id, number);
-        open.add(
-            call.inTurn(
-                    () ->
-                        persister
-                            .summary(key)
-                            .thenCombine(
-                                ends.of(name, number), (state, end) -> answer(part, state, end)))
-                .exceptionally(failure -> refused(part, Refusal.of(failure)))
-                .toCompletableFuture());
+        open.add(new Lookup(new SharePartitionKey(groupId, id, number), name, part));
       }
     }
     return topic;
+  }
+
+  private CompletionStage<?> lookUp(Lookup one) {
+    return persister
+        .summary(one.key())
+        .thenCombine(
+            ends.of(one.topic(), one.key().partition()),
+            (state, end) -> answer(one.answer(), state, end))
+        .exceptionally(failure -> refused(one.answer(), Refusal.of(failure)));
   }
 
   private static DescribeShareGroupOffsetsResponsePartition answer(

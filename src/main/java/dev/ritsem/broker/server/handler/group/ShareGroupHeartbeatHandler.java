@@ -109,7 +109,8 @@ public final class ShareGroupHeartbeatHandler
       ShareStateChange uninitialized = result.uninitialized();
       if (uninitialized != null) {
         CompletionStage<?> created =
-            states.initialize(request.groupId(), uninitialized, key -> ShareState.NO_OFFSET);
+            states.initialize(
+                request.groupId(), uninitialized, reply.account(), key -> ShareState.NO_OFFSET);
         if (!isRepeated) {
           isRepeated = true;
           Callbacks.onComplete(created, (errors, fault) -> tell(result.memberEpoch(), null));

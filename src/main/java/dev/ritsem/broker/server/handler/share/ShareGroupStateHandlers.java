@@ -23,6 +23,7 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseParts;
+import dev.ritsem.broker.server.share.PayerTag;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class ShareGroupStateHandlers {
   public RequestHandler<InitializeShareGroupStateRequestData> initialize() {
     return (request, context, reply) -> {
       Calls calls = new Calls(request.groupId(), context);
+      String account = PayerTag.in(request).orElse(reply.account());
       var response = new InitializeShareGroupStateResponseData();
       for (var topic : request.topics()) {
         if (request.groupId().isEmpty() || topic.partitions().isEmpty()) {
@@ -83,7 +85,7 @@ public final class ShareGroupStateHandlers {
               partition.partition(),
               (key, to) ->
                   new InitializeShareState(
-                      key, partition.stateEpoch(), partition.startOffset(), to),
+                      key, partition.stateEpoch(), partition.startOffset(), to.paidBy(account)),
               error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
         }
       }

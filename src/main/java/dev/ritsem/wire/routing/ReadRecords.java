@@ -23,6 +23,9 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   /** A small batch can inflate to more than a node's heap. */
   private static final int COMPRESSED_VALUE_BYTES_MAX = 4 * 1024 * 1024;
 
+  /** JSON may need six bytes for each. */
+  private static final int HEADER_KEY_CHARACTERS_MAX = 256 * 1024;
+
   /** A response takes about five times the size of its record while it is built. */
   private static final long WHOLE_BATCH_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
@@ -43,7 +46,17 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
    */
   public static ReadRecords of(
       ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
-    return of(BatchIterator.over(batches), ReadRecords::withShortValues, offset, aborted, bytesMax);
+    ReadRecords read =
+        of(BatchIterator.over(batches), ReadRecords::withShortValues, offset, aborted, bytesMax);
+    return new ReadRecords(
+        read.records.stream().map(ReadRecords::withShortHeaderKeys).toList(),
+        read.next,
+        read.isComplete);
+  }
+
+  private static ReadRecord withShortHeaderKeys(ReadRecord one) {
+    long characters = one.record().headers().stream().mapToLong(each -> each.key().length()).sum();
+    return characters > HEADER_KEY_CHARACTERS_MAX ? new ReadRecord(one.record(), false) : one;
   }
 
   /**

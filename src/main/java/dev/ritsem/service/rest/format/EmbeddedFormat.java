@@ -53,7 +53,9 @@ public enum EmbeddedFormat {
     @Override
     @Nullable String writeBytes(ByteBuffer bytes) {
       String text = RecordText.utf8(bytes);
-      return text == null ? null : RecordText.quoted(text);
+      return text == null || text.chars().filter(c -> c < ' ').count() > CONTROL_CHARACTERS_MAX
+          ? null
+          : RecordText.quoted(text);
     }
   };
 
@@ -61,6 +63,9 @@ public enum EmbeddedFormat {
   public static final String TYPE_PREFIX = "application/vnd.kafka.";
 
   private static final String SUFFIX = ".v2+json";
+
+  /** JSON needs up to six bytes for each. With more, a value does not count as text. */
+  private static final int CONTROL_CHARACTERS_MAX = 256 * 1024;
 
   private static final int UNSUPPORTED_TYPE = 415;
 

@@ -30,6 +30,9 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -55,6 +58,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
@@ -89,6 +93,7 @@ final class KafkaFloods {
               List.of(
                   Flood.filling("producer IDs", KafkaFloods::produceAsNewProducer),
                   Flood.of("segments", LogFloods::roll),
+                  Flood.of("batches for the highest level of zstd", LogFloods::recompress),
                   Flood.of("rejected records in a transaction", LogFloods::rejectInTransaction),
                   Flood.of("batches that the topic decompresses", LogFloods::inflate),
                   Flood.of("long keys in a compacted topic", LogFloods::compactLongKeys),
@@ -151,7 +156,8 @@ final class KafkaFloods {
               List.of(
                   Flood.filling(
                       "share members",
-                      attacker -> ShareFloods.join(attacker, attacker.name(0), names(attacker))))),
+                      attacker -> ShareFloods.join(attacker, attacker.name(0), names(attacker))),
+                  Flood.filling("share groups on a wide topic", KafkaFloods::joinWideShareGroups))),
           entry(
               ApiKeys.STREAMS_GROUP_HEARTBEAT,
               List.of(Flood.filling("streams topologies", KafkaFloods::joinStreams))),
@@ -175,6 +181,12 @@ final class KafkaFloods {
           entry(
               ApiKeys.ADD_PARTITIONS_TO_TXN,
               List.of(Flood.of("partitions of open transactions", KafkaFloods::addPartitions))),
+          entry(
+              ApiKeys.LIST_OFFSETS,
+              List.of(Flood.of("lookups in a large batch", LogFloods::lookUpInLargeBatch))),
+          entry(
+              ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+              List.of(Flood.of("share offsets of many groups", KafkaFloods::describeShareOffsets))),
           entry(
               ApiKeys.END_TXN,
               List.of(
@@ -203,7 +215,6 @@ final class KafkaFloods {
    */
   static final Set<ApiKeys> OTHERS =
       EnumSet.of(
-          ApiKeys.LIST_OFFSETS,
           ApiKeys.FIND_COORDINATOR,
           ApiKeys.HEARTBEAT,
           ApiKeys.LEAVE_GROUP,
@@ -256,7 +267,6 @@ final class KafkaFloods {
           ApiKeys.DELETE_SHARE_GROUP_STATE,
           ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
           ApiKeys.STREAMS_GROUP_DESCRIBE,
-          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
           ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
           ApiKeys.UNREGISTER_CONTROLLER,
           ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
@@ -535,6 +545,39 @@ final class KafkaFloods {
             .setTransactionalId(id)
             .setProducerId(producer.producerId())
             .setProducerEpoch(producer.producerEpoch()));
+  }
+
+  private static void joinWideShareGroups(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    attacker.pipeline(
+        1,
+        each(
+            50,
+            i ->
+                new ShareGroupHeartbeatRequestData()
+                    .setGroupId(attacker.name(0))
+                    .setMemberId(Attacker.USER)
+                    .setSubscribedTopicNames(List.of(WIDE_TOPIC))));
+  }
+
+  private static void describeShareOffsets(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    List<DescribeShareGroupOffsetsRequestTopic> all =
+        List.of(
+            new DescribeShareGroupOffsetsRequestTopic()
+                .setTopicName(WIDE_TOPIC)
+                .setPartitions(each(WIDE_PARTITIONS, i -> i)));
+    attacker.pipeline(
+        1,
+        0,
+        new DescribeShareGroupOffsetsRequestData()
+            .setGroups(
+                each(
+                    400,
+                    i ->
+                        new DescribeShareGroupOffsetsRequestGroup()
+                            .setGroupId(Attacker.PREFIX + i)
+                            .setTopics(all))));
   }
 
   /** Each partition's record has the group ID in its key. */

@@ -3,9 +3,14 @@ package dev.ritsem.multijvm.memory;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -20,6 +25,9 @@ final class LogFloods {
 
   static final String INFLATING = Attacker.PREFIX + "inflating";
 
+  private static final String RECOMPRESSING = Attacker.PREFIX + "recompressing";
+  private static final String LARGE = Attacker.PREFIX + "large";
+
   /** The configs of the topics. */
   static final Map<String, Map<String, String>> TOPICS =
       Map.of(
@@ -29,6 +37,10 @@ final class LogFloods {
           Map.of("cleanup.policy", "compact", "segment.ms", "1"),
           INFLATING,
           Map.of("compression.type", "uncompressed", "max.message.bytes", "2000000000"),
+          RECOMPRESSING,
+          Map.of("compression.type", "zstd", "compression.zstd.level", "22"),
+          LARGE,
+          Map.of("max.message.bytes", "2000000000"),
           EXPIRING,
           Map.of("ritsem.record.ttl.ms", "3600000"));
 
@@ -70,6 +82,39 @@ final class LogFloods {
                 .setName(Attacker.TOPIC)
                 .setPartitionData(Collections.nCopies(15_000, batch)));
     attacker.call(9, request);
+  }
+
+  static void recompress(Attacker attacker) throws IOException {
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) 1);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName(RECOMPRESSING)
+                .setPartitionData(
+                    Collections.nCopies(5_000, new PartitionProduceData().setRecords(small()))));
+    attacker.pipeline(1, 9, request);
+    attacker.call(0, new ApiVersionsRequestData());
+  }
+
+  static void lookUpInLargeBatch(Attacker attacker) throws IOException {
+    if (attacker.lastResponse() == null) {
+      KafkaFloods.produce(
+          attacker,
+          LARGE,
+          1,
+          MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[30 << 20])));
+    }
+    attacker.pipeline(
+        10,
+        1,
+        new ListOffsetsRequestData()
+            .setReplicaId(-1)
+            .setTopics(
+                List.of(
+                    new ListOffsetsTopic()
+                        .setName(LARGE)
+                        .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(0))))));
   }
 
   /** Each batch has an expired record, so the response is a copy. */

@@ -18,4 +18,5 @@ record ServerParts(
     ServerCounters counters,
     RequestMetrics requests,
     BoundedLog log,
-    Clock clock) {}
+    Clock clock,
+    SlowClients slow) {}

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.SharedBudget;
@@ -95,7 +96,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   /** Holds the client to its quotas; null before it is authenticated, and if there are none. */
   private @Nullable ConnectionThrottle throttle;
 
-  /** Dispatches the newest request, which waits until the node serves; null if none waits. */
+  /**
+   * Dispatches the newest request, which waits until the node serves, or for its turn; null if none
+   * waits.
+   */
   private @Nullable Runnable waiting;
 
   /** Whether another protocol has taken the connection over. */
@@ -424,10 +428,15 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             request.clientId(),
             request.versionUnsupported());
     // A client that got the ApiVersions response would also use this connection for metadata.
-    if (phase.get() == SocketServer.Phase.SERVING || authentication.isPending()) {
+    boolean isSlow = parts.slow().contain(account);
+    if ((phase.get() == SocketServer.Phase.SERVING && !isSlow) || authentication.isPending()) {
       dispatch(context, request.body(), answer);
+      return;
+    }
+    waiting = () -> dispatch(context, request.body(), answer);
+    if (isSlow) {
+      Callbacks.logFailure(parts.slow().nextTurn(this, account).thenRun(this::onPhase));
     } else {
-      waiting = () -> dispatch(context, request.body(), answer);
       onPhase();
     }
   }
@@ -435,7 +444,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private void dispatch(RequestContext context, ApiMessage request, PendingRequest reply) {
     ConnectionQuota quota = quota();
     boolean measured = quota != null && quota.beginWork();
+    long start = parts.clock().nanoTime();
     dispatcher.dispatch(context, request, reply);
+    parts.slow().worked(account, start);
     pending.handled(reply);
     if (quota != null && measured) {
       quota.endWork(context.clientId());
@@ -509,6 +520,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   // A response that cannot be encoded must not take the loop's other connections down.
   private void send(PendingRequest answered) {
+    evictions.releaseAll();
+    if (closed) {
+      answered.discard();
+      return;
+    }
     String closeReason = answered.closeReason();
     if (closeReason != null) {
       connection.close(closeReason);
@@ -522,6 +538,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       }
       if (response != null) {
         bytesOut += answered.write(response, connection.sender());
+        connection.sender().flushIfLarge();
       }
     } catch (RuntimeException | Error e) {
       HeapExhaustion.report(e);
@@ -590,7 +607,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     closing = true;
     connection.resumeReading();
     runAll(closeListeners);
-    if (pending.isEmpty() || waiting != null) {
+    if (pending.isEmpty() || (waiting != null && phase.get() != SocketServer.Phase.SERVING)) {
       connection.close();
     }
   }

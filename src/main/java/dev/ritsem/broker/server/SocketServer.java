@@ -137,7 +137,8 @@ public final class SocketServer {
             new ServerCounters(),
             new RequestMetrics(clock),
             new BoundedLog(log, clock),
-            clock);
+            clock,
+            new SlowClients(clock));
     this.connectionCount = new ConnectionCount(settings.limits());
   }
 

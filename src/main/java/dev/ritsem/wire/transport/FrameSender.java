@@ -105,6 +105,15 @@ public final class FrameSender {
     return channel.write(Unpooled.EMPTY_BUFFER);
   }
 
+  /**
+   * Between frames: a large one is charged to its connection at once, not at the end of the turn.
+   */
+  public void flushIfLarge() {
+    if (pending != null && pending.readableBytes() > UNFLUSHED_BYTES_MAX) {
+      flush();
+    }
+  }
+
   /** Hands everything to the socket. */
   void flush() {
     flushComes = false;

@@ -12,6 +12,8 @@ public final class TopicNames {
   /** The name of Kafka's metadata log, which is reserved. */
   static final String CLUSTER_METADATA = "__cluster_metadata";
 
+  private static final int SHOWN_MAX = 500;
+
   private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._-]+");
 
   private TopicNames() {}
@@ -29,8 +31,10 @@ public final class TopicNames {
       throw invalid("'" + name + "' is not allowed");
     }
     if (name.length() > LENGTH_MAX) {
+      // Handlers may ask for each of a request's partitions.
+      String shown = name.length() > SHOWN_MAX ? name.substring(0, SHOWN_MAX) + "..." : name;
       throw invalid(
-          "the length of '" + name + "' is longer than the max allowed length " + LENGTH_MAX);
+          "the length of '" + shown + "' is longer than the max allowed length " + LENGTH_MAX);
     }
     if (!LEGAL.matcher(name).matches()) {
       throw invalid(

@@ -6,6 +6,7 @@ import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TransactionVerification;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the broker adds partitions to transactions (KIP-890), from 13 on topics have ids (KIP-516).
  *
  * <p>Batches are checked on the connection's event loop and passed to the partitions; the response
- * is sent when the last of them is done. Only the batches of {@link SlowProducers}, and those whose
+ * is sent when the last of them is done. Only the batches of {@link SlowClients}, and those whose
  * schemas have to be looked up or read, wait before that, and those behind them. With acks=0 there
  * is none, and an error closes the connection, because the client would not notice it otherwise.
  */
@@ -32,7 +33,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   private final LeaderConfirmation confirmation;
   private final Supplier<Settings> settings;
   private final Clock clock;
-  private final SlowProducers slow;
+  private final SlowClients slow;
   private final ProduceOrder order = new ProduceOrder();
 
   /**
@@ -52,7 +53,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     this.confirmation = new LeaderConfirmation(partitions, brokers);
     this.settings = settings;
     this.clock = clock;
-    this.slow = new SlowProducers(clock);
+    this.slow = new SlowClients(clock);
   }
 
   @Override
@@ -84,7 +85,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
       hasWaited = false;
       long start = clock.nanoTime();
       CompletionStage<?> awaited =
-          operation.run(clock.nowMs(), () -> clock.nanoTime() - start > SlowProducers.TURN_NANOS);
+          operation.run(clock.nowMs(), () -> clock.nanoTime() - start > SlowClients.TURN_NANOS);
       slow.worked(account, start);
       return awaited;
     }

@@ -10,6 +10,7 @@ import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.AskedVerifier;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
@@ -87,7 +88,7 @@ class ProduceFaultTest {
 
           @Override
           public long nanoTime() {
-            return nanos.addAndGet(SlowProducers.TURN_NANOS + 1);
+            return nanos.addAndGet(SlowClients.TURN_NANOS + 1);
           }
         };
     TopicProduceData topic = batch("good");

@@ -1,8 +1,7 @@
-package dev.ritsem.broker.server.handler.record;
+package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.broker.server.Connection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,11 +10,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The accounts whose batches have just kept an event loop busy for long. Their next ones take
+ * The accounts whose requests have just kept an event loop busy for long. Their next ones take
  * turns, and the loop serves all other connections between two turns. Thread-safe.
  */
-final class SlowProducers {
-  static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+public final class SlowClients {
+  public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -23,11 +22,11 @@ final class SlowProducers {
   private final Map<String, Long> slowUntil = new ConcurrentHashMap<>();
   private final Map<ScheduledExecutorService, FairExecutor> turns = new ConcurrentHashMap<>();
 
-  SlowProducers(Clock clock) {
+  public SlowClients(Clock clock) {
     this.clock = clock;
   }
 
-  boolean contain(String account) {
+  public boolean contain(String account) {
     if (slowUntil.isEmpty()) {
       return false;
     }
@@ -37,17 +36,16 @@ final class SlowProducers {
   }
 
   /** An account's work has ended, or was interrupted. */
-  void worked(String account, long sinceNanos) {
+  public void worked(String account, long sinceNanos) {
     long now = clock.nanoTime();
     if (now - sinceNanos > TURN_NANOS) {
       slowUntil.put(account, now + REMEMBERED_NANOS);
     }
   }
 
-  CompletionStage<Void> nextTurn(Connection connection, String account) {
+  public CompletionStage<Void> nextTurn(Connection connection, String account) {
     return CompletableFuture.runAsync(
-        () -> {},
-        turns.computeIfAbsent(connection.eventLoop(), SlowProducers::turnsOn).of(account));
+        () -> {}, turns.computeIfAbsent(connection.eventLoop(), SlowClients::turnsOn).of(account));
   }
 
   /** Unlike other tasks, a scheduled one runs only after the loop has read its sockets. */

@@ -42,6 +42,8 @@ final class StateMachineCore<
    */
   static final long DECISION_BYTES_MAX = 32L * 1024 * 1024;
 
+  private static final long UNASKED_BYTES_MAX = 64 * 1024;
+
   private final String entityId;
   private final StateMachineFactory<M> factory;
   private final CoordinatorEventFormat<E> format;
@@ -291,7 +293,11 @@ final class StateMachineCore<
     Decision output = new Decision(request);
     try {
       decision.accept(output);
-      output.complete();
+      if (request != null && output.hasOutgrownBudget()) {
+        takeBack(output);
+      } else {
+        output.complete();
+      }
     } catch (WireException refusal) {
       if (request == null || output.hasAppended()) {
         restart(request, output, refusal);
@@ -304,6 +310,15 @@ final class StateMachineCore<
       restart(request, output, fault);
     }
     memory.resize(machine.heapBytes());
+  }
+
+  /** Treats a decision like a write that the log has refused. */
+  private void takeBack(Decision refused) {
+    Decision output = new Decision(null);
+    machine.rollBack(
+        refused.savepoint(), ErrorCode.COORDINATOR_NOT_AVAILABLE, clock.nowMs(), output);
+    output.complete();
+    refused.answers.forEach(answer -> answer.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE));
   }
 
   /** Replaces a failed state machine by a new one with the logged state before the call. */
@@ -350,6 +365,9 @@ final class StateMachineCore<
 
     private boolean isAdmitted;
 
+    /** The size of the state machine before the first event, and the growth that was admitted. */
+    private long allowedBytes;
+
     Decision(@Nullable Q request) {
       this.client = request == null ? null : request.reply();
       this.isAdmitted = !machine.isEmpty();
@@ -360,6 +378,7 @@ final class StateMachineCore<
       if (client != null && more > 0) {
         memory.require(client.account(), more);
         isAdmitted = true;
+        allowedBytes += more;
       }
     }
 
@@ -384,6 +403,7 @@ final class StateMachineCore<
         if (!isAdmitted) {
           requireMemory(machine.heapBytes());
         }
+        allowedBytes += machine.heapBytes();
         savepoint = machine.savepoint();
         producerId = ofProducer;
         producerEpoch = epoch;
@@ -427,6 +447,15 @@ final class StateMachineCore<
     @Override
     public void cancel(String timer) {
       timers.cancel(timer);
+    }
+
+    /** The backstop for a state machine that has not asked before it grew. */
+    boolean hasOutgrownBudget() {
+      if (!hasAppended()) {
+        return false;
+      }
+      long unasked = machine.heapBytes() - allowedBytes;
+      return unasked > UNASKED_BYTES_MAX && !hasMemory(unasked);
     }
 
     boolean hasAppended() {

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A minimal coordinator, whose entities are sums. For tests of the runtime. */
 final class Counters {
+  /** A counter takes a byte for each unit beyond this, without asking. */
+  static final long GROWS_FROM = 1_000_000_000;
+
   private Counters() {}
 
   enum Action {
@@ -98,7 +101,7 @@ final class Counters {
 
     @Override
     public long heapBytes() {
-      return 10_000;
+      return 10_000 + Math.max(0, sum.total() - GROWS_FROM);
     }
 
     @Override

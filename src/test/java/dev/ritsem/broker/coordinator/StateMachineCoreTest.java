@@ -40,6 +40,16 @@ class StateMachineCoreTest {
   }
 
   @Test
+  void growthThatNobodyAskedForIsTakenBackIfThereIsNoRoom() {
+    assertThat(tell(Action.ADD, Counters.GROWS_FROM).isOpen()).isFalse();
+
+    assertThat(tell(Action.ADD, 100_000).response()).isEqualTo(Counters.GROWS_FROM + 100_000);
+    assertThat(tell(Action.ADD, driver.memory().limit()).refusal())
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    assertThat(driver.machine().total()).isEqualTo(Counters.GROWS_FROM + 100_000);
+  }
+
+  @Test
   void aRejectedAppendRevertsAllDependentOnes() {
     driver.holdAppends();
     Answer<Long> first = tell(Action.ADD, 1);

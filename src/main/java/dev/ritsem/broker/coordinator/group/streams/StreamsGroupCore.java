@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The logged state is a {@link StreamsGroupState} that only {@link #replay} changes.
  */
 final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroupState> {
+  /** What {@link #hasMemoryFor} asks for a task at least. */
+  private static final long TASK_BYTES_MIN = 280;
+
   /** The timer of the next assignment. */
   static final String ASSIGNMENT_TIMER = StreamsGroup.TIMERS + "assignment";
 
@@ -188,6 +191,10 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
       return;
     }
     startedMs = null;
+    if (!output.hasMemory(TASK_BYTES_MIN * unassignedTasks())) {
+      // Spares the event loop an assignment that would be refused.
+      return;
+    }
     Map<String, AssignedTasks> targets =
         isReady() ? StickyTaskAssignor.assign(assignmentInput()) : Map.of();
     if (!hasMemoryFor(targets, StreamsMember::target, output)) {
@@ -211,6 +218,12 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     return firstMs == null
         ? earliestMs
         : Math.min(firstMs + now.initialDelayMs(), joinedMs + now.initialDelayMs() / QUIET_PART);
+  }
+
+  private long unassignedTasks() {
+    ResolvedTopology now = resolved();
+    long all = now == null ? 0 : now.tasks().values().stream().mapToLong(count -> count).sum();
+    return all - state().members().stream().mapToLong(one -> one.target().active().size()).sum();
   }
 
   private TaskAssignmentInput assignmentInput() {

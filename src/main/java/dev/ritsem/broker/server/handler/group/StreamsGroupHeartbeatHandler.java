@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamsGroupHeartbeatHandler
     implements RequestHandler<StreamsGroupHeartbeatRequestData> {
+  /** As in DNS. Every member gets the hosts of all. */
+  private static final int HOST_LENGTH_MAX = 255;
+
   private static final int FIRST_VERSION_WITH_TAG_STATUS = 1;
 
   /** Resolving a topology runs on an event loop, and takes subtopologies times topics steps. */
@@ -142,6 +145,11 @@ public final class StreamsGroupHeartbeatHandler
       StreamsGroupHeartbeatRequestData request, RequestContext context, Reply reply) {
     GroupClientInfo client = GroupClientInfo.of(context);
     StreamsGroupHeartbeatRequestData.Endpoint endpoint = request.userEndpoint();
+    if (endpoint != null && endpoint.host().length() > HOST_LENGTH_MAX) {
+      throw new WireException(
+          ErrorCode.INVALID_REQUEST,
+          "The host of UserEndpoint has more than %s characters.".formatted(HOST_LENGTH_MAX));
+    }
     List<KeyValue> tags = request.clientTags();
     return new StreamsHeartbeat(
         request.groupId(),

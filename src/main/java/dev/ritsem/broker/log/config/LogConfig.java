@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * values.
  */
 public final class LogConfig {
+  /** No log needs these lists, and parsed they take ten times what their text is charged. */
+  private static final Set<TopicSetting<?>> THROTTLED_REPLICAS =
+      Set.of(
+          TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS,
+          TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS);
+
   private static final LogConfig DEFAULTS = of(Map.of(), Settings.defaults());
 
   private final Map<TopicSetting<?>, Object> values;
@@ -81,8 +88,13 @@ public final class LogConfig {
   public static LogConfig of(Map<String, String> topic, Settings broker) {
     Map<TopicSetting<?>, Object> values = new HashMap<>();
     for (TopicSetting<?> setting : TopicSettings.all()) {
-      values.put(setting, setting.inForce(topic, broker));
+      if (!THROTTLED_REPLICAS.contains(setting)) {
+        values.put(setting, setting.inForce(topic, broker));
+      }
     }
+    values.put(
+        TopicSettings.CLEANUP_POLICY,
+        TopicSettings.CLEANUP_POLICY.inForce(topic, broker).stream().distinct().toList());
     TopicSetting<Integer> internal = TopicSettings.INTERNAL_SEGMENT_BYTES;
     values.put(internal, internal.inForce(topic, broker));
     return new LogConfig(

@@ -49,6 +49,10 @@ final class HttpBody {
       return;
     }
     reserve(length + more);
+    if (claim.isLost()) {
+      release();
+      return;
+    }
     content.readBytes(bytes, length, more);
     length += more;
     if (part instanceof LastHttpContent) {
@@ -62,7 +66,7 @@ final class HttpBody {
       int more = Math.max(first, bytes.length * 2);
       int size = Math.max(needed, Math.min(more, needed <= announced ? announced : bytesMax));
       claim.add(size - bytes.length);
-      bytes = Arrays.copyOf(bytes, size);
+      bytes = claim.isLost() ? bytes : Arrays.copyOf(bytes, size);
     }
   }
 
@@ -78,5 +82,7 @@ final class HttpBody {
   /** The bytes are not needed any more. */
   void release() {
     claim.release();
+    bytes = new byte[0];
+    whole.completeExceptionally(HttpException.disconnected());
   }
 }

@@ -70,10 +70,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       OpenConnections connections,
       Executor workers,
       SharedBudget<String> bodies,
+      BodyTurns turns,
       @Nullable Authorizer authorizer) {
     /** The same with other paths. */
     Parts with(HttpRoutes others) {
-      return new Parts(others, users, sites, connections, workers, bodies, authorizer);
+      return new Parts(others, users, sites, connections, workers, bodies, turns, authorizer);
     }
   }
 
@@ -90,6 +91,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Takes the parts of the body; null while no handler wants them. */
   private @Nullable HttpBody body;
+
+  /** That of the last request with a body; null if there was none. */
+  private BodyTurns.@Nullable Turn turn;
 
   /** Takes the parts of the body instead, while the response goes on; null if there is none. */
   private @Nullable StreamedExchange dialogue;
@@ -144,6 +148,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (body != null) {
       body.release();
       body = null;
+    }
+    if (turn != null) {
+      turn.abandon();
     }
     if (dialogue != null) {
       dialogue.end();
@@ -322,7 +329,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     : parts.workers());
     return beforeAnswer(context, request, path, call)
         .thenApplyAsync(path.answer(), parts.workers())
-        .thenCompose(answered -> answered);
+        .thenCompose(answered -> answered)
+        .whenCompleteAsync((reply, failure) -> endTurn(), context.executor());
+  }
+
+  private void endTurn() {
+    if (turn != null) {
+      turn.end();
+      turn = null;
+    }
   }
 
   private static Map<String, List<String>> parameters(QueryStringDecoder uri) {
@@ -384,17 +399,30 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       throw HttpException.tooLong(path.body().bytesMax());
     }
     if (!context.channel().isActive()) {
-      throw new HttpException(HttpException.UNAVAILABLE, "the client has disconnected");
+      throw HttpException.disconnected();
     }
     HttpBody arriving =
         new HttpBody(
             path.body().bytesMax(),
             (int) announced,
-            parts.bodies().claim(call.owner(), 0, () -> close(context)));
+            parts.bodies().claim(call.owner(), 0, () -> loseBody(context)));
     body = arriving;
     sendContinue(context, request);
     context.channel().config().setAutoRead(true);
-    return arriving.whole().thenApply(call::with);
+    return arriving.whole().thenCompose(bytes -> inTurn(call.with(bytes)));
+  }
+
+  private CompletionStage<HttpCall> inTurn(HttpCall call) {
+    turn = parts.turns().enter(call.owner(), call.body().length);
+    return turn.begun().thenApply(begun -> call);
+  }
+
+  /** Other bodies grow into its memory at once, before this connection is told of its end. */
+  private void loseBody(ChannelHandlerContext context) {
+    if (context.executor().inEventLoop() && body != null) {
+      body.release();
+    }
+    close(context);
   }
 
   private static void sendContinue(ChannelHandlerContext context, HttpRequest request) {

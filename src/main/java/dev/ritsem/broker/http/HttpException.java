@@ -160,6 +160,11 @@ public final class HttpException extends RuntimeException {
     return failure instanceof RetriableException ? UNAVAILABLE : BAD_REQUEST;
   }
 
+  /** For a request whose client is gone, and so never sent. */
+  static HttpException disconnected() {
+    return new HttpException(UNAVAILABLE, "the client has disconnected");
+  }
+
   public int status() {
     return status;
   }

@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
  * wait for each other.
  */
 public final class HttpServer {
+  /** Of the memory budget, for the bodies of one user that are being processed. */
+  private static final int PART_FOR_BODIES = 64;
+
   private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
 
   /** Nodes of one machine have successive ports. */
@@ -119,6 +122,7 @@ public final class HttpServer {
             connections,
             workers,
             memory.transients(),
+            new BodyTurns(memory.limit() / PART_FOR_BODIES),
             authorizer);
   }
 

@@ -71,6 +71,7 @@ class SlowHttpClientTest {
                     new OpenConnections(),
                     Runnable::run,
                     memory,
+                    new BodyTurns(1),
                     null)));
     channel.pipeline().fireChannelActive();
   }

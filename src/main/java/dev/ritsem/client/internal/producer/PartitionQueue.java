@@ -31,6 +31,9 @@ final class PartitionQueue {
   /** The compression ratio of the last batch, as an estimate for the next one. */
   private double compressionRatio = 1.0;
 
+  /** Sizes the next buffer: a full one for one record in each of many partitions adds up. */
+  private long lastBatchBytes;
+
   private int inFlight;
   private boolean recovering;
   private int failures;
@@ -86,7 +89,10 @@ final class PartitionQueue {
         new PendingProducerBatch(
             partition,
             limits.compression(),
-            limits.batchSizeBytes(),
+            (int)
+                Math.min(
+                    limits.batchSizeBytes(),
+                    2 * (last == null ? lastBatchBytes : last.bufferedBytes())),
             compressionRatio,
             transactional,
             nowMs);
@@ -138,6 +144,7 @@ final class PartitionQueue {
       batch.bytes();
     }
     compressionRatio = batch.compressionRatio();
+    lastBatchBytes = batch.sizeInBytes();
     sent.add(batch);
     return batch;
   }

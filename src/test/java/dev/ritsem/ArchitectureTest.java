@@ -10,6 +10,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -265,6 +268,22 @@ class ArchitectureTest {
           .callMethod(Thread.class, "sleep", long.class)
           .orShould()
           .callMethod(Thread.class, "sleep", long.class, int.class);
+
+  @ArchTest
+  static final ArchRule json_of_clients_leaves_no_names_behind =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              inside("broker.http"), inside("broker.registry"), inside("service"), inside("wire"))
+          .should()
+          .callConstructor(JsonFactory.class)
+          .orShould()
+          .callMethod(JsonFactory.class, "builder")
+          .orShould()
+          .callConstructor(ObjectMapper.class)
+          .orShould()
+          .callMethod(JsonMapper.class, "builder")
+          .because("UntrustedJson makes them");
 
   @ArchTest
   static final ArchRule the_console_belongs_to_app =

@@ -35,6 +35,16 @@ final class HttpFloods {
           Flood.of("schemas", HttpFloods::register),
           "GET /api/transactions",
           Flood.times(30, "live pages", HttpFloods::watchTransactions),
+          "POST /kafka/consumers/{group}",
+          Flood.times(300, "new names in JSON", HttpFloods::sendNewNames),
+          "POST /api/topics/{topic}/records",
+          Flood.of(
+              "headers from the console",
+              attacker ->
+                  attacker.http(
+                      "POST /api/topics/" + Attacker.TOPIC + "/records",
+                      JSON,
+                      "{'headers':[" + "0,".repeat(1_000_000) + "0]}")),
           "POST /login",
           Flood.of("HTTP sessions", attacker -> attacker.http("POST /login", JSON, "")));
 
@@ -44,7 +54,6 @@ final class HttpFloods {
    */
   static final Set<String> OTHERS =
       Set.of(
-          "POST /kafka/consumers/{group}",
           "POST " + CONSUMER + "/assignments",
           "POST " + CONSUMER + "/offsets",
           "POST " + CONSUMER + "/positions",
@@ -65,7 +74,6 @@ final class HttpFloods {
           "POST /api/topics",
           "PATCH /api/topics/{topic}/settings",
           "POST /api/topics/{topic}/partitions",
-          "POST /api/topics/{topic}/records",
           "POST /api/topics/{topic}/resend",
           "POST /api/groups/{group}/offsets",
           "POST /api/users",
@@ -90,6 +98,15 @@ final class HttpFloods {
             .collect(Collectors.joining(","));
     attacker.http(
         "POST " + group + "/instances/one/subscription", JSON, "{'topics':[" + topics + "]}");
+  }
+
+  private static void sendNewNames(Attacker attacker) throws IOException {
+    attacker.http(
+        "POST /kafka/consumers/denied",
+        JSON,
+        Stream.generate(() -> "'" + attacker.name(49_000) + "':0")
+            .limit(20)
+            .collect(Collectors.joining(",", "{", "}")));
   }
 
   /** JSON needs six bytes for each character of these IDs. */

@@ -3,8 +3,10 @@ package dev.ritsem.broker.http;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,8 +28,17 @@ public sealed interface HttpReply {
    * first JSON, because probes and Prometheus need none.
    */
   final class Json {
+    /** Each takes up to 100 bytes in a tree. */
+    private static final int TOKENS_MAX = 100_000;
+
     private static final JsonMapper MAPPER =
-        JsonMapper.builder().serializationInclusion(JsonInclude.Include.NON_NULL).build();
+        JsonMapper.builder(
+                UntrustedJson.factory()
+                    .streamReadConstraints(
+                        StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
+                    .build())
+            .serializationInclusion(JsonInclude.Include.NON_NULL)
+            .build();
 
     private Json() {}
   }

@@ -1,6 +1,5 @@
 package dev.ritsem.broker.registry;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -11,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -30,12 +30,12 @@ public record JsonFragment(String json) {
   private static final int OVERHEAD_BYTES = 200;
 
   private static final JsonMapper JSON =
-      JsonMapper.builder().enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED).build();
+      UntrustedJson.mapper().enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED).build();
 
   /** A mapper that refuses texts whose trees would have more than so many tokens. */
   static JsonMapper mapper(long tokensMax) {
     return new JsonMapper(
-        JsonFactory.builder()
+        UntrustedJson.factory()
             .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(tokensMax).build())
             .build());
   }

@@ -4,11 +4,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.broker.registry.SchemaIds.Registered;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.util.UUID;
 
 /** Schemas in the two forms that clients get. */
 final class SchemaViews {
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON = UntrustedJson.mapper().build();
 
   private SchemaViews() {}
 

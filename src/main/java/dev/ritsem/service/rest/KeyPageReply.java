@@ -10,6 +10,7 @@ import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +38,7 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
   private static final int DECODED_BYTES_MAX = 4_000_000;
 
   private static final int OK = 200;
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   /** The bytes that count toward the reader's quota. */
   long storedBytes(KeyPage page) {

@@ -27,6 +27,9 @@ record KeyReadRoute(
     Executor threads) {
   private static final int RECORDS_MAX = 1_000;
 
+  /** The response of the leader, its records, and their JSON, which is copied once. */
+  private static final long COPIES_OF_A_PAGE = 4;
+
   HttpRoute path(String prefix) {
     return RequestedKey.withOptions(
             HttpRoute.get(
@@ -46,7 +49,7 @@ record KeyReadRoute(
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()));
     return pending.during(
         call.owner(),
-        KeyPageReply.PAGE_BYTES,
+        COPIES_OF_A_PAGE * KeyPageReply.PAGE_BYTES,
         () ->
             quotas
                 .mayRead(call.access())

@@ -42,6 +42,10 @@ record ProduceRoutes(
     UserQuotas quotas,
     UserMemory waiting) {
   private static final int BODY_BYTES_MAX = 10_000_000;
+
+  /** What a write takes for each partition, until it is answered. */
+  private static final int BATCH_BYTES = 3_000;
+
   private static final String PARTITION_KEY = "partitionkey";
   private static final String LINES = "application/x-ndjson";
 
@@ -207,7 +211,12 @@ record ProduceRoutes(
     return topics
         .toWrite(call.access(), call.part("topic"))
         .thenCompose(
-            topic -> withinLimits(call, bytes, heapBytes, () -> writer.write(topic, records)));
+            topic ->
+                withinLimits(
+                    call,
+                    bytes,
+                    heapBytes + BATCH_BYTES * Math.min(records.size(), topic.partitions()),
+                    () -> writer.write(topic, records)));
   }
 
   /** Two characters of a body can stand for a record or a header. */

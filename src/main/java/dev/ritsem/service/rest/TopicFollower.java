@@ -22,6 +22,7 @@ import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
 import dev.ritsem.wire.routing.Retries;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +62,7 @@ final class TopicFollower {
 
   private static final int FORBIDDEN = 403;
   private static final byte[] NONE = new byte[0];
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   private final Topic topic;
   private final Client client;

@@ -4,13 +4,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.UncheckedIOException;
 
 /** JSON for nested values that travel in a string or a tagged field of Kafka's protocol. */
 public final class WireJson {
   /** A newer node may send more fields. */
   private static final JsonMapper MAPPER =
-      JsonMapper.builder()
+      UntrustedJson.mapper()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
           .build();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.limit.BoundedBody;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URI;
@@ -38,7 +39,7 @@ public final class RegistryClient implements SchemaLookup {
   private static final int NOT_FOUND = 404;
   private static final int SERVER_ERRORS = 500;
   private static final Set<Integer> RETRIABLE = Set.of(408, 429);
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = UntrustedJson.mapper().build();
 
   private final List<URI> urls;
   private final @Nullable String authorization;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -20,7 +21,7 @@ public record RegistryReply(int status, ByteBuffer body) {
   private static final int OK = 200;
   private static final int NO_CONTENT = 204;
   private static final JsonMapper JSON =
-      JsonMapper.builder().serializationInclusion(JsonInclude.Include.NON_NULL).build();
+      UntrustedJson.mapper().serializationInclusion(JsonInclude.Include.NON_NULL).build();
 
   /** There is nothing to say. */
   public static final RegistryReply DONE = new RegistryReply(NO_CONTENT, ByteBuffer.allocate(0));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ public final class RemoteRegistry {
 
   /** Made with the first response. */
   private static final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final JsonMapper MAPPER = UntrustedJson.mapper().build();
 
     private Json() {}
   }

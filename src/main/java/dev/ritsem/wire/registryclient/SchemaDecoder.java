@@ -7,6 +7,7 @@ import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -40,7 +41,7 @@ public final class SchemaDecoder {
   private static final int NESTED_MAX = 200;
 
   private static final JsonFactory JSON =
-      JsonFactory.builder()
+      UntrustedJson.factory()
           .streamWriteConstraints(
               StreamWriteConstraints.builder().maxNestingDepth(NESTED_MAX).build())
           .build();

@@ -7,10 +7,14 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.wire.schema.LimitedJson;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaLimitException;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +31,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 public record ValueEncoder(int id, ParsedSchema schema) {
   private static final int NOT_FOUND = 404;
   private static final JsonMapper JSON =
-      JsonMapper.builder()
+      UntrustedJson.mapper()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
@@ -77,9 +81,16 @@ public record ValueEncoder(int id, ParsedSchema schema) {
     }
   }
 
-  /** A value in JSON that fits the schema, from which a person can begin. */
+  /**
+   * A value in JSON that fits the schema, from which a person can begin; {@code {}} if it is huge.
+   */
   public String example() {
-    return schema.example().toPrettyString();
+    try (LimitedJson text = new LimitedJson()) {
+      JSON.writerWithDefaultPrettyPrinter().writeValue(text, schema.example());
+      return text.toString(StandardCharsets.UTF_8);
+    } catch (IOException | SchemaLimitException tooLarge) {
+      return "{}";
+    }
   }
 
   /**

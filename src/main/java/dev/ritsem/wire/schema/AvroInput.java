@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * missing field has its default.
  */
 final class AvroInput {
+  private static final int PLACE_LENGTH_MAX = 200;
+
   /** Characters of a value in a message. */
   private static final int SHOWN_MAX = 100;
 
@@ -210,7 +212,7 @@ final class AvroInput {
     if (!value.isEmpty()) {
       ZigZag.writeLong(value.size(), out);
       for (int i = 0; i < value.size(); i++) {
-        write(element, value.get(i), "%s[%s]".formatted(place, i));
+        write(element, value.get(i), below(place, "[", i + "]"));
       }
     }
     ZigZag.writeLong(0, out);
@@ -221,7 +223,7 @@ final class AvroInput {
       ZigZag.writeLong(value.size(), out);
       for (Map.Entry<String, JsonNode> entry : value.properties()) {
         writeWithLength(entry.getKey().getBytes(StandardCharsets.UTF_8));
-        write(type, entry.getValue(), place + "." + entry.getKey());
+        write(type, entry.getValue(), below(place, ".", entry.getKey()));
       }
     }
     ZigZag.writeLong(0, out);
@@ -242,9 +244,18 @@ final class AvroInput {
       if (given == null && !field.hasDefaultValue()) {
         throw new IOException("%s is missing the field %s".formatted(place, field.name()));
       }
-      write(field.schema(), given == null ? standard(field) : given, place + "." + field.name());
+      write(
+          field.schema(), given == null ? standard(field) : given, below(place, ".", field.name()));
     }
     depth--;
+  }
+
+  /** Every level holds its place, so a long one keeps only its end. */
+  private static String below(String place, String separator, String name) {
+    String next = place + separator + name.substring(0, Math.min(name.length(), PLACE_LENGTH_MAX));
+    return next.length() <= PLACE_LENGTH_MAX
+        ? next
+        : "…" + next.substring(next.length() - PLACE_LENGTH_MAX);
   }
 
   /** The default of a field that has one, as this class takes it. */

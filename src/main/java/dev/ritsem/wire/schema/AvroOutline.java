@@ -14,6 +14,8 @@ final class AvroOutline {
   /** Levels of types with the types that they name: each takes some of the thread's stack. */
   private static final int HEIGHT_MAX = 150;
 
+  private static final int MEMBER_NAME_MAX = 255;
+
   /** Named types times all types. */
   private static final long WORK_MAX = 20_000_000;
 
@@ -39,7 +41,21 @@ final class AvroOutline {
     } catch (JsonProcessingException e) {
       throw new InvalidSchemaException(e.getOriginalMessage(), e);
     }
+    checkMemberNames(schema);
     var unused = height(schema, "");
+  }
+
+  /** Avro's parser remembers thousands of them for good. */
+  private static void checkMemberNames(JsonNode value) throws InvalidSchemaException {
+    for (Map.Entry<String, JsonNode> member : value.properties()) {
+      if (member.getKey().length() > MEMBER_NAME_MAX) {
+        throw new InvalidSchemaException(
+            "the name of a JSON member has more than %s characters".formatted(MEMBER_NAME_MAX));
+      }
+    }
+    for (JsonNode child : value) {
+      checkMemberNames(child);
+    }
   }
 
   /** The size of the largest type {@code fixed} that was read. */

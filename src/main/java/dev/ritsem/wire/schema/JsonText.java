@@ -26,14 +26,14 @@ final class JsonText {
 
   /** For texts that are checked without a tree. */
   private static final JsonFactory STREAMING =
-      JsonFactory.builder()
+      UntrustedJson.factory()
           .streamReadConstraints(
               StreamReadConstraints.builder().maxNestingDepth(NESTED_MAX).build())
           .build();
 
   private static final JsonMapper JSON =
       JsonMapper.builder(
-              JsonFactory.builder()
+              UntrustedJson.factory()
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
                           .maxNestingDepth(NESTED_MAX)

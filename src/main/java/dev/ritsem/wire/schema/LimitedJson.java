@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** The JSON that a library writes for a value. Names come from the schema, so it can be huge. */
-final class LimitedJson extends ByteArrayOutputStream {
+public final class LimitedJson extends ByteArrayOutputStream {
   private static final int BYTES_MAX = 8_000_000;
 
   @Override

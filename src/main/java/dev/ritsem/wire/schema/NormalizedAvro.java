@@ -18,7 +18,7 @@ import java.util.stream.StreamSupport;
  * of defaults, and aliases. The text is the one of Confluent's clients.
  */
 final class NormalizedAvro {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = UntrustedJson.mapper().build();
 
   private static final Set<String> OF_FIELDS =
       Set.of("name", "type", "doc", "default", "order", "aliases");

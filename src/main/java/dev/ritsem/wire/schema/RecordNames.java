@@ -22,7 +22,7 @@ public final class RecordNames {
   private static final String NAMESPACE = "namespace";
   private static final String TITLE = "title";
 
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   private RecordNames() {}
 

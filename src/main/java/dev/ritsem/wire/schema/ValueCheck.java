@@ -14,7 +14,7 @@ final class ValueCheck {
   private static final int NESTED_MAX = 200;
 
   private static final JsonFactory JSON =
-      JsonFactory.builder()
+      UntrustedJson.factory()
           .streamWriteConstraints(
               StreamWriteConstraints.builder().maxNestingDepth(NESTED_MAX).build())
           .build();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A record while a {@link RecordFilter} looks at it. */
 final class FilteredRecord {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   /** Longer texts are no numbers, so that comparisons stay cheap. */
   private static final int DIGITS_MAX = 100;

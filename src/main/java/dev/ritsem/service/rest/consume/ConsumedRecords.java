@@ -10,6 +10,7 @@ import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * [{"topic":"rides","key":"42","value":{"km":5},"partition":0,"offset":17}]}.
  */
 final class ConsumedRecords {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = UntrustedJson.factory().build();
   private static final int UNSUITABLE = 422;
 
   private final EmbeddedFormat format;

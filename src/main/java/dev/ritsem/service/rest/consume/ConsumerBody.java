@@ -1,12 +1,12 @@
 package dev.ritsem.service.rest.consume;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -23,7 +23,7 @@ public record ConsumerBody(JsonNode json) {
 
   private static final JsonMapper JSON =
       new JsonMapper(
-          JsonFactory.builder()
+          UntrustedJson.factory()
               .streamReadConstraints(
                   StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
               .build());

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -22,12 +23,17 @@ public final class BodyParser extends UTF8StreamJsonParser {
   private static final class Factory extends JsonFactory {
     private static final long serialVersionUID = 1L;
 
+    Factory() {
+      super(UntrustedJson.factory().enable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES));
+    }
+
     @Override
     protected JsonParser _createParser(byte[] body, int start, int length, IOContext context) {
       return new BodyParser(
           context,
           _parserFeatures,
-          _byteSymbolCanonicalizer.makeChildOrPlaceholder(_factoryFeatures),
+          // This parser needs a table of names. It gets its own, which ends with it.
+          ByteQuadsCanonicalizer.createRoot().makeChild(_factoryFeatures),
           body,
           start,
           start + length);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The texts in keys and values. */
 public final class RecordText {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   private RecordText() {}
 

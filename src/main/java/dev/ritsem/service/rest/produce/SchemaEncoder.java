@@ -245,7 +245,8 @@ public final class SchemaEncoder {
       throw new HttpException(
           UNPROCESSABLE,
           BAD_VALUE,
-          "a value does not match schema %s: %s".formatted(known.id(), e.getMessage()));
+          // Each record keeps its own, and a library may quote any part of the schema.
+          "a value does not match schema %s: %.300s".formatted(known.id(), e.getMessage()));
     }
   }
 }

@@ -428,7 +428,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             request.clientId(),
             request.versionUnsupported());
     // A client that got the ApiVersions response would also use this connection for metadata.
-    boolean isSlow = parts.slow().contain(account);
+    // Records take turns in their handler, where they outlive the connection, as acks=0 needs.
+    boolean isSlow = request.api() != ApiKeys.PRODUCE && parts.slow().contain(account);
     if ((phase.get() == SocketServer.Phase.SERVING && !isSlow) || authentication.isPending()) {
       dispatch(context, request.body(), answer);
       return;
@@ -436,6 +437,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     waiting = () -> dispatch(context, request.body(), answer);
     if (isSlow) {
       Callbacks.logFailure(parts.slow().nextTurn(this, account).thenRun(this::onPhase));
+      // Stops reading at once. The end of the stream would discard what has arrived before it.
+      connection.resumeReading();
     } else {
       onPhase();
     }

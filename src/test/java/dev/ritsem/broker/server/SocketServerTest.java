@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,34 @@ class SocketServerTest {
           METADATA_VERSION,
           new MetadataRequestData().setAllowAutoTopicCreation(false));
       assertThat(other.receive(ApiKeys.METADATA, METADATA_VERSION).correlationId()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aSlowClientThatClosesAtOnceLosesNoRequest() throws Exception {
+    ManualClock clock = new ManualClock(0);
+    CountDownLatch handled = new CountDownLatch(50);
+    HeldHandler<MetadataRequestData> slow =
+        HeldHandler.answering(
+            ApiKeys.METADATA,
+            (request, reply) -> {
+              clock.advanceMs(100);
+              reply.sendNothing();
+              handled.countDown();
+            });
+    MetadataRequestData large =
+        new MetadataRequestData()
+            .setTopics(
+                Collections.nCopies(5, new MetadataRequestTopic().setName("t".repeat(30_000))));
+    try (ServerFixture fixture = new ServerFixture(clock, Map.of(), slow)) {
+      for (int i = 0; i < 25; i++) {
+        try (RawClient client = fixture.connect()) {
+          client.send(ApiKeys.METADATA, METADATA_VERSION, large);
+          client.send(ApiKeys.METADATA, METADATA_VERSION, large);
+        }
+      }
+
+      assertThat(handled.await(20, TimeUnit.SECONDS)).isTrue();
     }
   }
 

@@ -2,7 +2,13 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
 
 /**
  * Jackson for what clients send. Its usual factories remember thousands of member names for good,
@@ -12,9 +18,45 @@ public final class UntrustedJson {
   private UntrustedJson() {}
 
   public static JsonFactoryBuilder factory() {
-    return new JsonFactoryBuilder()
-        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+    return new JsonFactoryBuilder() {
+      @Override
+      public JsonFactory build() {
+        return new Forgetful(this);
+      }
+    }.disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
         .disable(JsonFactory.Feature.INTERN_FIELD_NAMES);
+  }
+
+  /**
+   * Without a table of names, Jackson would replace bytes that are not UTF-8 instead of rejecting
+   * them. So each parser of bytes has a table of its own.
+   */
+  private static final class Forgetful extends JsonFactory {
+    private static final long serialVersionUID = 1L;
+
+    Forgetful(JsonFactoryBuilder settings) {
+      super(settings);
+    }
+
+    @Override
+    protected JsonParser _createParser(byte[] bytes, int start, int length, IOContext context)
+        throws IOException {
+      return parserOf(new ByteSourceJsonBootstrapper(context, bytes, start, length));
+    }
+
+    @Override
+    protected JsonParser _createParser(InputStream bytes, IOContext context) throws IOException {
+      return parserOf(new ByteSourceJsonBootstrapper(context, bytes));
+    }
+
+    private JsonParser parserOf(ByteSourceJsonBootstrapper source) throws IOException {
+      return source.constructParser(
+          _parserFeatures,
+          _objectCodec,
+          ByteQuadsCanonicalizer.createRoot(),
+          _rootCharSymbols,
+          _factoryFeatures | JsonFactory.Feature.CANONICALIZE_FIELD_NAMES.getMask());
+    }
   }
 
   public static JsonMapper.Builder mapper() {

@@ -315,6 +315,8 @@ final class StateMachineCore<
   /** Treats a decision like a write that the log has refused. */
   private void takeBack(Decision refused) {
     Decision output = new Decision(null);
+    // The client retries, and must not keep the sessions of dead members alive that way.
+    output.keepsTimers = true;
     machine.rollBack(
         refused.savepoint(), ErrorCode.COORDINATOR_NOT_AVAILABLE, clock.nowMs(), output);
     output.complete();
@@ -364,6 +366,7 @@ final class StateMachineCore<
     private final @Nullable ResponseCallback<?> client;
 
     private boolean isAdmitted;
+    private boolean keepsTimers;
 
     /** The size of the state machine before the first event, and the growth that was admitted. */
     private long allowedBytes;
@@ -441,7 +444,9 @@ final class StateMachineCore<
 
     @Override
     public void schedule(String timer, long delayMs) {
-      timers.schedule(timer, Clock.later(monotonicMs(), delayMs));
+      if (!keepsTimers || !timers.isSet(timer)) {
+        timers.schedule(timer, Clock.later(monotonicMs(), delayMs));
+      }
     }
 
     @Override

@@ -37,6 +37,10 @@ final class StateMachineTimers {
     peak = Math.max(peak, deadlines.size());
   }
 
+  boolean isSet(String timer) {
+    return deadlines.containsKey(timer);
+  }
+
   void cancel(String timer) {
     deadlines.remove(timer);
     // The table of a hash map never shrinks, and its entity is charged only for what it has now.

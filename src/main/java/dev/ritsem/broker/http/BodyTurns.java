@@ -15,6 +15,8 @@ import java.util.concurrent.CompletionStage;
  * server's event loop.
  */
 final class BodyTurns {
+  private static final int SMALL_BYTES_MAX = 16 * 1024;
+
   private final long bytesMax;
 
   /** Without users who have no request. */
@@ -43,10 +45,10 @@ final class BodyTurns {
       return begun;
     }
 
-    /** The client has left. Has no effect once the handler runs. */
-    void abandon() {
+    /** Leaves the queue. Has no effect once the handler runs. */
+    void abandon(HttpException why) {
       if (user.waiting.remove(this)) {
-        begun.completeExceptionally(HttpException.disconnected());
+        begun.completeExceptionally(why);
         proceed(owner, user);
       }
     }
@@ -68,7 +70,9 @@ final class BodyTurns {
     this.bytesMax = bytesMax;
   }
 
-  Turn enter(String owner, int bodyBytes) {
+  Turn enter(String user, int bodyBytes) {
+    // Commits and the like do not wait behind a large write to a partition without a leader.
+    String owner = (bodyBytes <= SMALL_BYTES_MAX ? "small " : "large ") + user;
     Turn turn = new Turn(owner, Math.max(1, bodyBytes));
     turn.user.waiting.add(turn);
     proceed(owner, turn.user);

@@ -51,6 +51,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** How long body and response may take, until the client has received all. */
   private static final long RESPONSE_MS_MAX = 60_000;
 
+  /** How long a body may wait behind others of its user. */
+  private static final int TURN_S_MAX = 10;
+
   /** The rest of a body that no handler wants is read up to here, so that the client sees why. */
   private static final int UNWANTED_BYTES_MAX = 1 << 20;
 
@@ -150,7 +153,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       body = null;
     }
     if (turn != null) {
-      turn.abandon();
+      turn.abandon(HttpException.disconnected());
     }
     if (dialogue != null) {
       dialogue.end();
@@ -409,12 +412,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     body = arriving;
     sendContinue(context, request);
     context.channel().config().setAutoRead(true);
-    return arriving.whole().thenCompose(bytes -> inTurn(call.with(bytes)));
+    return arriving.whole().thenCompose(bytes -> inTurn(context, call.with(bytes)));
   }
 
-  private CompletionStage<HttpCall> inTurn(HttpCall call) {
-    turn = parts.turns().enter(call.owner(), call.body().length);
-    return turn.begun().thenApply(begun -> call);
+  private CompletionStage<HttpCall> inTurn(ChannelHandlerContext context, HttpCall call) {
+    BodyTurns.Turn entered = parts.turns().enter(call.owner(), call.body().length);
+    turn = entered;
+    if (!entered.begun().toCompletableFuture().isDone()) {
+      ScheduledFuture<?> patience =
+          context
+              .executor()
+              .schedule(
+                  () ->
+                      entered.abandon(
+                          HttpException.tooManyRequests(
+                              "your earlier requests are still being processed", TURN_S_MAX)),
+                  TURN_S_MAX,
+                  TimeUnit.SECONDS);
+      Callbacks.onComplete(entered.begun(), (begun, failure) -> patience.cancel(false));
+    }
+    return entered.begun().thenApply(begun -> call);
   }
 
   /** Other bodies grow into its memory at once, before this connection is told of its end. */

@@ -24,13 +24,20 @@ class BodyTurnsTest {
   }
 
   @Test
+  void aSmallBodyDoesNotWaitForLargeOnes() {
+    assertThat(turns.enter("eve", 1_000_000).begun()).isCompleted();
+
+    assertThat(turns.enter("eve", 50).begun()).isCompleted();
+  }
+
+  @Test
   void aClientThatLeavesFreesOnlyAPlaceInTheQueue() {
     BodyTurns.Turn running = turns.enter("eve", 100);
     BodyTurns.Turn waiting = turns.enter("eve", 100);
     BodyTurns.Turn last = turns.enter("eve", 100);
 
-    running.abandon();
-    waiting.abandon();
+    running.abandon(HttpException.disconnected());
+    waiting.abandon(HttpException.disconnected());
     waiting.end();
 
     assertThat(waiting.begun()).isCompletedExceptionally();

@@ -18,6 +18,11 @@ final class HttpBody {
 
   private static final int FIRST_BYTES = 8_192;
 
+  /** Every part takes time on the event loop that all HTTP clients share. */
+  private static final int FREE_PARTS = 1_000;
+
+  private static final int PART_BYTES_MIN = 64;
+
   private final int bytesMax;
 
   /** The length that the client has announced; 0 if it has not. */
@@ -30,6 +35,7 @@ final class HttpBody {
   private byte[] bytes = {};
 
   private int length;
+  private int parts;
 
   /**
    * @param announced the length in the headers of the request; 0 if they have none
@@ -46,6 +52,11 @@ final class HttpBody {
     int more = content.readableBytes();
     if (more > bytesMax - length) {
       whole.completeExceptionally(HttpException.tooLong(bytesMax));
+      return;
+    }
+    if (++parts > FREE_PARTS + length / PART_BYTES_MIN) {
+      whole.completeExceptionally(
+          HttpException.badRequest("the body comes in too many tiny parts; send larger chunks"));
       return;
     }
     reserve(length + more);

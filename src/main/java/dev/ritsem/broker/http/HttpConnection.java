@@ -57,6 +57,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The rest of a body that no handler wants is read up to here, so that the client sees why. */
   private static final int UNWANTED_BYTES_MAX = 1 << 20;
 
+  /** A smaller part takes as much time. */
+  private static final int UNWANTED_PART_BYTES_MIN = 256;
+
   /** Pages of other nodes may find out whether this one responds. No page can read the response. */
   private static final String PROBES = "/health/";
 
@@ -194,7 +197,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       expectWithin(context, RESPONSE_MS_MAX);
       dialogue.receive(content);
     } else if (body == null || body.isComplete()) {
-      unwantedBytes += content.content().readableBytes();
+      unwantedBytes += Math.max(UNWANTED_PART_BYTES_MIN, content.content().readableBytes());
       if (unwantedBytes > UNWANTED_BYTES_MAX) {
         close(context);
       }

@@ -160,6 +160,13 @@ public final class HttpException extends RuntimeException {
     return failure instanceof RetriableException ? UNAVAILABLE : BAD_REQUEST;
   }
 
+  /** For a response that would take too much of the heap. */
+  public static HttpException responseTooLarge() {
+    return new HttpException(
+        TOO_LONG,
+        "the response is too large for this node's heap; ask for fewer items, or use a Kafka client");
+  }
+
   /** For a request whose client is gone, and so never sent. */
   static HttpException disconnected() {
     return new HttpException(UNAVAILABLE, "the client has disconnected");

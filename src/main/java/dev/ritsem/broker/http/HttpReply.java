@@ -121,11 +121,20 @@ public sealed interface HttpReply {
     return json(status, value).with(Map.of("Cross-Origin-Resource-Policy", "cross-origin"));
   }
 
-  /** A value in UTF-8 and on one line. */
+  /**
+   * A value in UTF-8 and on one line.
+   *
+   * @throws HttpException if it would take too much of the heap
+   */
   static byte[] jsonBytes(Object value) {
     try {
-      return Json.MAPPER.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
+      ResponseBytes bytes = new ResponseBytes();
+      Json.MAPPER.writeValue(bytes, value);
+      return bytes.toByteArray();
+    } catch (IOException e) {
+      if (e.getCause() instanceof HttpException tooLarge) {
+        throw tooLarge;
+      }
       throw new UncheckedIOException("Cannot write JSON", e);
     }
   }

@@ -55,13 +55,14 @@ final class LiveState {
       stream.later(INTERVAL, this::update);
       return;
     }
-    CompletableFuture<?> computed = compute().toCompletableFuture();
+    CompletableFuture<byte[]> computed =
+        compute().thenApply(HttpReply::jsonBytes).toCompletableFuture();
     showWaiting(computed);
     Callbacks.logFailure(
         computed.handle(
-            (value, failure) -> {
+            (json, failure) -> {
               if (failure == null) {
-                send("state", HttpReply.jsonBytes(value));
+                send("state", json);
               } else {
                 sendFault(HttpException.logged(failure).getMessage());
               }

@@ -20,6 +20,9 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
   private static final String GROUPS = ClusterRoutes.CLUSTER + "/consumer-groups";
   private static final int UNAVAILABLE = 503;
 
+  /** Each can take nine bytes in each of a group's URLs. */
+  private static final long NAME_CHARACTERS_MAX = Runtime.getRuntime().maxMemory() / 512;
+
   List<HttpRoute> below(String prefix) {
     return List.of(
         HttpRoute.get(prefix + GROUPS, "Lists the groups that you can describe.")
@@ -59,13 +62,15 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
                     UNAVAILABLE,
                     "some groups could not be listed: " + String.join("; ", names.missing()));
               }
+              List<String> shown =
+                  names.known().stream().filter(group -> mayDescribe(call, group)).toList();
+              if (shown.stream().mapToLong(String::length).sum() > NAME_CHARACTERS_MAX) {
+                throw HttpException.responseTooLarge();
+              }
               return Entities.list(
                   "KafkaConsumerGroup",
                   url(call, prefix),
-                  names.known().stream()
-                      .filter(group -> mayDescribe(call, group))
-                      .map(group -> describe(call, prefix, group, Map.of()))
-                      .toList());
+                  shown.stream().map(group -> describe(call, prefix, group, Map.of())).toList());
             });
   }
 

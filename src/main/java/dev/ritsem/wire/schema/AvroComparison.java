@@ -193,10 +193,11 @@ final class AvroComparison {
     new HashSet<>(reader.getEnumSymbols()).forEach(missing::remove);
     return missing.isEmpty()
         || reader.getEnumDefault() != null
-        || problem(
-            place,
-            "enum %s has no default and is missing the symbols %s"
-                .formatted(reader.getFullName(), String.join(", ", missing)));
+        || (!problems.isFull()
+            && problem(
+                place,
+                "enum %s has no default and is missing the symbols %s"
+                    .formatted(reader.getFullName(), String.join(", ", missing))));
   }
 
   private boolean canReadRecord(Schema reader, Schema writer, ValuePlace place) {

@@ -230,7 +230,9 @@ final class JsonSchemaComparison {
       step();
       if (before.stream().allMatch(part -> written.problem(part, value).isEmpty())
           && !read.problem(now, value).isEmpty()) {
-        problems.add(place + ": the value " + value + " is no longer allowed");
+        if (!problems.isFull()) {
+          problems.add(place + ": the value " + value + " is no longer allowed");
+        }
         isAccepted = false;
       }
     }

@@ -15,7 +15,7 @@ public final class ObjectStream {
   private static final int OBJECT_BYTES_MAX = 4_000_000;
 
   /** What came after the last whole object. */
-  private final ByteArrayOutputStream rest = new ByteArrayOutputStream();
+  private ByteArrayOutputStream rest = new ByteArrayOutputStream();
 
   /** Open braces and brackets. */
   private int depth;
@@ -47,7 +47,8 @@ public final class ObjectStream {
     }
     rest.write(part, 0, end);
     byte[] whole = rest.toByteArray();
-    rest.reset();
+    // A reset would keep the memory of the largest object.
+    rest = new ByteArrayOutputStream();
     rest.write(part, end, part.length - end);
     return whole;
   }
@@ -73,8 +74,9 @@ public final class ObjectStream {
     return false;
   }
 
+  /** The buffer doubles when it grows. */
   public int heldBytes() {
-    return rest.size();
+    return 2 * rest.size();
   }
 
   /** Whether an object has begun and not ended. */

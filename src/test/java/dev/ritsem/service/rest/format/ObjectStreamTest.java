@@ -35,7 +35,7 @@ class ObjectStreamTest {
   void theBeginningOfAnObjectWaitsForItsEnd() {
     assertThat(add("{}{}{\"a\"")).isEqualTo("{}{}");
     assertThat(objects.isInside()).isTrue();
-    assertThat(objects.heldBytes()).isEqualTo(4);
+    assertThat(objects.heldBytes()).as("twice the four that wait").isEqualTo(8);
 
     assertThat(add(":1}")).isEqualTo("{\"a\":1}");
   }

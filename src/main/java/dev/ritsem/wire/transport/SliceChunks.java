@@ -26,6 +26,7 @@ public final class SliceChunks extends ChunkedWriteHandler {
   private static final class Chunks implements ChunkedInput<ByteBuf> {
     private final SliceRegion slice;
     private int position;
+    private boolean isClosed;
 
     Chunks(SliceRegion slice) {
       this.slice = slice;
@@ -67,9 +68,13 @@ public final class SliceChunks extends ChunkedWriteHandler {
       return position;
     }
 
+    /** Netty calls this twice if the connection is closed during a flush. */
     @Override
     public void close() {
-      slice.release();
+      if (!isClosed) {
+        isClosed = true;
+        slice.release();
+      }
     }
   }
 }

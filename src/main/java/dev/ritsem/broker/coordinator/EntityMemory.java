@@ -6,7 +6,6 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The memory of one entity. It belongs to the last client that made the entity grow. */
 final class EntityMemory {
@@ -41,10 +40,10 @@ final class EntityMemory {
   /**
    * Whether the entity may grow.
    *
-   * @param account null for the one that it belongs to
+   * @param account for the node's own work, the one that the entity belongs to pays
    */
-  boolean admits(@Nullable String account, long bytes) {
-    return admit(account == null ? owner : account, bytes).isEmpty();
+  boolean admits(String account, long bytes) {
+    return admit(account.equals(MemoryBudget.NODE) ? owner : account, bytes).isEmpty();
   }
 
   private Optional<MemoryBudget.Refusal> admit(String account, long bytes) {

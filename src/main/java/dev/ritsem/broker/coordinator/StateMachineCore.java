@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -387,7 +388,8 @@ final class StateMachineCore<
 
     @Override
     public boolean hasMemory(long more) {
-      return more <= 0 || memory.admits(client == null ? null : client.account(), more);
+      return more <= 0
+          || memory.admits(client == null ? MemoryBudget.NODE : client.account(), more);
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * assigned to another member.
  */
 final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
+  /** A name in a list, without its characters. */
+  private static final long NAME_BYTES = 100;
+
   private final ConsumerGroupSettings settings;
   private final ClassicTimers classicTimers;
   private final IntSupplier assignmentIntervalMs;
@@ -277,6 +281,18 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     public void refuse(ErrorCode error, @Nullable String message) {
       matcher.match(groupId, patterns, permissions);
     }
+  }
+
+  /** About what {@link #matched} would add to the group's charge. */
+  long growthBy(PatternMatch match) {
+    ConsumerGroupRegularExpression before = state().patterns().get(match.regex());
+    return match.refusal() != null
+        ? 0
+        : bytesOf(match.topics()) - (before == null ? 0 : bytesOf(before.topics()));
+  }
+
+  private static long bytesOf(Collection<String> topics) {
+    return WITH_INDEXES * topics.stream().mapToLong(name -> NAME_BYTES + name.length()).sum();
   }
 
   /** The topics of a pattern are known. Patterns that cannot be matched now keep their topics. */

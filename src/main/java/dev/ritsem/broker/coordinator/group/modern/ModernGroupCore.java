@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGroupState<M, S>> {
   /** The indexes that a group derives from its logged state take about as much again. */
-  private static final int WITH_INDEXES = 2;
+  protected static final int WITH_INDEXES = 2;
 
   private final String groupId;
   private final MemberTimers timers;

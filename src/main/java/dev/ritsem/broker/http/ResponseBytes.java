@@ -1,25 +1,32 @@
 package dev.ritsem.broker.http;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 
 /** The body of a response while it is built, which is before the memory budget knows of it. */
-final class ResponseBytes extends ByteArrayOutputStream {
+final class ResponseBytes extends OutputStream {
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
+  private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+
   @Override
-  public synchronized void write(int one) {
+  public void write(int one) {
     checkRoom(1);
-    super.write(one);
+    written.write(one);
   }
 
   @Override
-  public synchronized void write(byte[] bytes, int from, int length) {
+  public void write(byte[] bytes, int from, int length) {
     checkRoom(length);
-    super.write(bytes, from, length);
+    written.write(bytes, from, length);
+  }
+
+  byte[] toByteArray() {
+    return written.toByteArray();
   }
 
   private void checkRoom(int more) {
-    if (more > BYTES_MAX - size()) {
+    if (more > BYTES_MAX - written.size()) {
       throw HttpException.responseTooLarge();
     }
   }

@@ -25,6 +25,13 @@ public final class LogVerification implements LogWork {
   private @Nullable SegmentVerifier verifier;
   private final LongConsumer onRead;
   private volatile long nextOffset;
+
+  /** What this verification has read behind that offset. */
+  private long readBytes;
+
+  /** What was reported behind that offset, perhaps by an earlier verification. */
+  private volatile long reportedBytes;
+
   private final AtomicInteger damagedDerivedFiles = new AtomicInteger();
 
   /**
@@ -43,6 +50,13 @@ public final class LogVerification implements LogWork {
    */
   public static LogVerification from(Log log, long fromOffset, LongConsumer onRead) {
     return new LogVerification(log, /* suspectOnly= */ false, fromOffset, onRead);
+  }
+
+  /** Continues this one, which was overtaken, in the next log. Reports no bytes a second time. */
+  public LogVerification continuedIn(Log next) {
+    LogVerification continued = from(next, nextOffset, onRead);
+    continued.reportedBytes = reportedBytes;
+    return continued;
   }
 
   private LogVerification(Log log, boolean suspectOnly, long fromOffset, LongConsumer onRead) {
@@ -83,7 +97,7 @@ public final class LogVerification implements LogWork {
     view.source().recentFiles().touch();
     try {
       int bytes = segment.health().isRemoved() ? 0 : current.verify(STEP_BYTES);
-      onRead.accept(bytes);
+      report(bytes);
       verifier = current.isDone() || segment.health().isRemoved() ? null : current;
       if (current.isDone()) {
         view.verified(index, current);
@@ -91,11 +105,22 @@ public final class LogVerification implements LogWork {
         // If the log was closed during this step, what it has found is not recorded.
         if (log.isOpen() && !segment.health().isRemoved()) {
           nextOffset = view.endOffsetOf(index);
+          readBytes = 0;
+          reportedBytes = 0;
         }
       }
       return new More(bytes);
     } catch (IOException e) {
       throw new LogIoException("verify", segment.file().path(), e);
+    }
+  }
+
+  private void report(int bytes) {
+    readBytes += bytes;
+    long reported = reportedBytes;
+    if (readBytes > reported) {
+      onRead.accept(readBytes - reported);
+      reportedBytes = readBytes;
     }
   }
 

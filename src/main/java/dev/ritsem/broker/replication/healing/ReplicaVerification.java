@@ -87,6 +87,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   private final long startMs;
   private final SortedSet<OffsetRange> damaged =
       new TreeSet<>(Comparator.comparingLong(OffsetRange::from));
+  private @Nullable LogVerification overtaken;
   private long nextOffset;
   private int rebuiltFiles;
   private int attempts;
@@ -137,7 +138,10 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
     } else if (log == null || !log.isOpen()) {
       timers.startSingleTimer(new Attempt(), RETRY_DELAY);
     } else {
-      LogVerification work = LogVerification.from(log, nextOffset, parts.onRead());
+      LogVerification work =
+          overtaken == null
+              ? LogVerification.from(log, 0, parts.onRead())
+              : overtaken.continuedIn(log);
       getContext()
           .pipeToSelf(
               workers.start(replica, CompletableFuture.completedStage(Optional.of(work))).end(),
@@ -156,6 +160,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
     if (ended.fault() != null && ended.log().isOpen()) {
       return finish(Result.reason(ended.fault()));
     }
+    overtaken = ended.work();
     if (ended.work().nextOffset() > nextOffset) {
       nextOffset = ended.work().nextOffset();
       attempts = 0;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.LogWork;
+import dev.ritsem.broker.log.manifest.OpenState;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LogVerificationTest extends LogFixture {
@@ -19,5 +22,27 @@ class LogVerificationTest extends LogFixture {
 
     assertThat(step).isEqualTo(LogWork.End.OVERTAKEN);
     assertThat(verification.nextOffset()).isZero();
+  }
+
+  @Test
+  void bytesThatAreReadAgainAreReportedOnce() {
+    append("value");
+    List<Long> reported = new ArrayList<>();
+    LogVerification overtaken =
+        LogVerification.from(
+            log,
+            0,
+            bytes -> {
+              reported.add(bytes);
+              log.close();
+            });
+    assertThat(overtaken.step()).isInstanceOf(LogWork.More.class);
+    log = open(OpenState.UNKNOWN);
+
+    LogVerification continued = overtaken.continuedIn(log);
+
+    assertThat(continued.step()).isInstanceOf(LogWork.More.class);
+    assertThat(continued.step()).isEqualTo(LogWork.End.DONE);
+    assertThat(reported).containsExactly(log.view().sizeInBytes());
   }
 }

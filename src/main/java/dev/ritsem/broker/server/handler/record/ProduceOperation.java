@@ -110,6 +110,9 @@ final class ProduceOperation {
   /** The parts that were not passed on yet. Used on the event loop. */
   private List<Part> parts = new ArrayList<>();
 
+  /** Over all turns. Used on the event loop. */
+  private DecompressedBytes decompressed = new DecompressedBytes();
+
   /** By how much the topics' codecs have enlarged the batches. Used on the event loop. */
   private long grownBytes;
 
@@ -168,7 +171,7 @@ final class ProduceOperation {
         new Round(
             nowMs,
             new TransactionalProduce(verification, request.transactionalId(), context.version()),
-            new DecompressedBytes(),
+            decompressed,
             new ArrayList<>(0));
     List<Part> waiting = new ArrayList<>(0);
     for (int i = 0; i < parts.size(); i++) {
@@ -183,6 +186,10 @@ final class ProduceOperation {
       }
     }
     parts = waiting;
+    if (!round.ends.isEmpty()) {
+      // Batches that wait for schemas are read again.
+      decompressed = new DecompressedBytes();
+    }
     round.transaction.run();
     return waiting.isEmpty()
         ? null

@@ -20,11 +20,13 @@ import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -75,6 +77,29 @@ class ProduceFaultTest {
 
   @Test
   void slowBatchesTakeTurnsAndKeepTheirOrder() {
+    assertThat(inTurns(() -> batch("good").partitionData().get(0), 3))
+        .extracting(PartitionProduceResponse::baseOffset)
+        .containsExactly(0L, 1L, 2L);
+  }
+
+  @Test
+  void theTurnsOfARequestShareOneLimitOnDecompression() {
+    List<PartitionProduceResponse> results = inTurns(ProduceFaultTest::inflating, 12);
+
+    assertThat(ErrorCode.of(results.get(0).errorCode())).isEqualTo(ErrorCode.NONE);
+    assertThat(ErrorCode.of(results.get(11).errorCode())).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  private static PartitionProduceData inflating() {
+    try (BatchBuilder batch = new BatchBuilder(Compression.ZSTD)) {
+      batch.append(-1, null, ByteBuffer.allocate(16 << 20), List.of());
+      return new PartitionProduceData().setRecords(MemoryRecords.readableRecords(batch.build()));
+    }
+  }
+
+  /** Produces to one partition with a clock by which every batch takes a whole turn. */
+  private static List<PartitionProduceResponse> inTurns(
+      Supplier<PartitionProduceData> batches, int count) {
     LedPartitions partitions = new LedPartitions();
     partitions.add(new TopicId(1, 1), "good", 0);
     ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1);
@@ -92,8 +117,7 @@ class ProduceFaultTest {
           }
         };
     TopicProduceData topic = batch("good");
-    topic.setPartitionData(
-        Stream.generate(() -> batch("good").partitionData().get(0)).limit(3).toList());
+    topic.setPartitionData(Stream.generate(batches).limit(count).toList());
     try {
       ProduceResponseData response =
           HandlerCalls.call(
@@ -111,10 +135,8 @@ class ProduceFaultTest {
               ProduceResponseData.class,
               new InProcessConnection("PLAINTEXT", loop));
 
-      assertThat(response.responses().iterator().next().partitionResponses())
-          .extracting(PartitionProduceResponse::baseOffset)
-          .containsExactly(0L, 1L, 2L);
       assertThat(loop.getTaskCount()).as("turns").isGreaterThanOrEqualTo(2);
+      return response.responses().iterator().next().partitionResponses();
     } finally {
       loop.shutdownNow();
     }

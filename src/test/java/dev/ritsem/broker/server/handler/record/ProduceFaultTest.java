@@ -17,6 +17,7 @@ import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import java.lang.reflect.Proxy;
@@ -53,7 +54,7 @@ class ProduceFaultTest {
             new AskedVerifier(),
             NoSchemas.INSTANCE,
             Settings::defaults,
-            SystemClock.INSTANCE);
+            new ManualClock(SystemClock.INSTANCE.nowMs()));
 
     ProduceResponseData response =
         HandlerCalls.call(

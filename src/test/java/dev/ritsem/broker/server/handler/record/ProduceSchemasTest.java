@@ -18,6 +18,7 @@ import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.NamedSchema;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.ValidatedBatches;
@@ -61,7 +62,7 @@ class ProduceSchemasTest {
           verifier,
           registry,
           Settings::defaults,
-          SystemClock.INSTANCE);
+          new ManualClock(SystemClock.INSTANCE.nowMs()));
 
   ProduceSchemasTest() {
     demand("id");

@@ -15,6 +15,7 @@ import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import java.nio.ByteBuffer;
@@ -60,7 +61,7 @@ class TransactionalProduceTest {
           verifier,
           NoSchemas.INSTANCE,
           Settings::defaults,
-          SystemClock.INSTANCE);
+          new ManualClock(SystemClock.INSTANCE.nowMs()));
 
   @ParameterizedTest
   @CsvSource({"9, true", "11, true", "12, false"})

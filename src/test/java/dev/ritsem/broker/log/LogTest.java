@@ -258,6 +258,18 @@ class LogTest extends LogFixture {
         .containsExactly(new AbortedTransaction(9, 1, 4, 5));
   }
 
+  /** A reader is told of the aborted transactions up to there, and there may be millions. */
+  @Test
+  void aSmallReadEndsAtItsLastRecord() {
+    fill(10);
+
+    for (int maxBytes = 1; maxBytes < 400; maxBytes += 10) {
+      LogRead read = log.view().read(2, maxBytes, /* atLeastOneBatch= */ true, 10);
+
+      assertThat(read.upToOffset()).isEqualTo(read.replay(batch -> {}));
+    }
+  }
+
   @Test
   void truncatesToAnOffset() {
     List<String> all = fill(100);

@@ -6,6 +6,7 @@ import dev.ritsem.broker.log.index.OffsetIndex;
 import dev.ritsem.broker.log.segment.Damage;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.broker.log.segment.SegmentLookup;
+import dev.ritsem.broker.log.segment.SegmentLookup.Boundary;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -144,30 +145,27 @@ final class SegmentRead {
     if (limit <= start) {
       return LogRead.empty(offset);
     }
-    int size = limit - start;
-    long upToOffset = end;
-    if (size > maxBytes) {
-      OffsetIndex.Entry boundary =
-          SegmentLookup.indexedBoundary(segment, file, start, start + (long) maxBytes);
-      if (boundary != null) {
-        // A batch that the index knows begins within reach: cut before it.
-        size = boundary.position() - start;
-        upToOffset = Math.min(end, boundary.lastOffset());
-      } else {
-        size = sizeOfFirstBatches(file, start, limit);
-      }
-    }
+    Boundary cut = limit - start > maxBytes ? cutAtMaxBytes(file, start) : new Boundary(limit, end);
+    int size = Math.min(limit, cut.position()) - start;
     return size == 0
         ? LogRead.empty(offset)
-        : new LogRead(new FileRecordsSlice(segment.file(), file, start, size), offset, upToOffset);
+        : new LogRead(
+            new FileRecordsSlice(segment.file(), file, start, size),
+            offset,
+            Math.min(end, cut.offset()));
   }
 
-  private int sizeOfFirstBatches(DiskFile file, int start, int limit) throws IOException {
-    int firstSize = SegmentLookup.batchSize(file, start);
-    if (firstSize > maxBytes) {
-      return atLeastOneBatch ? Math.min(firstSize, limit - start) : 0;
+  private Boundary cutAtMaxBytes(DiskFile file, int start) throws IOException {
+    OffsetIndex.Entry indexed =
+        SegmentLookup.indexedBoundary(segment, file, start, start + (long) maxBytes);
+    if (indexed != null) {
+      return new Boundary(indexed.position(), indexed.lastOffset());
     }
-    return SegmentLookup.lastBoundary(file, start, Math.min(limit, start + maxBytes)) - start;
+    Boundary first = SegmentLookup.firstBoundary(file, start);
+    if (first.position() - start > maxBytes) {
+      return atLeastOneBatch ? first : new Boundary(start, offset);
+    }
+    return SegmentLookup.lastBoundary(file, first, start + maxBytes);
   }
 
   private int positionOf(long wanted, DiskFile file, int limit) throws IOException {

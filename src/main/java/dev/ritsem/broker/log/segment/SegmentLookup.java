@@ -108,21 +108,31 @@ public final class SegmentLookup {
     return header.getLong(RecordBatch.BASE_OFFSET_AT);
   }
 
-  /** The size of the batch at a position. */
-  public static int batchSize(DiskFile file, int position) throws IOException {
-    ByteBuffer header = HEADERS.get().clear().limit(RecordBatch.LOG_OVERHEAD_BYTES);
+  /**
+   * The end of a batch.
+   *
+   * @param offset higher than all offsets before it
+   */
+  public record Boundary(int position, long offset) {}
+
+  /** The end of the batch at a position. */
+  public static Boundary firstBoundary(DiskFile file, int position) throws IOException {
+    ByteBuffer header = HEADERS.get().clear().limit(HEADER_BYTES);
     file.read(header, position);
-    return RecordBatch.LOG_OVERHEAD_BYTES + header.getInt(RecordBatch.LENGTH_AT);
+    RecordBatch batch = RecordBatch.at(header, 0);
+    return new Boundary(position + batch.sizeInBytes(), batch.nextOffset());
   }
 
-  /** Where the last batch ends that begins at or after a position and ends before a limit. */
-  public static int lastBoundary(DiskFile file, int position, int limit) throws IOException {
-    BatchScanner batches = scanner(file, position, limit);
-    int boundary = position;
+  /** The end of the last batch that begins at or after a boundary and ends before a limit. */
+  public static Boundary lastBoundary(DiskFile file, Boundary from, int limit) throws IOException {
+    BatchScanner batches = scanner(file, from.position(), limit);
+    int position = from.position();
+    long offset = from.offset();
     while (batches.next()) {
-      boundary = batches.endPosition();
+      position = batches.endPosition();
+      offset = Math.max(offset, batches.batch().nextOffset());
     }
-    return boundary;
+    return new Boundary(position, offset);
   }
 
   /** Goes over batches with this thread's buffer. */

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -582,6 +583,11 @@ public final class Log implements Checkpointed {
   /** Forgets producers that have been silent for too long, which is less if memory is short. */
   public int expireProducers(boolean isCrowded) {
     return producers.expire(clock.nowMs(), config.producerIdExpirationMs(), isCrowded);
+  }
+
+  /** See {@link ProducerStates#shed}. For the writer's thread. */
+  public void shedProducers(BooleanSupplier isCrowded) {
+    producers.shed(isCrowded);
   }
 
   /** How many producers take memory. For the writer's thread. */

@@ -16,10 +16,14 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +44,16 @@ public final class ProducerStates {
   /** Idle producers are removed earlier if there are many; their clients gave up long before. */
   private static final long CROWDED_EXPIRATION_MS = 3_600_000;
 
-  static final int WITHOUT_RECORDS_MAX = 16;
+  /** Of the producers that have only markers, which cannot be refused. */
+  static final int WITHOUT_RECORDS_MAX = 1_000;
+
+  static final int CROWDED_WITHOUT_RECORDS_MAX = 16;
 
   private final TopicPartition partition;
   private final Map<Long, ProducerState> producers = new HashMap<>();
 
   /** The producers of which the log has only markers, the oldest first. */
-  private final List<ProducerState> withoutRecords = new ArrayList<>();
+  private final Set<Long> withoutRecords = new LinkedHashSet<>();
 
   /** Producer ids of the open transactions, by first offset. */
   private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
@@ -274,11 +281,14 @@ public final class ProducerStates {
     long producerId = batch.producerId();
     unknownProducers.forget(producerId);
     if (batch.isControl() && !producers.containsKey(producerId)) {
-      addWithoutRecords(producerId);
+      forgetWithoutRecords(WITHOUT_RECORDS_MAX - 1);
+      withoutRecords.add(producerId);
     }
     ProducerState state = producers.computeIfAbsent(producerId, ProducerState::new);
     if (!batch.isControl()) {
-      withoutRecords.remove(state);
+      if (!withoutRecords.isEmpty()) {
+        withoutRecords.remove(producerId);
+      }
       boolean wasOpen = state.hasOpenTransaction();
       short epochBefore = state.epoch();
       state.add(batch);
@@ -294,15 +304,20 @@ public final class ProducerStates {
   }
 
   /**
-   * A marker cannot be refused, so its state has to be bounded here. A late batch of a forgotten
-   * producer is still rejected when its transaction is verified.
+   * Forgets the older producers that have only markers, if there are many and memory is short. A
+   * late batch of one is still rejected when its transaction is verified.
    */
-  private void addWithoutRecords(long producerId) {
-    if (withoutRecords.size() == WITHOUT_RECORDS_MAX) {
-      ProducerState oldest = withoutRecords.remove(0);
-      producers.remove(oldest.producerId(), oldest);
+  public void shed(BooleanSupplier isCrowded) {
+    if (withoutRecords.size() > CROWDED_WITHOUT_RECORDS_MAX && isCrowded.getAsBoolean()) {
+      forgetWithoutRecords(CROWDED_WITHOUT_RECORDS_MAX);
     }
-    withoutRecords.add(producers.computeIfAbsent(producerId, ProducerState::new));
+  }
+
+  private void forgetWithoutRecords(int kept) {
+    for (Iterator<Long> oldest = withoutRecords.iterator(); withoutRecords.size() > kept; ) {
+      producers.remove(oldest.next());
+      oldest.remove();
+    }
   }
 
   private @Nullable AbortedTransaction end(
@@ -386,6 +401,7 @@ public final class ProducerStates {
                 !producer.hasOpenTransaction()
                     && nowMs - producer.lastTimestamp()
                         >= (producer.lastOffset() <= silentUpTo ? shortMs : idleMsMax));
+    withoutRecords.retainAll(producers.keySet());
     return before - producers.size();
   }
 

@@ -90,6 +90,7 @@ final class LogMemory {
 
   /** What has been added since, such as a remote segment, is charged to the last writer. */
   void follow(Log log) {
+    log.shedProducers(budget::isCrowded);
     producers.follow(log.producerCount(), lastWriter);
     // The first segment is a part of the replica's own charge.
     long indexBytes =

@@ -344,13 +344,17 @@ class ProducerStatesTest {
     end(PRODUCER, ControlRecordType.ABORT);
     append(batch(0, 0, 1));
 
-    for (long other = 100; other < 200; other++) {
+    for (long other = 100; other < 2_000; other++) {
       end(other, ControlRecordType.ABORT);
     }
 
     assertThat(producers.size()).isEqualTo(1 + ProducerStates.WITHOUT_RECORDS_MAX);
+    producers.shed(() -> false);
+    assertThat(producers.size()).isEqualTo(1 + ProducerStates.WITHOUT_RECORDS_MAX);
+    producers.shed(() -> true);
+    assertThat(producers.size()).isEqualTo(1 + ProducerStates.CROWDED_WITHOUT_RECORDS_MAX);
     assertThat(producers.find(PRODUCER)).isNotNull();
-    assertThat(producers.find(199)).isNotNull();
+    assertThat(producers.find(1_999)).isNotNull();
   }
 
   private void end(long producerId, ControlRecordType outcome) {

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state machines of one partition and their timers. A state machine is created for its first
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunningStateMachines<
     E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
+  private static final Logger logger = LoggerFactory.getLogger(RunningStateMachines.class);
+
   private static final long NANOS_PER_MS = 1_000_000L;
 
   private final CoordinatorParts<E, Q, M> shared;
@@ -192,6 +196,9 @@ final class RunningStateMachines<
       PendingWrite write = item.write();
       Marker marker = item.marker();
       if (write != null) {
+        if (clientError == ErrorCode.UNKNOWN_SERVER_ERROR) {
+          logger.warn("{}: the log has refused a change: {}", write.entityId(), settled.error());
+        }
         settle(write, settled.outcome(), clientError);
       } else if (marker != null) {
         if (settled.outcome() == AppendOutcome.COMMITTED) {

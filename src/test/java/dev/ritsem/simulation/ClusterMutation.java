@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -34,6 +35,11 @@ class ClusterMutation {
 
   /** A broker has started in a process. */
   void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {}
+
+  /** The clock of a broker's request handlers and coordinators. */
+  Clock frontEndClock(Machine machine) {
+    return machine.clock();
+  }
 
   /** What a broker says about itself in a heartbeat. */
   BrokerCondition condition(Machine machine) {

@@ -122,7 +122,7 @@ final class FrontEnd {
             machine.disk(),
             Heap.REAL,
             parts.memory(),
-            ClockAndRandomness.of(machine.clock(), cluster.random())),
+            ClockAndRandomness.of(cluster.mutation().frontEndClock(machine), cluster.random())),
         parts.system(),
         cluster.mutation().seenByFrontEnd(parts.replicas()),
         new MetadataMemory(

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
 import java.util.HashMap;
@@ -19,14 +21,16 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The cluster simulation with brokers that are sick but alive, on top of all other faults: their
- * disks are at the reserve, their heaps are nearly full, they report stalls, or their listeners
- * cannot be reached. {@code -Dritsem.simulation.seeds=1000} runs more seeds.
+ * disks are at the reserve, their heaps are nearly full, their requests are slow and take turns,
+ * they report stalls, or their listeners cannot be reached. {@code -Dritsem.simulation.seeds=1000}
+ * runs more seeds.
  */
 @ExtendWith(QuietLogs.class)
 class ShortageSimulationTest {
@@ -38,6 +42,7 @@ class ShortageSimulationTest {
   private enum Shortage {
     NONE,
     MEMORY,
+    CPU,
     SPACE,
     PROGRESS,
     PORT
@@ -45,9 +50,34 @@ class ShortageSimulationTest {
 
   private record Outcome(int demoted, int selfDownings) {}
 
+  /** Simulated work takes no time, unless this clock says that it did. */
+  private static final class WorkClock implements Clock {
+    private final Machine machine;
+    private long workedNanos;
+    private @Nullable Random slowWork;
+
+    WorkClock(Machine machine) {
+      this.machine = machine;
+    }
+
+    @Override
+    public long nowMs() {
+      return machine.clock().nowMs();
+    }
+
+    @Override
+    public long nanoTime() {
+      if (slowWork != null && slowWork.nextInt(4) == 0) {
+        workedNanos += SlowClients.TURN_NANOS + 1;
+      }
+      return machine.clock().nanoTime() + workedNanos;
+    }
+  }
+
   private static final class Shortages extends ClusterMutation {
     private final Map<BrokerId, BrokerCondition> conditions = new HashMap<>();
     private final Set<BrokerId> demoted = new HashSet<>();
+    private final Map<BrokerId, WorkClock> clocks = new HashMap<>();
 
     private IntSupplier selfDownings = () -> 0;
 
@@ -107,6 +137,7 @@ class ShortageSimulationTest {
             .cluster()
             .network()
             .setListening(process.machine().id().value(), shortage != Shortage.PORT);
+        frontEndClock(process.machine()).slowWork = shortage == Shortage.CPU ? random : null;
         memory.heapIsNearlyFull(shortage == Shortage.MEMORY);
         // The reserve is a tenth, so each of its thresholds is passed now and then.
         process
@@ -122,6 +153,11 @@ class ShortageSimulationTest {
     @Override
     void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {
       process.machine().afterMs(1, new Course(process, replicas, memory)::step);
+    }
+
+    @Override
+    WorkClock frontEndClock(Machine machine) {
+      return clocks.computeIfAbsent(machine.id(), first -> new WorkClock(machine));
     }
 
     @Override

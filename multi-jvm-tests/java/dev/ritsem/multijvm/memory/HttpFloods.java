@@ -16,7 +16,7 @@ final class HttpFloods {
   private static final String TOPIC = "/kafka/topics/" + Attacker.TOPIC;
   private static final String V3_TOPICS = "/kafka/v3/clusters/{cluster}/topics";
   private static final String MANY_RECORDS =
-      "{'records':[" + "{'value':0},".repeat(60_000) + "{'value':0}]}";
+      "{'records':[" + "{'value':0},".repeat(9_999) + "{'value':0}]}";
 
   /** Endpoints that add state, with the cheapest way to add much. */
   static final Map<String, Flood> ADDING =

@@ -366,21 +366,24 @@ public final class LogSettings {
           .dynamic()
           .rule(
               "between 1 and 9 or equal to -1", level -> level == -1 || (level >= 1 && level <= 9))
-          .documentation("Compression level if compression.type is gzip.")
+          .documentation(
+              "Compression level if compression.type is gzip. Batches of over 1 MB get the default level at most.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
       Setting.ofInt("compression.lz4.level", 9)
           .dynamic()
           .between(1, 17)
-          .documentation("Compression level if compression.type is lz4.")
+          .documentation(
+              "Compression level if compression.type is lz4. Batches of over 1 MB get the default level at most.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_ZSTD_LEVEL =
       Setting.ofInt("compression.zstd.level", 3)
           .dynamic()
           .between(-131_072, 22)
-          .documentation("Compression level if compression.type is zstd.")
+          .documentation(
+              "Compression level if compression.type is zstd. Batches of over 1 MB get the default level at most.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
@@ -160,7 +161,9 @@ final class KafkaFloods {
                   Flood.filling("share groups on a wide topic", KafkaFloods::joinWideShareGroups))),
           entry(
               ApiKeys.STREAMS_GROUP_HEARTBEAT,
-              List.of(Flood.filling("streams topologies", KafkaFloods::joinStreams))),
+              List.of(
+                  Flood.filling("streams topologies", KafkaFloods::joinStreams),
+                  Flood.of("streams tasks", KafkaFloods::joinWithManyTasks))),
           entry(
               ApiKeys.SHARE_FETCH,
               List.of(
@@ -198,7 +201,8 @@ final class KafkaFloods {
           entry(
               ApiKeys.CREATE_TOPICS,
               List.of(
-                  Flood.filling("topics", attacker -> create(attacker, attacker.name(0), 500)))),
+                  Flood.filling("topics", attacker -> create(attacker, attacker.name(0), 500)),
+                  Flood.of("lists of throttled replicas", KafkaFloods::createThrottled))),
           entry(ApiKeys.CREATE_PARTITIONS, List.of(Flood.filling("partitions", KafkaFloods::grow))),
           entry(
               ApiKeys.INCREMENTAL_ALTER_CONFIGS,
@@ -464,6 +468,19 @@ final class KafkaFloods {
   }
 
   private static void joinStreams(Attacker attacker) throws IOException {
+    joinStreams(attacker, each(900, i -> reading(attacker.name(200), attacker.name(200))));
+  }
+
+  private static void joinWithManyTasks(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    joinStreams(attacker, each(200, i -> reading(Integer.toString(i), WIDE_TOPIC)));
+  }
+
+  private static Subtopology reading(String id, String topic) {
+    return new Subtopology().setSubtopologyId(id).setSourceTopics(List.of(topic));
+  }
+
+  private static void joinStreams(Attacker attacker, List<Subtopology> parts) throws IOException {
     attacker.call(
         0,
         new StreamsGroupHeartbeatRequestData()
@@ -474,15 +491,7 @@ final class KafkaFloods {
             .setActiveTasks(List.of())
             .setStandbyTasks(List.of())
             .setWarmupTasks(List.of())
-            .setTopology(
-                new Topology()
-                    .setSubtopologies(
-                        each(
-                            900,
-                            i ->
-                                new Subtopology()
-                                    .setSubtopologyId(attacker.name(200))
-                                    .setSourceTopics(List.of(attacker.name(200)))))));
+            .setTopology(new Topology().setSubtopologies(parts)));
   }
 
   static InitProducerIdResponseData init(Attacker attacker, String id) throws IOException {
@@ -599,14 +608,24 @@ final class KafkaFloods {
   }
 
   private static void create(Attacker attacker, String topic, int partitions) throws IOException {
-    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(LONG_MS);
-    request
-        .topics()
+    create(attacker, new CreatableTopic().setName(topic).setNumPartitions(partitions));
+  }
+
+  /** Each pair takes many times its few characters once it is parsed. */
+  private static void createThrottled(Attacker attacker) throws IOException {
+    CreatableTopic topic = new CreatableTopic().setName(attacker.name(0)).setNumPartitions(1);
+    topic
+        .configs()
         .add(
-            new CreatableTopic()
-                .setName(topic)
-                .setNumPartitions(partitions)
-                .setReplicationFactor((short) 1));
+            new CreatableTopicConfig()
+                .setName("leader.replication.throttled.replicas")
+                .setValue(String.join(",", each(5_000, i -> i / 10 + ":" + i % 10))));
+    create(attacker, topic);
+  }
+
+  private static void create(Attacker attacker, CreatableTopic topic) throws IOException {
+    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(LONG_MS);
+    request.topics().add(topic.setReplicationFactor((short) 1));
     attacker.call(7, request);
   }
 

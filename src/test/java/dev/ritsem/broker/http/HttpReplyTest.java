@@ -3,6 +3,8 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HttpReplyTest {
@@ -14,6 +16,16 @@ class HttpReplyTest {
     assertThatThrownBy(() -> parse("[".repeat(900_000)))
         .isInstanceOf(HttpException.class)
         .hasMessageContaining("depth");
+  }
+
+  @Test
+  void aResponseCannotTakeMuchOfTheHeap() {
+    List<String> asLargeAsTheHeap =
+        Collections.nCopies((int) (Runtime.getRuntime().maxMemory() >> 20), "x".repeat(1 << 20));
+
+    assertThatThrownBy(() -> HttpReply.jsonBytes(asLargeAsTheHeap))
+        .isInstanceOf(HttpException.class)
+        .hasMessageContaining("too large");
   }
 
   private static void parse(String body) {

@@ -403,6 +403,17 @@ class RestConsumersTest {
   }
 
   @Test
+  void aLongHostNameIsNotRepeatedInAResponse() throws Exception {
+    HttpResponse<String> response =
+        RestCluster.sendAsync(
+                rest.request(0, "/v3/clusters").header("X-Forwarded-Host", "h".repeat(1_000)))
+            .get();
+
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("too long");
+  }
+
+  @Test
   void aReadWhoseClientHasLeftTakesNoMoreRecords() throws Exception {
     rest.cluster().createTopic("left", 1, 3, Map.of());
     String reader = create("leavers", "r", "");

@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.log.config.SchemaValidation.Subjects;
 import dev.ritsem.broker.registry.SchemaIds.Registered;
 import dev.ritsem.wire.registryclient.RegistryException;
@@ -108,7 +109,10 @@ final class ValidationReads {
   }
 
   private static String anyOf(Set<String> names) {
-    return names.stream().min(Comparator.naturalOrder()).orElse("<record name>");
+    return names.stream()
+        .min(Comparator.naturalOrder())
+        .map(ClientNames::kept)
+        .orElse("<record name>");
   }
 
   private static boolean isLive(RegistryState state, SubjectAndVersion place) {

@@ -16,6 +16,7 @@ import java.util.Objects;
  */
 final class ProtobufOutline {
   private static final int DEPTH_MAX = 100;
+  private static final int DOTS_MAX = 500;
   private static final int BLOCKS_MAX = 10_000;
   private static final int OPTIONS_MAX = 5_000;
   private static final int CONSTANTS_MAX = 5_000;
@@ -43,8 +44,11 @@ final class ProtobufOutline {
     int depth = 0;
     int blocks = 0;
     int options = 0;
+    int dots = 0;
     while (position < text.length()) {
       char c = text.charAt(position++);
+      // Each part of an option's name is a level too.
+      dots = c == '.' ? dots + 1 : ";,={}".indexOf(c) < 0 ? dots : 0;
       if (c == '{' || c == '[') {
         depth++;
         blocks++;
@@ -66,7 +70,7 @@ final class ProtobufOutline {
         position++;
         skipTo("*/");
       }
-      if (depth > DEPTH_MAX || blocks > BLOCKS_MAX) {
+      if (depth > DEPTH_MAX || dots > DOTS_MAX || blocks > BLOCKS_MAX) {
         throw new InvalidSchemaException(
             String.format(
                 Locale.ROOT,

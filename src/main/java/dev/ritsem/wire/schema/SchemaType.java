@@ -30,6 +30,9 @@ public enum SchemaType {
   /** Schemas that one schema uses, directly or not. */
   public static final int REFERENCES_MAX = 200;
 
+  /** Parsers repeat the name of a reference in each of their errors. */
+  private static final int REFERENCE_NAME_LENGTH_MAX = 1_000;
+
   /** What a parsed Protobuf schema takes even if it is empty, in characters. */
   private static final int PROTOBUF_WEIGHT_MIN = 1_200;
 
@@ -94,6 +97,13 @@ public enum SchemaType {
               LENGTH_MAX,
               TOTAL_LENGTH_MAX,
               REFERENCES_MAX));
+    }
+    if (references.stream().anyMatch(one -> one.name().length() > REFERENCE_NAME_LENGTH_MAX)) {
+      throw new InvalidSchemaException(
+          String.format(
+              Locale.ROOT,
+              "The name of a reference has more than %,d characters",
+              REFERENCE_NAME_LENGTH_MAX));
     }
     checkWeight(text, references);
     // The libraries of a type are loaded with its first schema.

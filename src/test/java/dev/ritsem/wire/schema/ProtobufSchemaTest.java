@@ -381,6 +381,14 @@ class ProtobufSchemaTest {
         .hasMessageContaining(reason);
   }
 
+  /** The linker would repeat it for each type that is defined twice. */
+  @Test
+  void aReferenceWithAHugeNameIsRefused() {
+    assertThatThrownBy(() -> protobuf("", List.of(new ReferencedSchema("b".repeat(400_000), ""))))
+        .isInstanceOf(InvalidSchemaException.class)
+        .hasMessageContaining("name of a reference");
+  }
+
   @Test
   void aReferenceThatIsNotValidIsNamed() {
     assertThatThrownBy(() -> protobuf("", List.of(new ReferencedSchema("b.proto", "hello"))))

@@ -80,6 +80,10 @@ class SchemaLimitsTest {
             "a descriptor with many maps of one type",
             descriptorWithMaps(),
             "fully qualified names"),
+        protobuf(
+            "a long option name",
+            "option (x)%s = 1;".formatted(".o".repeat(20_000)),
+            "nesting levels"),
         protobuf("deep messages", nested("message A {", "", "}", 50_000), "100 nesting levels"),
         protobuf(
             "deep behind comments",

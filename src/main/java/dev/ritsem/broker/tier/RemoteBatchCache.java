@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class RemoteBatchCache {
 
   /** Bytes of the parts that have readers. */
   private long bytesInUse;
+
+  /** Bytes of the unreleased copies that are larger than a part. */
+  private final AtomicLong largeCopyBytes = new AtomicLong();
 
   RemoteBatchCache(long bytesMax) {
     this.bytesMax = Math.max(2L * PART_BYTES, bytesMax);
@@ -183,7 +187,7 @@ final class RemoteBatchCache {
    * Reads a part; the memory is in use until the records are released. If responses use much of it,
    * the records are a copy on the heap, which counts as memory of the client's connection.
    *
-   * @return null if the part is not here
+   * @return null if the part is not here, or if a large batch has to wait for other readers
    */
   @Nullable LogRead read(
       Uuid segment, long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset) {
@@ -207,9 +211,25 @@ final class RemoteBatchCache {
     if (!copied || !(read.records() instanceof HeldRecordsSlice held)) {
       return read;
     }
-    RecordsSlice copy = new MemoryRecordsSlice(held.toByteBuffer());
-    held.release();
-    return new LogRead(copy, read.fetchOffset(), read.upToOffset());
+    try {
+      RecordsSlice copy = copyOf(held);
+      return copy == null ? null : new LogRead(copy, read.fetchOffset(), read.upToOffset());
+    } finally {
+      held.release();
+    }
+  }
+
+  /** A connection is charged only after the copy is made, which is too late for a large one. */
+  private @Nullable RecordsSlice copyOf(HeldRecordsSlice held) {
+    int size = held.sizeInBytes();
+    if (size <= PART_BYTES) {
+      return new MemoryRecordsSlice(held.toByteBuffer());
+    }
+    if (largeCopyBytes.addAndGet(size) > bytesMax) {
+      largeCopyBytes.addAndGet(-size);
+      return null;
+    }
+    return new HeldRecordsSlice(held.toByteBuffer(), () -> largeCopyBytes.addAndGet(-size));
   }
 
   private synchronized void released(RemoteBatches part) {

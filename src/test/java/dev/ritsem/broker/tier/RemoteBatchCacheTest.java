@@ -57,6 +57,21 @@ class RemoteBatchCacheTest {
   }
 
   @Test
+  void aBatchThatIsLargerThanAPartIsNotCopiedForEachReader() throws IOException {
+    int size = (PARTS / 2 + 1) * RemoteBatchCache.PART_BYTES;
+    ByteBuffer batch =
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[size])).buffer();
+    ByteBuffer memory = Objects.requireNonNull(cache.allocate(batch.remaining(), null));
+    cache.add(SEGMENT, RemoteBatches.of(memory.put(batch).flip(), 0));
+
+    RecordsSlice unread = read(0);
+    assertThat(cache.read(SEGMENT, 0, 1, /* atLeastOneBatch= */ true, Long.MAX_VALUE)).isNull();
+
+    unread.release();
+    assertThat(read(0).sizeInBytes()).isGreaterThan(size);
+  }
+
+  @Test
   void aBatchThatNeverFitsRemovesNoOther() throws IOException {
     download(0);
 

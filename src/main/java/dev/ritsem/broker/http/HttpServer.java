@@ -17,11 +17,13 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.compression.GzipOptions;
 import io.netty.handler.codec.compression.StandardCompressionOptions;
 import io.netty.handler.codec.http.HttpContentCompressor;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.BindException;
@@ -66,6 +68,12 @@ public final class HttpServer {
 
   /** Smaller responses are not compressed. */
   private static final int COMPRESSED_BYTES_MIN = 1_024;
+
+  /** Nor are larger ones: it happens on the event loop that all clients share. */
+  private static final int COMPRESSED_BYTES_MAX = 256 * 1_024;
+
+  /** The default level takes ten times as long for some texts. */
+  private static final GzipOptions FASTEST = StandardCompressionOptions.gzip(1, 15, 8);
 
   /** Events that a client has not received yet. */
   private static final WriteBufferWaterMark EVENT_BYTES_MAX =
@@ -257,13 +265,14 @@ public final class HttpServer {
   /** Some responses have to leave at once, and a compressor would keep their parts. */
   private static final class Compressor extends HttpContentCompressor {
     Compressor() {
-      super(COMPRESSED_BYTES_MIN, StandardCompressionOptions.gzip());
+      super(COMPRESSED_BYTES_MIN, FASTEST);
     }
 
     @Override
     protected @Nullable Result beginEncode(HttpResponse response, String accepted)
         throws Exception {
       return HttpResponder.AT_ONCE.equals(response.headers().get(HttpHeaderNames.CACHE_CONTROL))
+              || HttpUtil.getContentLength(response, 0L) > COMPRESSED_BYTES_MAX
           ? null
           : super.beginEncode(response, accepted);
     }

@@ -72,6 +72,12 @@ class HttpServerTest {
                             Map.of(call.part("topic"), call.json().path("size").asInt()))),
             HttpRoute.change(HttpMethod.DELETE, "/api/topics/{topic}", "Removes it.", 0)
                 .answer(call -> HttpReply.json(call.part("topic"))),
+            HttpRoute.get("/text", "A text.")
+                .option("n", "Its length.")
+                .answer(
+                    call ->
+                        HttpReply.text(
+                            "text/plain", "x".repeat((int) call.number("n", 0, 1_000_000)))),
             HttpRoute.get("/page", "A page.").forEveryone().answer(call -> HttpReply.json("page")),
             HttpRoute.unsafeGet("/api/next", "Moves on.").answer(call -> HttpReply.json("moved")),
             HttpRoute.get("/long", "A long text.")
@@ -225,6 +231,14 @@ class HttpServerTest {
                     + "0\r\n\r\nGET /api/number HTTP/1.1\r\nHost: localhost\r\n"))
         .startsWith("HTTP/1.1 413")
         .endsWith("{\"number\":7}");
+  }
+
+  @Test
+  void aLargeResponseIsNotCompressedOnTheEventLoop() throws Exception {
+    String request = "GET /text?n=%s HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\n";
+
+    assertThat(exchange(request.formatted(100_000))).containsIgnoringCase("content-encoding: gzip");
+    assertThat(exchange(request.formatted(900_000))).doesNotContainIgnoringCase("content-encoding");
   }
 
   /** As curl does with long bodies. */

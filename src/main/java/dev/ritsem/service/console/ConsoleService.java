@@ -54,7 +54,11 @@ public final class ConsoleService implements Service {
                 node.nodeId(),
                 node::clusterId,
                 node.newMonitor(threads),
-                new RecordBrowser(node.brokers(), node.nodeId(), threads, node.clock()),
+                new RecordBrowser(
+                    node.brokers(),
+                    node.nodeId(),
+                    IdleThreads.of("ritsem-console-search", THREADS),
+                    node.clock()),
                 node::history,
                 node::schemasOf,
                 node.clock(),

@@ -247,8 +247,7 @@ public final class RecordPager {
       throw new OffsetNotAvailableException("the leader returned nothing at offset " + from);
     }
     if (query.backward() && reached < lane.position) {
-      // Logs can only be read forward, and this fetch ended too early: start closer.
-      lane.span = Math.max(1, Math.min((lane.position - from) / 2, lane.position - reached));
+      startCloser(lane, reached);
       return finished();
     }
     long to = query.backward() ? lane.position : Math.min(reached, lane.end);
@@ -262,12 +261,22 @@ public final class RecordPager {
     return finished();
   }
 
+  /** Logs can only be read forward, and a backward step has ended too early. */
+  private static void startCloser(Lane lane, long reached) {
+    long covered = Math.min(lane.span, lane.position - lane.start);
+    lane.span = Math.max(1, Math.min(covered / 2, lane.position - reached));
+  }
+
   private void merge(Lane lane, WindowScan window) {
+    if (query.backward() && window.earlyEnd().isPresent()) {
+      startCloser(lane, window.earlyEnd().getAsLong());
+      return;
+    }
     lane.position = window.edge();
     if (warning == null) {
       warning = window.warning();
     }
-    if (window.bytes() < FETCH_BYTES / 2) {
+    if (window.isSmall(FETCH_BYTES)) {
       lane.span = Math.max(1, Math.min(2 * lane.span, lane.remaining()));
     }
     for (PageRow row : window.rows()) {

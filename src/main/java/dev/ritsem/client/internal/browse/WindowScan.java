@@ -12,6 +12,7 @@ import dev.ritsem.wire.routing.FetchedBatches;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class WindowScan {
   /** A small batch can inflate to more than a node's heap. */
   private static final int VALUE_BYTES_MAX = 4 * 1024 * 1024;
+
+  /** A scan ends after so many bytes of records, so that other searches get their turn. */
+  private static final int DECODED_BYTES_MAX = 8_000_000;
 
   private static final int TEXT_MAX = 20_000;
 
@@ -41,6 +45,8 @@ final class WindowScan {
   private long to;
   private long characters;
   private long bytes;
+  private long decodedBytes;
+  private boolean endedEarly;
   private @Nullable Long edgeTimestamp;
   private @Nullable String warning;
 
@@ -88,6 +94,12 @@ final class WindowScan {
         if (record.offset() < from) {
           continue;
         }
+        if (decodedBytes >= DECODED_BYTES_MAX) {
+          to = record.offset();
+          endedEarly = true;
+          return;
+        }
+        decodedBytes += record.bytesInMemory();
         if (!query.backward() || edgeTimestamp == null) {
           edgeTimestamp = record.timestamp();
         }
@@ -156,7 +168,13 @@ final class WindowScan {
     return warning != null ? warning : query.filter().undecoded(partition, missingSchemas);
   }
 
-  long bytes() {
-    return bytes;
+  /** Where the scan has ended if the records were too many; empty if it has seen them all. */
+  OptionalLong earlyEnd() {
+    return endedEarly ? OptionalLong.of(to) : OptionalLong.empty();
+  }
+
+  /** Whether twice as many records would fit into a fetch, and into a scan. */
+  boolean isSmall(int fetchBytes) {
+    return bytes < fetchBytes / 2 && decodedBytes < DECODED_BYTES_MAX / 2;
   }
 }

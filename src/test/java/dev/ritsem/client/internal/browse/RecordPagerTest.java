@@ -97,6 +97,28 @@ class RecordPagerTest {
     assertThat(values(back)).containsExactly("2996", "2997", "2998", "2999");
   }
 
+  /** A fetch of compressed records can hold a gigabyte. */
+  @Test
+  void aStepSearchesOnlySomeMegabytes() {
+    for (int i = 0; i < 20; i++) {
+      append(0, i, i, (i % 9 == 0 ? "hit" : "miss") + "x".repeat(1_000_000));
+    }
+    filter = "hit";
+    size = 100;
+    for (boolean backward : List.of(true, false)) {
+      RecordPager pager = pager(backward, List.of());
+      RecordPage page = pager.next().toCompletableFuture().join();
+      while (!page.done()) {
+        long before = page.searched();
+        page = pager.next().toCompletableFuture().join();
+        assertThat(page.searched() - before).isLessThan(10);
+      }
+      assertThat(page.rows())
+          .extracting(row -> row.record().offset())
+          .containsExactlyInAnyOrder(0L, 9L, 18L);
+    }
+  }
+
   @Test
   void largeRecordsAreTruncatedAndShortenThePage() {
     for (int i = 0; i < 150; i++) {

@@ -125,8 +125,9 @@ public final class KeyCollisions {
       for (int slot = start; slot < end; slot++) {
         distance += distances[slot];
       }
-      // Each element that leaves a run of taken slots moves the others.
-      steps += (end - start) * distance;
+      // Each element that leaves a run of taken slots visits the rest, and moves the displaced.
+      long run = end - start;
+      steps += run * run / 2 + run * distance;
       start = taken.nextSetBit(end);
     }
     return steps > STEPS_MAX;

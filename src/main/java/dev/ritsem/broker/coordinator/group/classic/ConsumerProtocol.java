@@ -44,6 +44,9 @@ public final class ConsumerProtocol {
   /** The generation of a member that has not joined yet. */
   public static final int NO_GENERATION = -1;
 
+  /** Each takes twenty times its four bytes once it is read. More count as malformed. */
+  public static final int PARTITIONS_MAX = 100_000;
+
   private static final int FIRST_WITH_OWNED = 1;
   private static final int FIRST_WITH_GENERATION = 2;
   private static final int FIRST_WITH_RACK = 3;
@@ -185,6 +188,9 @@ public final class ConsumerProtocol {
       String topic = text(in);
       for (int left = count(in); left > 0; left--) {
         partitions.add(new TopicPartition(topic, in.getInt()));
+        if (partitions.size() > PARTITIONS_MAX) {
+          throw new IllegalArgumentException("too many partitions");
+        }
       }
     }
     return partitions;

@@ -216,8 +216,14 @@ final class ProtocolChange {
 
   private List<Arrival> read(GroupMigration members) {
     List<Arrival> arrivals = new ArrayList<>();
+    int partitions = 0;
     for (GroupMigration.Member member : members.members()) {
-      arrivals.add(arrival(member, members.protocol()));
+      Arrival arrival = arrival(member, members.protocol());
+      partitions += arrival.assigned.size();
+      if (partitions > ConsumerProtocol.PARTITIONS_MAX) {
+        throw cannotUpgrade("its members have too many partitions");
+      }
+      arrivals.add(arrival);
     }
     return arrivals;
   }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,16 @@ class ConsumerProtocolTest {
                     new TopicPartition(Consumers.TOPIC, 1),
                     new TopicPartition(Consumers.TOPIC, 2)));
     assertThat(read.hasGeneration()).isEqualTo(version >= 2);
+  }
+
+  @Test
+  void anAssignmentThatWouldFillTheHeapIsNotRead() {
+    List<TopicPartition> many =
+        IntStream.rangeClosed(0, ConsumerProtocol.PARTITIONS_MAX)
+            .mapToObj(index -> new TopicPartition("t", index))
+            .toList();
+
+    assertThat(ConsumerProtocol.assignment(ConsumerProtocol.writeAssignment(0, many))).isEmpty();
   }
 
   @Test

@@ -121,24 +121,29 @@ final class CommittedRecords {
   /**
    * Reads committed records from an offset on; none at the end.
    *
-   * @param mayHold decides on the size of the response, whose first batch may exceed the maximum.
-   *     If it refuses, the result fails with THROTTLING_QUOTA_EXCEEDED
+   * @param mayHold decides on the size of the response, whose first batch may exceed the maximum,
+   *     and then on that of its decompressed records. If it refuses, the result fails with
+   *     THROTTLING_QUOTA_EXCEEDED
    */
   CompletionStage<Fetched> fetch(long offset, int maxBytes, LongPredicate mayHold) {
     FetchRequestData request =
         requests().fetch(id.partition(), offset, maxBytes, IsolationLevel.READ_COMMITTED);
     return askLeader(ApiKeys.FETCH, request)
         .thenApply(response -> copy((FetchResponseData) response, mayHold))
-        .thenApplyAsync(batches -> fetched(batches, offset), blocking);
+        .thenApplyAsync(batches -> fetched(batches, offset, mayHold), blocking);
   }
 
   private FetchedBatches copy(FetchResponseData response, LongPredicate mayHold) {
     if (!mayHold.test(FetchedBatches.sizeOf(response))) {
       WireRecords.releaseAll(response);
-      throw new WireException(
-          ErrorCode.THROTTLING_QUOTA_EXCEEDED, "A large batch of " + id + " waits for memory");
+      throw waitsForMemory();
     }
     return FetchedBatches.only(response);
+  }
+
+  private WireException waitsForMemory() {
+    return new WireException(
+        ErrorCode.THROTTLING_QUOTA_EXCEEDED, "A large batch of " + id + " waits for memory");
   }
 
   /**
@@ -174,7 +179,7 @@ final class CommittedRecords {
             });
   }
 
-  private Fetched fetched(FetchedBatches fetched, long offset) {
+  private Fetched fetched(FetchedBatches fetched, long offset, LongPredicate mayHold) {
     check(fetched.errorCode());
     ReadRecords read =
         ReadRecords.ofIntact(fetched.batches(), offset, fetched.aborted(), INFLATED_BYTES_MAX);
@@ -188,6 +193,9 @@ final class CommittedRecords {
             one.record().offset(),
             id);
       }
+    }
+    if (!mayHold.test(records.stream().mapToLong(LogRecord::bytesInMemory).sum())) {
+      throw waitsForMemory();
     }
     return new Fetched(records, read.next());
   }

@@ -7,11 +7,14 @@ import akka.actor.typed.javadsl.AskPattern;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImageArrivals;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,10 +31,13 @@ public final class ControllerProxy implements Controller {
   /** How long a response is delayed until this node's image has its version. */
   private static final Duration IMAGE_LIMIT = Duration.ofSeconds(5);
 
+  private static final int PART_OF_THE_HEAP = 32;
+
   private final ActorRef<Command> controller;
   private final ActorSystem<?> system;
   private final ImageArrivals arrivals;
   private final AtomicInteger inFlight;
+  private final ClientRequests ofClients;
   private final @Nullable String client;
 
   /**
@@ -40,7 +46,13 @@ public final class ControllerProxy implements Controller {
    */
   public ControllerProxy(
       ActorRef<Command> controller, ActorSystem<?> system, ImagePublisher images) {
-    this(controller, system, new ImageArrivals(images), new AtomicInteger(), null);
+    this(
+        controller,
+        system,
+        new ImageArrivals(images),
+        new AtomicInteger(),
+        new ClientRequests(Runtime.getRuntime().maxMemory() / PART_OF_THE_HEAP),
+        null);
   }
 
   private ControllerProxy(
@@ -48,17 +60,19 @@ public final class ControllerProxy implements Controller {
       ActorSystem<?> system,
       ImageArrivals arrivals,
       AtomicInteger inFlight,
+      ClientRequests ofClients,
       @Nullable String client) {
     this.controller = controller;
     this.system = system;
     this.arrivals = arrivals;
     this.inFlight = inFlight;
+    this.ofClients = ofClients;
     this.client = client;
   }
 
   @Override
   public Controller onBehalfOf(String named) {
-    return new ControllerProxy(controller, system, arrivals, inFlight, named);
+    return new ControllerProxy(controller, system, arrivals, inFlight, ofClients, named);
   }
 
   @Override
@@ -67,7 +81,8 @@ public final class ControllerProxy implements Controller {
   }
 
   private <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout, int retries) {
-    CompletionStage<R> response = askOnce(request, timeout);
+    CompletionStage<R> response =
+        client == null ? askOnce(request, timeout) : askForClient(request, timeout);
     if (retries == 0) {
       return response;
     }
@@ -80,6 +95,35 @@ public final class ControllerProxy implements Controller {
               return lost ? ask(request, timeout, retries - 1) : response;
             })
         .thenCompose(stage -> stage);
+  }
+
+  /** A short timeout ends the client's wait, but the request stays pending. */
+  private <R> CompletionStage<R> askForClient(ControllerRequest<R> request, Duration timeout) {
+    Runnable ended = ofClients.enter(HeapSize.of(request));
+    if (ended == null) {
+      return CompletableFuture.failedFuture(
+          new WireException(
+              ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+              "Too many requests of this node's clients wait for the controller; try again later."));
+    }
+    CompletableFuture<R> answered = new CompletableFuture<>();
+    Cancellable patience =
+        system
+            .scheduler()
+            .scheduleOnce(
+                timeout, () -> complete(answered, null, timeout), system.executionContext());
+    Callbacks.onComplete(
+        askOnce(request, Collections.max(List.of(timeout, DEFAULT_TIMEOUT))),
+        (value, failure) -> {
+          ended.run();
+          patience.cancel();
+          if (failure == null) {
+            answered.complete(value);
+          } else {
+            answered.completeExceptionally(failure);
+          }
+        });
+    return answered;
   }
 
   private <R> CompletionStage<R> askOnce(ControllerRequest<R> request, Duration timeout) {

@@ -210,6 +210,16 @@ final class PeerTraffic implements PeerLinks {
       send(PeerBytes.ping());
     }
 
+    @Override
+    public boolean isShortOfMemory() {
+      return process.hasBroker() && process.broker().memory().isShort();
+    }
+
+    @Override
+    public void sendMemory(boolean isShort) {
+      send(PeerBytes.memory(isShort));
+    }
+
     private void send(ByteBuffer frame) {
       SimulatedNetwork.Stream mine = stream;
       Consumer<ByteBuffer> receiver = toLeader;

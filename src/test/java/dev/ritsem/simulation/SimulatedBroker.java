@@ -120,6 +120,10 @@ final class SimulatedBroker {
     return replicas;
   }
 
+  MemoryBudget memory() {
+    return memory;
+  }
+
   FrontEnd frontEnd() {
     return frontEnd;
   }

@@ -1,12 +1,15 @@
 package dev.ritsem.base.limit;
 
+import dev.ritsem.base.BrokerId;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * #admit asks} first. An account may grow to four times the room that remains, so one alone gets
  * four fifths. Logs do not say who wrote a record, so replayed state belongs to {@link #NODE} and
  * counts against every account; a small account may grow all the same.
+ *
+ * <p>Followers cannot refuse what they replicate, and may follow many leaders. So they say when
+ * they are {@linkplain #isShort short}, and their leaders then admit it only for small accounts.
  *
  * <p>Thread-safe.
  */
@@ -47,14 +53,22 @@ public final class MemoryBudget {
   private final Map<String, Account> accounts = new HashMap<>();
 
   private final Account total = new Account();
+  private final Set<BrokerId> shortFollowers = new HashSet<>();
   private int replicationFactor = 1;
   private boolean heapIsNearlyFull;
   private long transientLimit;
   private long refusals;
   private @Nullable Refusal lastRefusal;
 
-  /** Durable state that was not admitted. */
-  public record Refusal(String owner, MemoryUse use) {
+  /** Read for each fetch, so without the lock. */
+  private volatile boolean isShort;
+
+  /**
+   * Durable state that was not admitted.
+   *
+   * @param follower the node that lacks the memory; null for this one
+   */
+  public record Refusal(String owner, MemoryUse use, @Nullable BrokerId follower) {
     /** Whose state it is, in words. */
     public String subject() {
       return owner.equals(NODE) ? "any user" : owner;
@@ -62,8 +76,9 @@ public final class MemoryBudget {
 
     /** For the client. */
     public String message() {
-      return "The node has no memory for more %s of %s: delete unused ones, or increase its heap"
-          .formatted(use.text(), subject());
+      return "%s has no memory for more %s of %s: delete unused ones, or increase its heap"
+          .formatted(
+              follower == null ? "The node" : "Node " + follower.value(), use.text(), subject());
     }
   }
 
@@ -156,8 +171,39 @@ public final class MemoryBudget {
       return Optional.empty();
     }
     refusals++;
-    lastRefusal = new Refusal(owner, use);
+    lastRefusal = new Refusal(owner, use, null);
     return Optional.of(lastRefusal);
+  }
+
+  /** The same for state that these replicas will have too. */
+  public synchronized Optional<Refusal> admit(
+      String owner, MemoryUse use, long bytes, List<BrokerId> replicas) {
+    if (shortFollowers.isEmpty() || isSmall(afterFailover(owner) + bytes)) {
+      return admit(owner, use, bytes);
+    }
+    return replicas.stream()
+        .filter(shortFollowers::contains)
+        .findFirst()
+        .map(follower -> new Refusal(owner, use, follower))
+        .or(() -> admit(owner, use, bytes));
+  }
+
+  /** A follower has said whether it {@link #isShort}. That holds while it is down. */
+  public synchronized void followerIsShort(BrokerId follower, boolean isShortNow) {
+    if (isShortNow) {
+      shortFollowers.add(follower);
+    } else {
+      shortFollowers.remove(follower);
+    }
+  }
+
+  /** Whether durable state has taken all the room that a large account may have. */
+  public boolean isShort() {
+    return isShort;
+  }
+
+  private boolean isSmall(long accountBytes) {
+    return accountBytes <= durableLimit / SMALL_PART;
   }
 
   private boolean hasRoom(String owner, long bytes) {
@@ -170,7 +216,7 @@ public final class MemoryBudget {
       return (unowned + bytes) / TIMES_THE_REST <= rest;
     }
     long own = afterFailover(owner) + bytes;
-    return own <= durableLimit / SMALL_PART || (own + unowned) / TIMES_THE_REST <= rest;
+    return isSmall(own) || (own + unowned) / TIMES_THE_REST <= rest;
   }
 
   private long afterFailover(String owner) {
@@ -218,6 +264,8 @@ public final class MemoryBudget {
   private void adjustTransients() {
     long wanted;
     synchronized (this) {
+      long all = total.afterFailover();
+      isShort = heapIsNearlyFull || all / TIMES_THE_REST > durableLimit - all;
       long step = Math.max(1, limit / STEPS);
       long durable = heapIsNearlyFull ? durableLimit : total.held() / step * step;
       wanted = limit - Math.min(durableLimit, durable);

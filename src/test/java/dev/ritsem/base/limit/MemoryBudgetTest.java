@@ -2,6 +2,7 @@ package dev.ritsem.base.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,28 @@ class MemoryBudgetTest {
 
   private boolean admits(String owner) {
     return budget.admit(owner, MemoryUse.GROUPS, STEP).isEmpty();
+  }
+
+  @Test
+  void aFollowerThatIsShortStopsOnlyLargeAccountsInItsPartitions() {
+    MemoryBudget follower = new MemoryBudget(100_000);
+    MemoryBudget.Charge replicated = follower.charge(MemoryBudget.NODE, MemoryUse.PRODUCERS);
+    replicated.resize(60_000);
+    assertThat(follower.isShort()).isFalse();
+    replicated.resize(65_000);
+    assertThat(follower.isShort()).isTrue();
+
+    MemoryBudget leader = new MemoryBudget(100_000);
+    leader.charge("large", MemoryUse.PRODUCERS).resize(10_000);
+    List<BrokerId> withIt = List.of(new BrokerId(1), new BrokerId(2));
+    leader.followerIsShort(new BrokerId(2), true);
+    assertThat(leader.admit("large", MemoryUse.PRODUCERS, 1, withIt).orElseThrow().message())
+        .startsWith("Node 2 has no memory for more producer IDs of large");
+    assertThat(leader.admit("large", MemoryUse.PRODUCERS, 1, withIt.subList(0, 1))).isEmpty();
+    assertThat(leader.admit("small", MemoryUse.PRODUCERS, 1, withIt)).isEmpty();
+
+    leader.followerIsShort(new BrokerId(2), false);
+    assertThat(leader.admit("large", MemoryUse.PRODUCERS, 1, withIt)).isEmpty();
   }
 
   @Test

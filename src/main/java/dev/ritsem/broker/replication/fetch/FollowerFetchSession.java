@@ -98,6 +98,7 @@ public final class FollowerFetchSession {
 
   /** The handshake is done. */
   public void onOpened() {
+    source.memoryReported(follower.id(), false);
     scheduleKeepalive();
   }
 
@@ -114,6 +115,8 @@ public final class FollowerFetchSession {
       onFetch(fetch.fetchId(), fetch.fetch());
     } else if (message instanceof PeerFrame.Forget forget) {
       onForget(forget);
+    } else if (message instanceof PeerFrame.MemoryReport report) {
+      source.memoryReported(follower.id(), report.isShort());
     }
   }
 

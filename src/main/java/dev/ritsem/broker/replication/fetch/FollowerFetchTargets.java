@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.fetch;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import org.jspecify.annotations.Nullable;
 
@@ -8,4 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface FollowerFetchTargets {
   /** The partition's replica on this broker, or null if there is none. */
   @Nullable FollowerFetchTarget find(TopicId topicId, int partition);
+
+  /** A follower says whether it is short of memory. Rare, so this one may take a lock. */
+  default void memoryReported(BrokerId follower, boolean isShort) {}
 }

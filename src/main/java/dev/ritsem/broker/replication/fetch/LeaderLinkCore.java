@@ -52,6 +52,7 @@ public final class LeaderLinkCore implements LeaderLink {
   private long lastFetchId;
   private long pauseMs = PAUSE_MS_MIN;
   private long upSinceNanos;
+  private boolean hasReportedShortage;
   private @Nullable Waiter timer;
 
   /**
@@ -155,6 +156,7 @@ public final class LeaderLinkCore implements LeaderLink {
   }
 
   private void send(LinkedPartition following, FollowerFetchRequest fetch) {
+    reportMemory();
     lastFetchId++;
     following.fetches(lastFetchId, fetch);
     fetches.put(lastFetchId, following);
@@ -181,6 +183,7 @@ public final class LeaderLinkCore implements LeaderLink {
     }
     cancelTimer();
     state = State.UP;
+    hasReportedShortage = false;
     upSinceNanos = clock.nanoTime();
     keepalive.connected();
     adaptReading();
@@ -349,11 +352,19 @@ public final class LeaderLinkCore implements LeaderLink {
           "nothing received from the leader for " + keepalive.deadAfterMs() + " ms");
       return;
     }
+    reportMemory();
     if (keepalive.isPingDue()) {
       keepalive.sent();
       transport.sendPing();
     }
     scheduleKeepalive();
+  }
+
+  private void reportMemory() {
+    if (hasReportedShortage != transport.isShortOfMemory()) {
+      hasReportedShortage = !hasReportedShortage;
+      transport.sendMemory(hasReportedShortage);
+    }
   }
 
   private void cancelTimer() {

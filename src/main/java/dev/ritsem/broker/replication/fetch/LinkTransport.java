@@ -24,6 +24,11 @@ public interface LinkTransport {
 
   void sendPing();
 
+  /** Whether this broker is short of memory. Asked for each fetch. */
+  boolean isShortOfMemory();
+
+  void sendMemory(boolean isShort);
+
   /** Whether to read on from the leader. */
   void setReading(boolean reading);
 

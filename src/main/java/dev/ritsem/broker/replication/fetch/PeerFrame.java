@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
  *                                | or for a digest: occasion u8 | from i64 | to i64 | salt i64
  *                                | keys from i64 | keys to i64 | compacted before i64 | ignores keyless u8
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
+ *                   3 memory     is short u8; at each change, and false at first
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | log end offset i64 | batches, at least one byte
  *                  17 progress   fetch id i64 | leader epoch i32 | high watermark i64
@@ -51,6 +52,7 @@ import java.nio.ByteBuffer;
 public sealed interface PeerFrame {
   byte FETCH = 1;
   byte FORGET = 2;
+  byte MEMORY = 3;
   byte RECORDS = 16;
   byte PROGRESS = 17;
   byte DIVERGING = 18;
@@ -78,6 +80,7 @@ public sealed interface PeerFrame {
   int PURGED_BYTES = 1 + 8 + 4 + 8 + 8;
   int REFUSED_BYTES = 1 + 8 + 4 + 2;
   int PING_BYTES = 1;
+  int MEMORY_BYTES = 1 + 1;
 
   /** Without the state. */
   int RESTART_BYTES = 1 + 8 + 4 + 8 + 8;
@@ -175,6 +178,9 @@ public sealed interface PeerFrame {
     }
   }
 
+  /** While a follower is short of memory, its leader admits little new state for it. */
+  record MemoryReport(boolean isShort) implements PeerFrame {}
+
   /** Proves that the sender lives. */
   record Ping() implements PeerFrame {
     static final Ping INSTANCE = new Ping();
@@ -195,6 +201,7 @@ public sealed interface PeerFrame {
                 default -> exactly(frame, FETCH_BYTES);
               });
       case FORGET -> readForget(exactly(frame, FORGET_BYTES));
+      case MEMORY -> new MemoryReport(exactly(frame, MEMORY_BYTES).get() != 0);
       case PING -> readPing(frame);
       default -> throw unknownType(type);
     };
@@ -416,6 +423,10 @@ public sealed interface PeerFrame {
 
   static void writePing(ByteBuffer to) {
     to.putInt(PING_BYTES).put(PING);
+  }
+
+  static void writeMemory(ByteBuffer to, boolean isShort) {
+    to.putInt(MEMORY_BYTES).put(MEMORY).put((byte) (isShort ? 1 : 0));
   }
 
   /** Writes an answer with its length, but without its payload, which follows. */

@@ -123,6 +123,16 @@ final class TcpLeaderLink implements LinkTransport {
     send(PeerFrame.PING_BYTES, PeerFrame::writePing);
   }
 
+  @Override
+  public boolean isShortOfMemory() {
+    return parts.memory().isShort();
+  }
+
+  @Override
+  public void sendMemory(boolean isShort) {
+    send(PeerFrame.MEMORY_BYTES, to -> PeerFrame.writeMemory(to, isShort));
+  }
+
   private void send(int bytes, Consumer<ByteBuffer> frame) {
     if (connection != null) {
       connection.send(PeerFrame.LENGTH_BYTES + bytes, frame);

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.fetch;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.EventLoops;
@@ -43,6 +44,7 @@ public final class TcpPeerLinks implements PeerLinks, AutoCloseable {
       PeerSettings settings,
       int frameBytesMax,
       ReplicationThrottle throttle,
+      MemoryBudget memory,
       Clock clock) {}
 
   public TcpPeerLinks(Parts parts, EventLoops loops) {

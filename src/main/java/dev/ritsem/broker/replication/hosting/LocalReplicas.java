@@ -25,6 +25,7 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
+import dev.ritsem.broker.replication.fetch.FollowerFetchTarget;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicas of a running node. */
 public final class LocalReplicas implements Replicas {
   private final ReplicaRegistry registry;
+  private final MemoryBudget memory;
   private final ActorRef<ReplicaSupervisor.Command> supervisor;
   private final ActorRef<RequestedVerifications.Command> verifications;
   private final CompletableFuture<Done> ready;
@@ -74,6 +76,7 @@ public final class LocalReplicas implements Replicas {
       List<ReplicaDirectory> directories,
       Parts parts,
       Executor blockingIo) {
+    this.memory = parts.memory();
     ImagePublisher images = parts.images();
     this.blockingIo = blockingIo;
     this.space =
@@ -252,9 +255,17 @@ public final class LocalReplicas implements Replicas {
 
   @Override
   public FollowerFetchTargets followerFetchTargets() {
-    return (topicId, partition) -> {
-      ReplicaHandle found = registry.find(topicId, partition);
-      return found == null ? null : found.fetchTarget();
+    return new FollowerFetchTargets() {
+      @Override
+      public @Nullable FollowerFetchTarget find(TopicId topicId, int partition) {
+        ReplicaHandle found = registry.find(topicId, partition);
+        return found == null ? null : found.fetchTarget();
+      }
+
+      @Override
+      public void memoryReported(BrokerId follower, boolean isShort) {
+        memory.followerIsShort(follower, isShort);
+      }
     };
   }
 

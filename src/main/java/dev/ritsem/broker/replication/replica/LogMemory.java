@@ -1,13 +1,16 @@
 package dev.ritsem.broker.replication.replica;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The charges for the producers and the segments of one log. The log does not know who has added
@@ -24,6 +27,7 @@ final class LogMemory {
   private static final long RECORD_BYTES_PER_INDEX_BYTE = 3;
 
   private final MemoryBudget budget;
+  private final Supplier<List<BrokerId>> replicas;
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
@@ -45,7 +49,7 @@ final class LogMemory {
     }
 
     Optional<MemoryBudget.Refusal> admit(boolean addsOne, String account) {
-      return addsOne ? budget.admit(account, use, bytesEach) : Optional.empty();
+      return addsOne ? budget.admit(account, use, bytesEach, replicas.get()) : Optional.empty();
     }
 
     void follow(int count, String account) {
@@ -61,7 +65,8 @@ final class LogMemory {
     }
   }
 
-  LogMemory(MemoryBudget budget) {
+  LogMemory(MemoryBudget budget, Supplier<List<BrokerId>> replicas) {
+    this.replicas = replicas;
     this.budget = budget;
   }
 

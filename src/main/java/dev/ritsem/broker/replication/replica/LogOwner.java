@@ -93,7 +93,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     this.partition = parts.partition();
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
     this.manifests = new ManifestReports(parts.parent());
-    this.memory = new LogMemory(partition.memory());
+    this.memory = new LogMemory(partition.memory(), () -> partition.status().replicas());
     this.admission = new AppendAdmission(partition, memory);
     this.role = new RoleSwitcher(this, parts, context.getSelf(), timers, tasks);
   }

@@ -440,6 +440,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 loops,
                 images,
                 disk,
+                memory,
                 sources,
                 policies,
                 observer),

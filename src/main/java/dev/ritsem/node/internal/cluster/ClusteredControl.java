@@ -12,6 +12,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
@@ -158,6 +159,7 @@ public final class ClusteredControl implements NodeControl {
       EventLoops loops,
       ImagePublisher images,
       Disk disk,
+      MemoryBudget memory,
       ClockAndRandomness sources,
       Policies policies,
       StartObserver observer) {
@@ -455,6 +457,7 @@ public final class ClusteredControl implements NodeControl {
                     parts.sockets().requestBytesMax(),
                     parts.settings().get(ReplicationSettings.FETCH_BYTES_MAX)),
                 throttle(ImageThrottleRules.ofFollower(parts.images(), parts.nodeId())),
+                parts.memory(),
                 parts.clock()),
             parts.loops());
     links = made;

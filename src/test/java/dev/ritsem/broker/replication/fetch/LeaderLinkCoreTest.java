@@ -22,6 +22,7 @@ class LeaderLinkCoreTest {
   private final Wire wire = new Wire();
   private final LeaderLinkCore link =
       new LeaderLinkCore(wire, loop, 1000, new BrokerId(0), ReplicationThrottle.NONE);
+  private boolean isShortOfMemory;
   private final Follower follower = new Follower();
   private final AtomicInteger frameReleases = new AtomicInteger();
 
@@ -54,6 +55,16 @@ class LeaderLinkCoreTest {
     @Override
     public void sendPing() {
       said.add("ping");
+    }
+
+    @Override
+    public boolean isShortOfMemory() {
+      return isShortOfMemory;
+    }
+
+    @Override
+    public void sendMemory(boolean isShort) {
+      said.add("short " + isShort);
     }
 
     @Override
@@ -143,6 +154,18 @@ class LeaderLinkCoreTest {
     loop.advanceMs(51);
     assertThat(wire.news())
         .containsExactly("disconnect: connection timed out after 2000 ms", "connect at 2050");
+  }
+
+  @Test
+  void theLeaderHearsOfAShortageBeforeTheNextFetchAndOfItsEndWithoutOne() {
+    FollowedPartition following = connected();
+    isShortOfMemory = true;
+    following.fetch(fetch(10));
+    assertThat(wire.news()).containsExactly("short true", "fetch 1 from 10");
+
+    isShortOfMemory = false;
+    loop.advanceMs(1_000);
+    assertThat(wire.news()).containsExactly("short false", "ping");
   }
 
   @Test

@@ -20,6 +20,12 @@ public final class PeerBytes {
     return withoutLength(frame);
   }
 
+  public static ByteBuffer memory(boolean isShort) {
+    ByteBuffer frame = frame(PeerFrame.MEMORY_BYTES);
+    PeerFrame.writeMemory(frame, isShort);
+    return withoutLength(frame);
+  }
+
   public static ByteBuffer ping() {
     ByteBuffer frame = frame(PeerFrame.PING_BYTES);
     PeerFrame.writePing(frame);

@@ -81,6 +81,7 @@ public final class PeerFixture implements AutoCloseable {
                 new PeerSettings(1, handedOutBytesMax),
                 FRAME_BYTES_MAX,
                 ReplicationThrottle.NONE,
+                MemoryBudget.unlimited(),
                 clock),
             followerLoops);
     dialled.add(links);

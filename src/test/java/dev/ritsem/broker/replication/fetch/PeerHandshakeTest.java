@@ -20,9 +20,9 @@ class PeerHandshakeTest {
     assertThat(request)
         .isEqualTo(
             new PeerHandshake.Request(
-                0, "the-cluster", LEADER, FOLLOWER, (short) 3, (short) 3, (short) 3));
+                0, "the-cluster", LEADER, FOLLOWER, (short) 3, (short) 4, (short) 4));
     assertThat(PeerHandshake.answer(request, "the-cluster", LEADER))
-        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 3));
+        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 4));
   }
 
   @Test
@@ -55,7 +55,10 @@ class PeerHandshakeTest {
         new PeerHandshake.Response(4, ErrorCode.INCONSISTENT_CLUSTER_ID, (short) 0);
     assertThat(PeerHandshake.readResponse(bytes(response))).isEqualTo(response);
 
-    ByteBuffer strange = bytes(new PeerHandshake.Response(4, ErrorCode.NONE, (short) 4));
+    ByteBuffer strange =
+        bytes(
+            new PeerHandshake.Response(
+                4, ErrorCode.NONE, (short) (PeerHandshake.HIGHEST_VERSION + 1)));
     assertThatThrownBy(() -> PeerHandshake.readResponse(strange))
         .isInstanceOf(PeerProtocolException.class);
   }

@@ -42,6 +42,16 @@ final class SimulatedDialler implements LinkTransport {
     send(PeerFrame::writePing);
   }
 
+  @Override
+  public boolean isShortOfMemory() {
+    return false;
+  }
+
+  @Override
+  public void sendMemory(boolean isShort) {
+    send(to -> PeerFrame.writeMemory(to, isShort));
+  }
+
   private void send(Consumer<ByteBuffer> frame) {
     SimulatedConnection connection = world.connection();
     if (connection != null) {

@@ -7,6 +7,7 @@ import dev.ritsem.broker.log.segment.Damage;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.broker.log.segment.SegmentLookup;
 import dev.ritsem.broker.log.segment.SegmentLookup.Boundary;
+import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -145,8 +146,9 @@ final class SegmentRead {
     if (limit <= start) {
       return LogRead.empty(offset);
     }
-    Boundary cut = limit - start > maxBytes ? cutAtMaxBytes(file, start) : new Boundary(limit, end);
-    int size = Math.min(limit, cut.position()) - start;
+    Boundary cut =
+        limit - start > maxBytes ? cutAtMaxBytes(file, start, limit) : new Boundary(limit, end);
+    int size = cut.position() - start;
     return size == 0
         ? LogRead.empty(offset)
         : new LogRead(
@@ -155,14 +157,19 @@ final class SegmentRead {
             Math.min(end, cut.offset()));
   }
 
-  private Boundary cutAtMaxBytes(DiskFile file, int start) throws IOException {
+  private Boundary cutAtMaxBytes(DiskFile file, int start, int limit) throws IOException {
     OffsetIndex.Entry indexed =
         SegmentLookup.indexedBoundary(segment, file, start, start + (long) maxBytes);
     if (indexed != null) {
       return new Boundary(indexed.position(), indexed.lastOffset());
     }
     Boundary first = SegmentLookup.firstBoundary(file, start);
-    if (first.position() - start > maxBytes) {
+    int firstSize = first.position() - start;
+    if (firstSize < RecordBatch.HEADER_BYTES || firstSize > limit - start) {
+      segment.health().suspect();
+      throw damaged();
+    }
+    if (firstSize > maxBytes) {
       return atLeastOneBatch ? first : new Boundary(start, offset);
     }
     return SegmentLookup.lastBoundary(file, first, start + maxBytes);

@@ -199,37 +199,64 @@ final class RemoteBatchCache {
         return null;
       }
       copied = !part.hasReaders() && bytesInUse + part.memory().capacity() > bytesMax / 2;
-      if (!part.hasReaders()) {
-        bytesInUse += part.memory().capacity();
+      if (copied && lacksRoomToCopy(part)) {
+        return null;
       }
-      part.readerCame();
-      read = part.read(offset, maxBytes, atLeastOneBatch, upToOffset, () -> released(part));
-      finished.remove(part);
-      unfinished.remove(part);
-      (read.upToOffset() < part.endOffset() ? unfinished : finished).put(part, segment);
+      read = hold(segment, part, offset, maxBytes, atLeastOneBatch, upToOffset);
     }
     if (!copied || !(read.records() instanceof HeldRecordsSlice held)) {
       return read;
     }
     try {
-      RecordsSlice copy = copyOf(held);
-      return copy == null ? null : new LogRead(copy, read.fetchOffset(), read.upToOffset());
+      return new LogRead(copyOf(held), read.fetchOffset(), read.upToOffset());
     } finally {
       held.release();
     }
   }
 
+  /**
+   * Reads a part for a caller that releases it at once, so without a copy; null if it is not here.
+   */
+  synchronized @Nullable LogRead borrow(Uuid segment, long offset, long upToOffset) {
+    RemoteBatches part = find(segment, offset);
+    return part == null
+        ? null
+        : hold(segment, part, offset, PART_BYTES, /* atLeastOneBatch= */ true, upToOffset);
+  }
+
+  private LogRead hold(
+      Uuid segment,
+      RemoteBatches part,
+      long offset,
+      int maxBytes,
+      boolean atLeastOneBatch,
+      long upToOffset) {
+    if (!part.hasReaders()) {
+      bytesInUse += part.memory().capacity();
+    }
+    part.readerCame();
+    LogRead read = part.read(offset, maxBytes, atLeastOneBatch, upToOffset, () -> released(part));
+    finished.remove(part);
+    unfinished.remove(part);
+    (read.upToOffset() < part.endOffset() ? unfinished : finished).put(part, segment);
+    return read;
+  }
+
+  /** Whether a part is a large batch, and the copies of such batches have used up their memory. */
+  boolean lacksRoomToCopy(RemoteBatches part) {
+    int size = part.memory().capacity();
+    return size > PART_BYTES && largeCopyBytes.get() + size > bytesMax;
+  }
+
   /** A connection is charged only after the copy is made, which is too late for a large one. */
-  private @Nullable RecordsSlice copyOf(HeldRecordsSlice held) {
+  private RecordsSlice copyOf(HeldRecordsSlice held) {
     int size = held.sizeInBytes();
+    ByteBuffer copy = held.toByteBuffer();
     if (size <= PART_BYTES) {
-      return new MemoryRecordsSlice(held.toByteBuffer());
+      return new MemoryRecordsSlice(copy);
     }
-    if (largeCopyBytes.addAndGet(size) > bytesMax) {
-      largeCopyBytes.addAndGet(-size);
-      return null;
-    }
-    return new HeldRecordsSlice(held.toByteBuffer(), () -> largeCopyBytes.addAndGet(-size));
+    largeCopyBytes.addAndGet(size);
+    return new HeldRecordsSlice(copy, () -> largeCopyBytes.addAndGet(-size));
   }
 
   private synchronized void released(RemoteBatches part) {

@@ -79,6 +79,11 @@ final class RemoteReader {
     return cache.read(id(segment), offset, maxBytes, atLeastOneBatch, upToOffset);
   }
 
+  /** See {@link RemoteBatchCache#borrow}. */
+  @Nullable LogRead borrow(RemoteLogSegmentMetadata segment, long offset, long upToOffset) {
+    return cache.borrow(id(segment), offset, upToOffset);
+  }
+
   /**
    * The aborted transactions that overlap the part in memory; null unless it has all the offsets,
    * and the markers before {@code localOffset} are known.
@@ -109,6 +114,9 @@ final class RemoteReader {
     RemoteBatches part = cache.use(id(segment), offset);
     if (part == null) {
       return load(loader, segment, offset);
+    }
+    if (cache.lacksRoomToCopy(part)) {
+      return services.calls().pause();
     }
     if (offset > part.firstOffset() || cache.positionAfter(id(segment), offset) >= 0) {
       prefetch(segments, segment, part);

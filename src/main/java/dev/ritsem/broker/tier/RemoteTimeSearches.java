@@ -128,9 +128,7 @@ final class RemoteTimeSearches {
             reader.fetch(segments, segment, offset),
             StorageCalls.limit(segment.segmentSizeInBytes()),
             "the download failed");
-        LogRead read =
-            reader.read(
-                segment, offset, RemoteBatchCache.PART_BYTES, /* atLeastOneBatch= */ true, end);
+        LogRead read = reader.borrow(segment, offset, end);
         if (read == null) {
           throw new IOException("other readers are using the memory for remote records");
         }

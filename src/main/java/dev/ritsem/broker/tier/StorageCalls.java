@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * files of a log.
  */
 final class StorageCalls {
+  private static final long PAUSE_MS = 200;
+
   private static final long BYTES_PER_S_MIN = 512 << 10;
   private static final long S_MIN = 60;
 
@@ -88,5 +91,12 @@ final class StorageCalls {
   synchronized void close() {
     closed = true;
     running.forEach(Thread::interrupt);
+  }
+
+  /** Completes after a short time, for a reader that would otherwise ask again at once. */
+  CompletableFuture<Void> pause() {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    var unused = timer.schedule(() -> over.complete(null), PAUSE_MS, TimeUnit.MILLISECONDS);
+    return over;
   }
 }

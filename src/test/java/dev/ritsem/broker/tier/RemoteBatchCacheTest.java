@@ -66,6 +66,7 @@ class RemoteBatchCacheTest {
 
     RecordsSlice unread = read(0);
     assertThat(cache.read(SEGMENT, 0, 1, /* atLeastOneBatch= */ true, Long.MAX_VALUE)).isNull();
+    Objects.requireNonNull(cache.borrow(SEGMENT, 0, Long.MAX_VALUE)).records().release();
 
     unread.release();
     assertThat(read(0).sizeInBytes()).isGreaterThan(size);

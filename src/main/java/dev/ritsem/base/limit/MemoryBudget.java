@@ -170,9 +170,13 @@ public final class MemoryBudget {
     if (hasRoom(owner, bytes * copiesOf(use))) {
       return Optional.empty();
     }
+    return Optional.of(refuse(owner, use, null));
+  }
+
+  private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {
     refusals++;
-    lastRefusal = new Refusal(owner, use, null);
-    return Optional.of(lastRefusal);
+    lastRefusal = new Refusal(owner, use, follower);
+    return lastRefusal;
   }
 
   /** The same for state that these replicas will have too. */
@@ -184,11 +188,11 @@ public final class MemoryBudget {
     return replicas.stream()
         .filter(shortFollowers::contains)
         .findFirst()
-        .map(follower -> new Refusal(owner, use, follower))
+        .map(follower -> refuse(owner, use, follower))
         .or(() -> admit(owner, use, bytes));
   }
 
-  /** A follower has said whether it {@link #isShort}. That holds while it is down. */
+  /** A follower has said whether it {@link #isShort}. */
   public synchronized void followerIsShort(BrokerId follower, boolean isShortNow) {
     if (isShortNow) {
       shortFollowers.add(follower);

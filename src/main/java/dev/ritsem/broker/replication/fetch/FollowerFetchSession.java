@@ -98,7 +98,6 @@ public final class FollowerFetchSession {
 
   /** The handshake is done. */
   public void onOpened() {
-    source.memoryReported(follower.id(), false);
     scheduleKeepalive();
   }
 
@@ -136,6 +135,7 @@ public final class FollowerFetchSession {
       return;
     }
     closed = true;
+    source.memoryReported(follower.id(), false);
     ready.clear();
     fetches.values().forEach(this::giveUp);
     fetches.clear();

@@ -156,7 +156,7 @@ public final class LeaderLinkCore implements LeaderLink {
   }
 
   private void send(LinkedPartition following, FollowerFetchRequest fetch) {
-    reportMemory();
+    reportMemory(/* repeats= */ false);
     lastFetchId++;
     following.fetches(lastFetchId, fetch);
     fetches.put(lastFetchId, following);
@@ -352,7 +352,8 @@ public final class LeaderLinkCore implements LeaderLink {
           "nothing received from the leader for " + keepalive.deadAfterMs() + " ms");
       return;
     }
-    reportMemory();
+    // Repeated, because the leader forgets a shortage when any connection of this broker ends.
+    reportMemory(/* repeats= */ true);
     if (keepalive.isPingDue()) {
       keepalive.sent();
       transport.sendPing();
@@ -360,10 +361,11 @@ public final class LeaderLinkCore implements LeaderLink {
     scheduleKeepalive();
   }
 
-  private void reportMemory() {
-    if (hasReportedShortage != transport.isShortOfMemory()) {
-      hasReportedShortage = !hasReportedShortage;
-      transport.sendMemory(hasReportedShortage);
+  private void reportMemory(boolean repeats) {
+    boolean isShort = transport.isShortOfMemory();
+    if (isShort != hasReportedShortage || (isShort && repeats)) {
+      hasReportedShortage = isShort;
+      transport.sendMemory(isShort);
     }
   }
 

@@ -25,7 +25,7 @@ import java.nio.ByteBuffer;
  *                                | or for a digest: occasion u8 | from i64 | to i64 | salt i64
  *                                | keys from i64 | keys to i64 | compacted before i64 | ignores keyless u8
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
- *                   3 memory     is short u8; at each change, and false at first
+ *                   3 memory     is short u8; while it is, and once when it ends
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | log end offset i64 | batches, at least one byte
  *                  17 progress   fetch id i64 | leader epoch i32 | high watermark i64

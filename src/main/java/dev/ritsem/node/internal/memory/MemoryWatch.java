@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.memory;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
@@ -97,13 +98,19 @@ public final class MemoryWatch {
     if (isNearlyFull) {
       return Optional.of("its heap is nearly full, so it refuses all new state");
     } else if (hasRefused) {
-      return budget
-          .lastRefusal()
-          .map(last -> "it refuses more %s of %s".formatted(last.use().text(), last.subject()));
+      return budget.lastRefusal().map(MemoryWatch::refusing);
     }
     return hasShed
         ? Optional.of("it closes connections and sessions of its heaviest user")
         : Optional.empty();
+  }
+
+  private static String refusing(MemoryBudget.Refusal last) {
+    BrokerId follower = last.follower();
+    return "it refuses more %s of %s".formatted(last.use().text(), last.subject())
+        + (follower == null
+            ? ""
+            : ", which node %s has no room to replicate".formatted(follower.value()));
   }
 
   private void report(String reason, long now) {

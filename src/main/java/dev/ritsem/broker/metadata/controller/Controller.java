@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metadata.controller;
 
+import dev.ritsem.base.BrokerId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -29,6 +30,11 @@ public interface Controller {
    * @param client as operators read it
    */
   default Controller onBehalfOf(String client) {
+    return this;
+  }
+
+  /** The same for a node's own reports, which no limit on clients applies to. */
+  default Controller onBehalfOfNode(BrokerId node) {
     return this;
   }
 

@@ -4,6 +4,7 @@ import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
@@ -37,7 +38,10 @@ public final class ControllerProxy implements Controller {
   private final ActorSystem<?> system;
   private final ImageArrivals arrivals;
   private final AtomicInteger inFlight;
-  private final ClientRequests ofClients;
+
+  /** Null for the reports of a node. */
+  private final @Nullable ClientRequests ofClients;
+
   private final @Nullable String client;
 
   /**
@@ -60,7 +64,7 @@ public final class ControllerProxy implements Controller {
       ActorSystem<?> system,
       ImageArrivals arrivals,
       AtomicInteger inFlight,
-      ClientRequests ofClients,
+      @Nullable ClientRequests ofClients,
       @Nullable String client) {
     this.controller = controller;
     this.system = system;
@@ -76,13 +80,20 @@ public final class ControllerProxy implements Controller {
   }
 
   @Override
+  public Controller onBehalfOfNode(BrokerId node) {
+    return new ControllerProxy(controller, system, arrivals, inFlight, null, "node " + node);
+  }
+
+  @Override
   public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
     return ask(request, timeout, request.retries());
   }
 
   private <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout, int retries) {
     CompletionStage<R> response =
-        client == null ? askOnce(request, timeout) : askForClient(request, timeout);
+        client == null || ofClients == null
+            ? askOnce(request, timeout, () -> {})
+            : askForClient(request, timeout, ofClients.enter(HeapSize.of(request)));
     if (retries == 0) {
       return response;
     }
@@ -98,8 +109,8 @@ public final class ControllerProxy implements Controller {
   }
 
   /** A short timeout ends the client's wait, but the request stays pending. */
-  private <R> CompletionStage<R> askForClient(ControllerRequest<R> request, Duration timeout) {
-    Runnable ended = ofClients.enter(HeapSize.of(request));
+  private <R> CompletionStage<R> askForClient(
+      ControllerRequest<R> request, Duration timeout, @Nullable Runnable ended) {
     if (ended == null) {
       return CompletableFuture.failedFuture(
           new WireException(
@@ -113,7 +124,7 @@ public final class ControllerProxy implements Controller {
             .scheduleOnce(
                 timeout, () -> complete(answered, null, timeout), system.executionContext());
     Callbacks.onComplete(
-        askOnce(request, Collections.max(List.of(timeout, DEFAULT_TIMEOUT))),
+        askOnce(request, Collections.max(List.of(timeout, DEFAULT_TIMEOUT)), patience::cancel),
         (value, failure) -> {
           ended.run();
           patience.cancel();
@@ -126,7 +137,11 @@ public final class ControllerProxy implements Controller {
     return answered;
   }
 
-  private <R> CompletionStage<R> askOnce(ControllerRequest<R> request, Duration timeout) {
+  /**
+   * @param onReply runs before the wait for the image
+   */
+  private <R> CompletionStage<R> askOnce(
+      ControllerRequest<R> request, Duration timeout, Runnable onReply) {
     if (inFlight.incrementAndGet() > IN_FLIGHT_MAX) {
       inFlight.decrementAndGet();
       return CompletableFuture.failedFuture(
@@ -145,6 +160,7 @@ public final class ControllerProxy implements Controller {
             system.scheduler()),
         (reply, failure) -> {
           inFlight.decrementAndGet();
+          onReply.run();
           complete(answered, reply, timeout);
         },
         system.executionContext());

@@ -118,7 +118,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
               // The history of changes then has each report, however soon it is withdrawn.
               parts
                   .controller()
-                  .onBehalfOf("node " + parts.self())
+                  .onBehalfOfNode(parts.self())
                   .ask(new ReportLogs(parts.self(), epoch, logs)),
               (registration, fault) -> new Answered(fault));
     } else if (!unsettled.isEmpty() || !reported.isEmpty()) {

@@ -332,10 +332,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     PartitionRef ref = new PartitionRef(replica.id().topicId(), replica.id().partition());
     getContext()
         .pipeToSelf(
-            parts
-                .controller()
-                .onBehalfOf("node " + parts.self())
-                .ask(new ReportDigests(ref, digests)),
+            parts.controller().onBehalfOfNode(parts.self()).ask(new ReportDigests(ref, digests)),
             (after, fault) -> new Reported(digests, after, fault));
     return this;
   }

@@ -85,9 +85,11 @@ public final class DelegationTokenExpiryHandlers {
       return;
     }
     ResponseSender.sendWhenDone(
-        controller.ask(
-            new ChangeTokenExpiry(
-                TokenPasswords.hash(password), context.principal().toString(), now, expiry)),
+        controller
+            .onBehalfOf(context.access().client())
+            .ask(
+                new ChangeTokenExpiry(
+                    TokenPasswords.hash(password), context.principal().toString(), now, expiry)),
         changed -> response.apply(ErrorCode.NONE, changed),
         refusal -> response.apply(refusal.error(), 0L),
         reply);

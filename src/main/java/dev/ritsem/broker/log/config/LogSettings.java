@@ -367,7 +367,7 @@ public final class LogSettings {
           .rule(
               "between 1 and 9 or equal to -1", level -> level == -1 || (level >= 1 && level <= 9))
           .documentation(
-              "Compression level if compression.type is gzip. Batches of over 1 MB get the default level at most.")
+              "Compression level if compression.type is gzip. Produced batches with over 1 MB of records get the default level at most.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
@@ -375,7 +375,7 @@ public final class LogSettings {
           .dynamic()
           .between(1, 17)
           .documentation(
-              "Compression level if compression.type is lz4. Batches of over 1 MB get the default level at most.")
+              "Compression level if compression.type is lz4. Produced batches with over 1 MB of records get the default level at most.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_ZSTD_LEVEL =
@@ -383,7 +383,7 @@ public final class LogSettings {
           .dynamic()
           .between(-131_072, 22)
           .documentation(
-              "Compression level if compression.type is zstd. Batches of over 1 MB get the default level at most.")
+              "Compression level if compression.type is zstd. Produced batches with over 1 MB of records get the default level at most.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.delivery;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.wire.record.BatchFilter;
+import dev.ritsem.wire.record.CompressionLevels;
 import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
@@ -125,7 +126,7 @@ public final class ExpiredRecords {
     BatchFilter filter =
         BatchFilter.apply(
             batch, (offset, key, tombstone) -> !expired.get((int) (offset - batch.baseOffset())));
-    return filter.keepsNone() ? null : filter.write(config.batchRules().levels());
+    return filter.keepsNone() ? null : filter.write(CompressionLevels.DEFAULTS);
   }
 
   private static ByteBuffer bytes(RecordBatch batch) {

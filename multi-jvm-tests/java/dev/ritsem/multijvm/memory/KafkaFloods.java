@@ -129,6 +129,8 @@ final class KafkaFloods {
               ApiKeys.OFFSET_COMMIT,
               List.of(
                   Flood.filling("offsets with metadata", attacker -> commit(attacker, METADATA)),
+                  Flood.times(
+                      100, "lags of groups on a wide topic", KafkaFloods::commitToWideTopic),
                   Flood.of("small offsets", attacker -> commit(attacker, "")))),
           entry(ApiKeys.LIST_GROUPS, List.of(Flood.of("lists of groups", KafkaFloods::listGroups))),
           entry(
@@ -554,6 +556,24 @@ final class KafkaFloods {
             .setTransactionalId(id)
             .setProducerId(producer.producerId())
             .setProducerEpoch(producer.producerEpoch()));
+  }
+
+  /** The console reads the lag of each group in all partitions of the topic. */
+  private static void commitToWideTopic(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    attacker.call(3, new FindCoordinatorRequestData().setKey(Attacker.PREFIX));
+    for (int i = 0; i < 100; i++) {
+      attacker.call(
+          8,
+          new OffsetCommitRequestData()
+              .setGroupId(attacker.name(0))
+              .setTopics(
+                  List.of(
+                      new OffsetCommitRequestTopic()
+                          .setName(WIDE_TOPIC)
+                          .setPartitions(List.of(new OffsetCommitRequestPartition())))));
+    }
+    attacker.http("GET /api/groups", HttpFloods.JSON, "");
   }
 
   private static void joinWideShareGroups(Attacker attacker) throws IOException {

@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.internals.CoordinatorKey;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -30,7 +33,13 @@ final class GroupOffsetReader {
 
   private final ClusterReader reader;
 
-  GroupOffsetReader(ClusterReader reader) {
+  private final long partitionsMax;
+
+  /**
+   * @param partitionsMax no further groups are asked for after so many offsets
+   */
+  GroupOffsetReader(ClusterReader reader, long partitionsMax) {
+    this.partitionsMax = partitionsMax;
     this.reader = reader;
   }
 
@@ -46,7 +55,12 @@ final class GroupOffsetReader {
    *
    * @param unknown why they are not known; null if they are
    */
-  record GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {}
+  record GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {
+    static final GroupOffsets LEFT_OUT =
+        new GroupOffsets(
+            Map.of(),
+            "all groups together have too many partitions for this heap; ask for the group alone");
+  }
 
   CompletionStage<Map<String, GroupOffsets>> read(Collection<Listed> groups) {
     List<CompletionStage<Map<String, GroupOffsets>>> found = new ArrayList<>();
@@ -54,17 +68,50 @@ final class GroupOffsetReader {
         groups.stream()
             .collect(Collectors.groupingBy(one -> List.of(one.coordinator(), one.isShare())))
             .values();
+    AtomicLong room = new AtomicLong(partitionsMax);
     for (List<Listed> own : alike) {
+      Map<String, GroupOffsets> ofCoordinator = new HashMap<>();
+      CompletionStage<Optional<GroupOffsets>> rest =
+          CompletableFuture.completedFuture(Optional.empty());
       for (List<Listed> some : ClusterClient.parts(own, GROUPS_PER_REQUEST_MAX)) {
-        int coordinator = some.get(0).coordinator();
-        found.add(
-            (some.get(0).isShare()
-                    ? readShared(coordinator, some)
-                    : readCommitted(coordinator, some))
-                .exceptionally(failure -> unknown(some, coordinator, failure)));
+        rest = rest.thenCompose(known -> readInto(ofCoordinator, some, known, room));
       }
+      found.add(rest.thenApply(ended -> ofCoordinator));
     }
     return ClusterReader.merged(found);
+  }
+
+  /**
+   * One request to a coordinator at a time, so that few responses are in memory.
+   *
+   * @param rest what holds for the coordinator's remaining groups, once it has failed or there is
+   *     no room left; the result is the same after these groups
+   */
+  private CompletionStage<Optional<GroupOffsets>> readInto(
+      Map<String, GroupOffsets> found,
+      List<Listed> groups,
+      Optional<GroupOffsets> rest,
+      AtomicLong room) {
+    if (rest.isPresent()) {
+      groups.forEach(one -> found.put(one.group(), rest.get()));
+      return CompletableFuture.completedFuture(rest);
+    }
+    int coordinator = groups.get(0).coordinator();
+    return (groups.get(0).isShare()
+            ? readShared(coordinator, groups)
+            : readCommitted(coordinator, groups))
+        .exceptionally(failure -> unknown(groups, coordinator, failure))
+        .thenApply(
+            some -> {
+              found.putAll(some);
+              long offsets = some.values().stream().mapToLong(one -> one.known().size()).sum();
+              if (room.addAndGet(-offsets) < 0) {
+                return Optional.of(GroupOffsets.LEFT_OUT);
+              }
+              boolean haveAllFailed =
+                  offsets == 0 && some.values().stream().allMatch(one -> one.unknown() != null);
+              return haveAllFailed ? some.values().stream().findFirst() : Optional.empty();
+            });
   }
 
   private CompletionStage<Map<String, GroupOffsets>> readShared(

@@ -33,7 +33,11 @@ public final class GroupReader {
   /** Transactions and lags that are shorter are normal, and need no cause. */
   private static final long HELD_S_MIN = 5;
 
+  /** A partition of a group takes some 400 bytes during a reading, and a node may run two. */
+  private static final long HEAP_BYTES_PER_PARTITION = 3_000;
+
   private final ClusterReader reader;
+  private final long partitionsMax;
   private final ListedGroups listing;
   private final GroupOffsetReader offsetReader;
   private final Clock clock;
@@ -44,9 +48,17 @@ public final class GroupReader {
   private final Map<String, LagTrend> trends = new ConcurrentHashMap<>();
 
   public GroupReader(ClusterReader reader, Clock clock) {
+    this(reader, clock, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARTITION);
+  }
+
+  /**
+   * @param partitionsMax of all groups in one reading; the lag of further groups is unknown
+   */
+  GroupReader(ClusterReader reader, Clock clock, long partitionsMax) {
+    this.partitionsMax = partitionsMax;
     this.reader = reader;
     this.listing = new ListedGroups(reader);
-    this.offsetReader = new GroupOffsetReader(reader);
+    this.offsetReader = new GroupOffsetReader(reader, partitionsMax);
     this.clock = clock;
     this.unread = new NextRecordReader(reader, clock);
     this.transactions = new HoldingTransactions(reader, clock);
@@ -86,7 +98,7 @@ public final class GroupReader {
                   found.groups().values().stream().filter(one -> wanted.test(one.group())).toList();
               return offsetReader
                   .read(groups)
-                  .thenCompose(positions -> lags(state, groups, positions, ends))
+                  .thenCompose(positions -> lags(state, groups, fitting(state, positions), ends))
                   .thenCompose(lags -> withRecords(state, lags))
                   .thenApply(
                       lags ->
@@ -110,6 +122,30 @@ public final class GroupReader {
     return listing
         .read(state)
         .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
+  }
+
+  /** One offset brings in all partitions of its topic. The widest groups are left out first. */
+  private Map<String, GroupOffsets> fitting(ClusterState state, Map<String, GroupOffsets> offsets) {
+    Map<String, Long> widths = new HashMap<>();
+    offsets.forEach(
+        (group, own) ->
+            widths.put(
+                group,
+                topicsOf(state, own).stream().mapToLong(topic -> topic.partitions().size()).sum()));
+    Map<String, GroupOffsets> fitting = new HashMap<>(offsets);
+    long total = 0;
+    for (Map.Entry<String, Long> group :
+        widths.entrySet().stream()
+            .sorted(
+                Map.Entry.<String, Long>comparingByValue()
+                    .thenComparing(Map.Entry.comparingByKey()))
+            .toList()) {
+      if (total > 0 && total + group.getValue() > partitionsMax) {
+        fitting.put(group.getKey(), GroupOffsets.LEFT_OUT);
+      }
+      total += group.getValue();
+    }
+    return fitting;
   }
 
   private CompletionStage<List<GroupLag>> lags(
@@ -147,13 +183,16 @@ public final class GroupReader {
    * stay until they expire.
    */
   private static List<TopicPartition> partitionsOf(ClusterState state, GroupOffsets offsets) {
-    return ClusterState.partitionsOf(
-        offsets.known().keySet().stream()
-            .map(TopicPartition::topic)
-            .distinct()
-            .map(topic -> state.topics().get(topic))
-            .filter(Objects::nonNull)
-            .toList());
+    return ClusterState.partitionsOf(topicsOf(state, offsets));
+  }
+
+  private static List<ClusterState.Topic> topicsOf(ClusterState state, GroupOffsets offsets) {
+    return offsets.known().keySet().stream()
+        .map(TopicPartition::topic)
+        .distinct()
+        .map(topic -> state.topics().get(topic))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private static GroupLag lag(ClusterState state, Listed group, GroupOffsets own, Bounds bounds) {

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
@@ -31,7 +32,13 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 public record ValueEncoder(int id, ParsedSchema schema) {
   private static final int NOT_FOUND = 404;
   private static final JsonMapper JSON =
-      UntrustedJson.mapper()
+      JsonMapper.builder(
+              UntrustedJson.factory()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxTokenCount(UntrustedJson.VALUE_TOKENS_MAX)
+                          .build())
+                  .build())
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();

@@ -3,7 +3,9 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
@@ -20,6 +22,9 @@ final class AvroExample {
 
   /** The records around the present place; a type can contain itself. */
   private final Set<String> open = new HashSet<>();
+
+  /** A default can be large, so each is shown once. */
+  private final Set<Schema.Field> defaulted = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private int parts;
 
@@ -65,7 +70,9 @@ final class AvroExample {
       }
       record.set(
           field.name(),
-          field.hasDefaultValue() ? AvroInput.standard(field) : value(field.schema()));
+          field.hasDefaultValue() && defaulted.add(field)
+              ? AvroInput.standard(field)
+              : value(field.schema()));
     }
     open.remove(schema.getFullName());
     return record;

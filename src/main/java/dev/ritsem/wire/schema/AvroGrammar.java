@@ -11,6 +11,8 @@ final class AvroGrammar {
   /** Sizes stop growing here. */
   static final long TYPES_MAX = 1_000_000;
 
+  private static final long TYPES_PER_SYMBOL = 3;
+
   /** The size of each record; 1 for those that are being counted. */
   private final IdentityHashMap<Schema, Long> sizes = new IdentityHashMap<>();
 
@@ -56,6 +58,8 @@ final class AvroGrammar {
         schema.getTypes().forEach(this::apart);
         yield 1;
       }
+      // The resolver makes tables of the symbols for each use.
+      case ENUM -> 1 + TYPES_PER_SYMBOL * schema.getEnumSymbols().size();
       default -> 1;
     };
   }

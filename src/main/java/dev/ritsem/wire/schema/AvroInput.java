@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,10 @@ final class AvroInput {
   private static final int SCALE_MAX = 1_000;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+  /** Converted once: in a recursive record each level would hold a copy. */
+  private final IdentityHashMap<Schema.Field, JsonNode> defaults = new IdentityHashMap<>();
+
   private int parts;
   private int depth;
 
@@ -245,7 +250,9 @@ final class AvroInput {
         throw new IOException("%s is missing the field %s".formatted(place, field.name()));
       }
       write(
-          field.schema(), given == null ? standard(field) : given, below(place, ".", field.name()));
+          field.schema(),
+          given == null ? defaults.computeIfAbsent(field, AvroInput::standard) : given,
+          below(place, ".", field.name()));
     }
     depth--;
   }

@@ -124,7 +124,7 @@ final class JsonSchema implements ParsedSchema {
   @Override
   public String problemOf(ByteBuffer value) {
     try {
-      JsonNode json = JsonText.read(StandardCharsets.UTF_8.decode(value.slice()).toString());
+      JsonNode json = JsonText.readValue(StandardCharsets.UTF_8.decode(value.slice()).toString());
       return json.isMissingNode()
           ? "the value is empty"
           : new JsonSchemaValidator(schema).problem(json);

@@ -31,21 +31,30 @@ final class JsonText {
               StreamReadConstraints.builder().maxNestingDepth(NESTED_MAX).build())
           .build();
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder(
-              UntrustedJson.factory()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxNestingDepth(NESTED_MAX)
-                          .maxTokenCount(TOKENS_MAX)
-                          .build())
-                  .build())
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-          .build();
+  private static final JsonMapper JSON = mapper(TOKENS_MAX);
+  private static final JsonMapper VALUES = mapper(UntrustedJson.VALUE_TOKENS_MAX);
 
   private JsonText() {}
+
+  private static JsonMapper mapper(long tokensMax) {
+    return JsonMapper.builder(
+            UntrustedJson.factory()
+                .streamReadConstraints(
+                    StreamReadConstraints.builder()
+                        .maxNestingDepth(NESTED_MAX)
+                        .maxTokenCount(tokensMax)
+                        .build())
+                .build())
+        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+        .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+        .build();
+  }
+
+  /** Like {@link #read}, for the value of a record. */
+  static JsonNode readValue(String text) throws JsonProcessingException {
+    return VALUES.readTree(text);
+  }
 
   /**
    * Reads one JSON value.

@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.google.protobuf.Any;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.WireFormat;
@@ -23,13 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class ProtobufBudget {
   static final String ANY = "google.protobuf.Any";
 
-  private static final long BYTES_MAX = 32_000_000;
+  /** Several threads build values at the same time. */
+  private static final long BYTES_MAX = Math.min(32_000_000, Runtime.getRuntime().maxMemory() / 16);
+
   private static final int MESSAGE_BYTES = 200;
   private static final int BYTES_PER_DECLARED_FIELD = 4;
   private static final int SCALAR_BYTES = 24;
 
   /** protobuf-java makes a text with the whole path of each missing required field. */
   private static final int MISSING_FIELD_BYTES = 64;
+
+  /** Texts are copied as they are joined. */
+  private static final int BYTES_PER_NAME_CHARACTER = 4;
 
   /** A Value, its ListValue, and the first element. */
   private static final int MESSAGES_PER_LIST = 3;
@@ -40,6 +46,7 @@ final class ProtobufBudget {
   private final ExtensionRegistry extensions;
   private final JsonFormat.TypeRegistry types;
   private long bytes;
+  private boolean countsNames;
 
   /**
    * @param types those that an {@code Any} may hold
@@ -47,6 +54,38 @@ final class ProtobufBudget {
   ProtobufBudget(ExtensionRegistry extensions, JsonFormat.TypeRegistry types) {
     this.extensions = extensions;
     this.types = types;
+  }
+
+  /**
+   * For a message that becomes a text, in which each value repeats the names of its field and
+   * constant.
+   */
+  ProtobufBudget countingNames() {
+    countsNames = true;
+    return this;
+  }
+
+  /**
+   * protobuf-java makes a descriptor, with the name of the enum, for each number that it does not
+   * know.
+   */
+  static long sizeOfUnknownConstant(int enumNameLength) {
+    return MESSAGE_BYTES + 2L * enumNameLength;
+  }
+
+  /** The same for the worst enum that some types use. */
+  static long sizeOfUnknownConstant(List<Descriptor> types) {
+    return sizeOfUnknownConstant(
+        types.stream()
+            .flatMap(type -> type.getFields().stream())
+            .filter(ProtobufBudget::isEnum)
+            .mapToInt(field -> field.getEnumType().getFullName().length())
+            .max()
+            .orElse(0));
+  }
+
+  private static boolean isEnum(FieldDescriptor field) {
+    return field.getJavaType() == FieldDescriptor.JavaType.ENUM;
   }
 
   static long sizeOf(Descriptor type) {
@@ -79,13 +118,14 @@ final class ProtobufBudget {
    * Counts the messages in JSON or in Protobuf's text format. With well-known types, each element
    * of a list can be a message, and a list itself two.
    *
+   * @param elementBytes what another element may take, such as an unknown constant
    * @throws SchemaLimitException if they are too many
    */
-  void addText(String text, long messageBytes) {
+  void addText(String text, long messageBytes, long elementBytes) {
     add(
         messageBytes * text.chars().filter(c -> c == '{').count()
             + MESSAGES_PER_LIST * MESSAGE_BYTES * text.chars().filter(c -> c == '[').count()
-            + MESSAGE_BYTES * text.chars().filter(c -> c == ',').count());
+            + elementBytes * text.chars().filter(c -> c == ',').count());
   }
 
   /**
@@ -119,21 +159,52 @@ final class ProtobufBudget {
       if (field != null && wireType == field.getLiteType().getWireType()) {
         missing.remove(field);
       }
-      if (field == null || wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+      if (field != null) {
+        addNames(field, 1);
+      }
+      if (field != null && isEnum(field) && wireType == WireFormat.WIRETYPE_VARINT) {
+        addConstant(field, in.readEnum());
+      } else if (field == null || wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         add(field == null ? MESSAGE_BYTES : SCALAR_BYTES);
         in.skipField(tag);
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         int outer = in.pushLimit(in.readRawVarint32());
         addMessage(field.getMessageType(), in, depth + 1, pathLength + field.getName().length());
         in.popLimit(outer);
+      } else if (isEnum(field)) {
+        int outer = in.pushLimit(in.readRawVarint32());
+        while (!in.isAtEnd()) {
+          addNames(field, 1);
+          addConstant(field, in.readEnum());
+        }
+        in.popLimit(outer);
       } else {
         int length = in.readRawVarint32();
         in.skipRawBytes(length);
+        addNames(field, field.isPackable() ? length : 0);
         add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
       }
     }
     missing.forEach(
         field -> add(MISSING_FIELD_BYTES + 2 * (pathLength + field.getName().length())));
+  }
+
+  private void addNames(FieldDescriptor field, long values) {
+    if (countsNames) {
+      String name = field.isExtension() ? field.getFullName() : field.getName();
+      add(values * BYTES_PER_NAME_CHARACTER * name.length());
+    }
+  }
+
+  private void addConstant(FieldDescriptor field, int number) {
+    EnumValueDescriptor known = field.getEnumType().findValueByNumber(number);
+    if (known == null) {
+      add(sizeOfUnknownConstant(field.getEnumType().getFullName().length()));
+    } else {
+      add(
+          SCALAR_BYTES
+              + (countsNames ? (long) BYTES_PER_NAME_CHARACTER * known.getName().length() : 0));
+    }
   }
 
   private void addPacked(Any any, int depth) throws IOException {

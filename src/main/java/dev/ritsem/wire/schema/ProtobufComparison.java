@@ -9,7 +9,6 @@ import com.squareup.wire.schema.ProtoType;
 import com.squareup.wire.schema.Schema;
 import com.squareup.wire.schema.Type;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the size of the files.
  */
 final class ProtobufComparison {
-  private static final int PROBLEMS_MAX = 100;
 
   private static final Set<ProtoType> TEXT = Set.of(ProtoType.STRING, ProtoType.BYTES);
 
@@ -48,7 +46,7 @@ final class ProtobufComparison {
   private final Deque<ProtoType> open = new ArrayDeque<>();
 
   private final Set<ProtoType> found = new HashSet<>();
-  private final List<String> problems = new ArrayList<>();
+  private final Problems problems = new Problems();
 
   private ProtobufComparison(Schema reader, Schema writer) {
     this.reader = reader;
@@ -66,7 +64,7 @@ final class ProtobufComparison {
     ProtobufComparison comparison = new ProtobufComparison(reader, writer);
     comparison.messages(writerFile.getTypes());
     comparison.run();
-    return List.copyOf(comparison.problems);
+    return comparison.problems.toList();
   }
 
   private static String name(@Nullable String packageName) {
@@ -74,7 +72,7 @@ final class ProtobufComparison {
   }
 
   private void run() {
-    while (!open.isEmpty() && problems.size() < PROBLEMS_MAX) {
+    while (!open.isEmpty() && !problems.isFull()) {
       ProtoType name = open.remove();
       if (reader.getType(name) instanceof MessageType now
           && writer.getType(name) instanceof MessageType before) {

@@ -46,12 +46,15 @@ final class ProtobufOptions {
           option.isParenthesized()
               ? '[' + extension(option.getName(), scope) + ']'
               : option.getName();
-      characters += name.length() + value.length();
+      // In a descriptor each member of a list has the name.
+      characters +=
+          name.length() * (1 + value.chars().filter(c -> c == ',').count()) + value.length();
       if (characters > CHARACTERS_MAX) {
         throw new SchemaLimitException("its options are too long once each range has its own");
       }
       try {
-        budget.addText(value, messageBytes);
+        budget.addText(
+            value, messageBytes, ProtobufBudget.sizeOfUnknownConstant(SchemaNames.CHARACTERS_MAX));
         Message.Builder one = target.getDefaultInstanceForType().newBuilderForType();
         TextFormat.merge(name + ": " + value, extensions, one);
         target.mergeFrom(one.buildPartial());

@@ -1,8 +1,11 @@
 package dev.ritsem.wire.schema;
 
+import com.squareup.wire.schema.internal.parser.EnumConstantElement;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.ExtendElement;
+import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
+import com.squareup.wire.schema.internal.parser.OneOfElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
@@ -44,11 +47,10 @@ final class ProtobufOutline {
     int depth = 0;
     int blocks = 0;
     int options = 0;
-    int dots = 0;
+    int dots = -1;
     while (position < text.length()) {
       char c = text.charAt(position++);
-      // Each part of an option's name is a level too.
-      dots = c == '.' ? dots + 1 : ";,={}".indexOf(c) < 0 ? dots : 0;
+      dots = partsOfOption(dots, c);
       if (c == '{' || c == '[') {
         depth++;
         blocks++;
@@ -81,6 +83,14 @@ final class ProtobufOutline {
     }
   }
 
+  /** Each part after an option's name in parentheses is a level too. -1 outside of such a name. */
+  private static int partsOfOption(int before, char next) {
+    if (";,={}".indexOf(next) >= 0) {
+      return -1;
+    }
+    return next == ')' || (next == '.' && before >= 0) ? before + 1 : before;
+  }
+
   private void skipString(char quote) {
     while (position < text.length() && text.charAt(position) != quote) {
       position += text.charAt(position) == '\\' ? 2 : 1;
@@ -111,7 +121,40 @@ final class ProtobufOutline {
       names.count((long) name.length() * service.getRpcs().size());
     }
     names.count(outer.length() * fields(file.getExtendDeclarations()));
+    checkNames(file.getExtendDeclarations(), names);
     check(outer, file.getTypes(), names);
+  }
+
+  /** Values, options and errors repeat these names. */
+  private static void checkNames(TypeElement type, SchemaNames names)
+      throws InvalidSchemaException {
+    if (type instanceof MessageElement message) {
+      checkFields(message.getFields(), names);
+      checkNames(message.getExtendDeclarations(), names);
+      for (OneOfElement oneOf : message.getOneOfs()) {
+        names.checked(oneOf.getName());
+        checkFields(oneOf.getFields(), names);
+      }
+    } else if (type instanceof EnumElement constants) {
+      for (EnumConstantElement constant : constants.getConstants()) {
+        names.checked(constant.getName());
+      }
+    }
+  }
+
+  private static void checkNames(List<ExtendElement> extensions, SchemaNames names)
+      throws InvalidSchemaException {
+    for (ExtendElement extension : extensions) {
+      checkFields(extension.getFields(), names);
+    }
+  }
+
+  private static void checkFields(List<FieldElement> fields, SchemaNames names)
+      throws InvalidSchemaException {
+    for (FieldElement field : fields) {
+      names.checked(field.getName());
+      names.checked(Objects.requireNonNullElse(field.getJsonName(), ""));
+    }
   }
 
   private static long fields(List<ExtendElement> extensions) {
@@ -132,6 +175,7 @@ final class ProtobufOutline {
     for (TypeElement type : types) {
       String name = names.checked(outer + '.' + type.getName());
       names.count(name.length() * members(type));
+      checkNames(type, names);
       if (type instanceof EnumElement constants
           && constants.getConstants().size() > CONSTANTS_MAX) {
         throw new InvalidSchemaException(

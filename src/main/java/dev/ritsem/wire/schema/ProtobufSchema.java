@@ -131,6 +131,7 @@ final class ProtobufSchema implements ParsedSchema {
   private static String textOf(byte[] descriptor, ExtensionRegistry options)
       throws IOException, InvalidSchemaException {
     new ProtobufBudget(options, JsonFormat.TypeRegistry.getEmptyTypeRegistry())
+        .countingNames()
         .addMessage(FileDescriptorProto.getDescriptor(), ByteBuffer.wrap(descriptor));
     FileDescriptorProto file = FileDescriptorProto.parseFrom(descriptor, options);
     ProtobufDescriptorReader.checkNames(file);

@@ -37,6 +37,7 @@ final class ProtobufValues {
   private final JsonFormat.TypeRegistry types;
   private final long largestBytes;
   private final long missingBytes;
+  private final long constantBytes;
 
   /** Types of the schema with names that protobuf-java would take for those of its own. */
   private final List<String> forged;
@@ -46,6 +47,7 @@ final class ProtobufValues {
     this.types = JsonFormat.TypeRegistry.newBuilder().add(files.messages()).build();
     this.largestBytes = ProtobufBudget.sizeOfLargest(files.messages());
     this.missingBytes = ProtobufBudget.sizeOfMissing(files.messages());
+    this.constantBytes = ProtobufBudget.sizeOfUnknownConstant(files.messages());
     this.forged =
         files.messages().stream()
             .filter(type -> !isWellKnown(type))
@@ -68,7 +70,7 @@ final class ProtobufValues {
     try {
       // The parser checks the required fields of an Any, whose key may be written with escapes.
       boolean mayHaveAny = json.contains("@type") || ESCAPED_ASCII.matcher(json).find();
-      budget().addText(json, largestBytes + (mayHaveAny ? missingBytes : 0));
+      budget().addText(json, largestBytes + (mayHaveAny ? missingBytes : 0), constantBytes);
     } catch (SchemaLimitException e) {
       throw new IOException(e.getMessage(), e);
     }

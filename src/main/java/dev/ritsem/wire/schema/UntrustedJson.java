@@ -15,6 +15,13 @@ import java.io.InputStream;
  * each of up to 50,000 characters.
  */
 public final class UntrustedJson {
+  /**
+   * Of a record's value that is read as a tree. Each takes up to 100 bytes, and several threads do
+   * it at once.
+   */
+  public static final long VALUE_TOKENS_MAX =
+      Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 2_000);
+
   private UntrustedJson() {}
 
   public static JsonFactoryBuilder factory() {

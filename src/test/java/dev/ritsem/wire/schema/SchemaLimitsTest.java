@@ -84,6 +84,14 @@ class SchemaLimitsTest {
             "a long option name",
             "option (x)%s = 1;".formatted(".o".repeat(20_000)),
             "nesting levels"),
+        protobuf(
+            "a long oneof",
+            "message M { oneof %s { int32 a = 1; } }".formatted("o".repeat(2_000)),
+            "1,000 characters"),
+        protobuf(
+            "a long constant",
+            "enum E { %s = 0; }".formatted("A".repeat(2_000)),
+            "1,000 characters"),
         protobuf("deep messages", nested("message A {", "", "}", 50_000), "100 nesting levels"),
         protobuf(
             "deep behind comments",
@@ -118,7 +126,7 @@ class SchemaLimitsTest {
         protobuf(
             "many errors that repeat a long name",
             "message A { optional A %s = 1; %s }"
-                .formatted("a".repeat(300_000), "reserved 1;".repeat(9_000)),
+                .formatted("a".repeat(1_000), "reserved 1;".repeat(9_000)),
             "is reserved"),
         protobuf(
             "an error for each field and range",

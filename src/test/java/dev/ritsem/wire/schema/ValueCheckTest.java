@@ -2,6 +2,8 @@ package dev.ritsem.wire.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.CodedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -83,6 +85,25 @@ class ValueCheckTest {
   void checksJson(String schema, String value, String problem) throws Exception {
     byte[] bytes = value.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     check(SchemaType.JSON, schema.replace('\'', '"'), bytes, problem);
+  }
+
+  /** protobuf-java would make a descriptor with the enum's name for each. */
+  @Test
+  void manyUnknownConstantsAreTooLarge() throws Exception {
+    ByteArrayOutputStream value = new ByteArrayOutputStream();
+    CodedOutputStream out = CodedOutputStream.newInstance(value);
+    out.writeRawByte(0);
+    for (int number = 1; number < 100_000; number++) {
+      out.writeEnum(1, number);
+    }
+    out.flush();
+
+    check(
+        SchemaType.PROTOBUF,
+        "syntax = 'proto3'; message M { repeated %1$s e = 1; } enum %1$s { A = 0; }"
+            .formatted("E".repeat(900)),
+        value.toByteArray(),
+        "bytes of memory");
   }
 
   private static void check(SchemaType type, String schema, byte[] value, String problem)

@@ -62,7 +62,7 @@ final class DelayedPartition {
   private static final int WAITING_MIN = 256;
 
   private static final long WAITING_BYTES = 80;
-  private static final int LATE_MAX = 1_000;
+  private static final int LATE_MAX = 5_000;
   private static final int RECORDS_MAX = 500;
   private static final int READ_BYTES = 1 << 20;
 
@@ -204,20 +204,22 @@ final class DelayedPartition {
     }
     if (memory.isLost()) {
       known.keepAtMost(WAITING_MIN);
-      memory.resize(WAITING_MIN * WAITING_BYTES);
+      memory.resize(known.size() * WAITING_BYTES);
     }
   }
 
   private CompletionStage<Long> onRead(DeliverySchedule known, CommittedRecords.Fetched read) {
-    read.records()
-        .forEach(
-            record ->
-                known.add(
-                    new WaitingRecord(
-                        DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record))));
+    long next = read.next();
+    for (LogRecord record : read.records()) {
+      if (!known.mayRead()) {
+        next = record.offset();
+        break;
+      }
+      known.add(new WaitingRecord(DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record)));
+    }
+    boolean more = next > known.next();
+    known.readTo(next);
     charge(known);
-    boolean more = read.next() > known.next();
-    known.readTo(read.next());
     if (more) {
       readsInRow++;
       return CompletableFuture.completedFuture(0L);

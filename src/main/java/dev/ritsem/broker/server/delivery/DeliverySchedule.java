@@ -67,14 +67,25 @@ final class DeliverySchedule {
       late.add(read);
     } else if (horizon == null || read.compareTo(horizon) < 0) {
       waiting.add(read);
-      keepAtMost(waitingMax);
+      dropWaitingBeyond(waitingMax);
     } else {
       drop(read);
     }
   }
 
-  /** Drops the latest records; they are read again when their time comes. */
+  /** Drops the latest records of each kind, which are read again later. Not during a read. */
   void keepAtMost(int records) {
+    if (late.size() > records) {
+      while (late.size() > records) {
+        next = late.removeLast().offset();
+      }
+      // A state can only describe the delivery of records below the next offset.
+      waiting.removeIf(record -> record.offset() >= next);
+    }
+    dropWaitingBeyond(records);
+  }
+
+  private void dropWaitingBeyond(int records) {
     while (waiting.size() > records) {
       drop(waiting.last());
       waiting.remove(waiting.last());

@@ -27,6 +27,21 @@ class DeliveryScheduleTest {
   }
 
   @Test
+  void lateRecordsGiveWayWhenMemoryIsShort() {
+    DeliverySchedule schedule =
+        new DeliverySchedule(new DeliveredRecords(1, new WaitingRecord(100, 0)), 1, 100, 100);
+    for (long offset = 1; offset <= 50; offset++) {
+      schedule.add(new WaitingRecord(1, offset));
+    }
+    schedule.readTo(51);
+
+    schedule.keepAtMost(10);
+
+    assertThat(schedule.size()).isEqualTo(10);
+    assertThat(schedule.next()).isEqualTo(11);
+  }
+
+  @Test
   void aStateIsReadAsItWasWritten() {
     DeliveredRecords state = new DeliveredRecords(7, new WaitingRecord(1_700_000_000_000L, 3));
     assertThat(DeliveredRecords.read(state.write())).isEqualTo(state);
@@ -77,6 +92,8 @@ class DeliveryScheduleTest {
           default -> {
             if (random.nextInt(4) == 0) {
               schedule = restarted();
+            } else if (random.nextBoolean()) {
+              schedule.keepAtMost(1 + random.nextInt(2));
             } else {
               trim();
             }

@@ -278,7 +278,7 @@ public final class SharePartition {
       isUnused = false;
       SharePartitionCore current = core;
       acquired =
-          current == null || !isReady
+          current == null || !isReady || memory.isLost()
               ? nothing(-1)
               : acquire(current, log, request, maxBytes, minBytes);
       if (!acquired.ranges().isEmpty()) {

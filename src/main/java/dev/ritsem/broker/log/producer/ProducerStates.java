@@ -179,6 +179,9 @@ public final class ProducerStates {
     if (producer.hasOpenTransaction()) {
       openTransactions.put(producer.transactionFirstOffset(), producer.producerId());
       open.opened(producer.producerId(), producer.epoch());
+    } else if (producer.batchCount() == 0) {
+      // It may have had records in an earlier epoch; a snapshot does not say.
+      withoutRecords.add(producer.producerId());
     }
   }
 
@@ -281,7 +284,7 @@ public final class ProducerStates {
     long producerId = batch.producerId();
     unknownProducers.forget(producerId);
     if (batch.isControl() && !producers.containsKey(producerId)) {
-      forgetWithoutRecords(WITHOUT_RECORDS_MAX - 1);
+      forgetWithoutRecords(Math.max(WITHOUT_RECORDS_MAX, withoutRecords.size()) - 1);
       withoutRecords.add(producerId);
     }
     ProducerState state = producers.computeIfAbsent(producerId, ProducerState::new);

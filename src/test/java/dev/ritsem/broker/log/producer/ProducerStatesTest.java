@@ -357,6 +357,19 @@ class ProducerStatesTest {
     assertThat(producers.find(1_999)).isNotNull();
   }
 
+  @Test
+  void producersWithoutRecordsCanStillBeShedAfterASnapshot() {
+    for (long other = 100; other < 200; other++) {
+      end(other, ControlRecordType.ABORT);
+    }
+    ProducerStates restored = new ProducerStates(new TopicPartition("t", 0));
+    producers.all().forEach(producer -> restored.restore(producer.copy()));
+
+    restored.shed(() -> true);
+
+    assertThat(restored.size()).isEqualTo(ProducerStates.CROWDED_WITHOUT_RECORDS_MAX);
+  }
+
   private void end(long producerId, ControlRecordType outcome) {
     ByteBuffer marker = BatchBuilder.endTransaction(outcome, 3, producerId, (short) 0, NOW_MS);
     RecordBatch batch = RecordBatch.at(marker, marker.position());

@@ -34,12 +34,18 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   /** The maximum number of transactions that wait for their coordinators; more are rejected. */
   private static final int WAITING_MAX = 10_000;
 
+  /** So a request has at most 200 transactions, and 100 KB of IDs. */
+  private static final int WEIGHT_MIN = 5;
+
+  private static final int CHARACTERS_PER_WEIGHT = 100;
+
   private final CoordinatorLocator coordinators;
   private final BrokerClient brokers;
   private final AtomicInteger waitingCount = new AtomicInteger();
 
   /** Guarded by the collection's own lock. */
-  private final BrokerBatches<Question> batches = new BrokerBatches<>(one -> 1, one -> true);
+  private final BrokerBatches<Question> batches =
+      new BrokerBatches<>(Question::weight, one -> true);
 
   public AddPartitionsToTxnSender(CoordinatorLocator coordinators, BrokerClient brokers) {
     this.coordinators = coordinators;
@@ -51,6 +57,11 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       AddPartitionsToTxnTransaction transaction,
       Set<TopicPartition> partitions,
       CompletableFuture<Map<TopicPartition, ErrorCode>> answer) {
+    /** A request is a keyed collection, which takes quadratic time for equal IDs. */
+    int weight() {
+      return WEIGHT_MIN + transaction.transactionalId().length() / CHARACTERS_PER_WEIGHT;
+    }
+
     void answer(ErrorCode error) {
       answer.complete(all(partitions, error));
     }

@@ -12,9 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a leader has the memory and the disk space for an append. All clients retry the errors
- * that it gives; after THROTTLING_QUOTA_EXCEEDED librdkafka would give up. Used by the log's owner.
+ * that it gives for a shortage; after THROTTLING_QUOTA_EXCEEDED librdkafka would give up. Used by
+ * the log's owner.
  */
 final class AppendAdmission {
+  /** A follower holds a whole batch of each leader at once, outside of its budget. */
+  private static final long REPLICATED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  private final ReplicaHandle partition;
   private final LogMemory memory;
   private final DiskReserve reserve;
   private final boolean isOfBrokers;
@@ -23,6 +28,7 @@ final class AppendAdmission {
   record Refusal(ErrorCode error, String message) {}
 
   AppendAdmission(ReplicaHandle partition, LogMemory memory) {
+    this.partition = partition;
     this.memory = memory;
     this.reserve = partition.home().reserve();
     this.isOfBrokers = SystemTopics.isManagedByBrokers(partition.id().topic());
@@ -32,6 +38,12 @@ final class AppendAdmission {
   @Nullable Refusal refusalOf(AppendRequest request, Log log) {
     RecordBatch first = request.firstBatch();
     String account = request.account();
+    if (first.sizeInBytes() > REPLICATED_BYTES_MAX && partition.status().replicas().size() > 1) {
+      return new Refusal(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "A batch of %s bytes is too large to replicate: the limit is %s, an eighth of the node's heap"
+              .formatted(first.sizeInBytes(), REPLICATED_BYTES_MAX));
+    }
     if (!first.isControl() && (account != null || !isOfBrokers)) {
       MemoryBudget.Refusal refusal = memory.admit(request, log).orElse(null);
       if (refusal != null) {

@@ -294,6 +294,11 @@ public final class MemoryBudget {
     return limit;
   }
 
+  /** The durable state that one account may have while it is alone. */
+  public long accountLimit() {
+    return durableLimit / (TIMES_THE_REST + 1) * TIMES_THE_REST;
+  }
+
   /** The durable state of one kind. */
   public synchronized long used(MemoryUse use) {
     return total.of(use);

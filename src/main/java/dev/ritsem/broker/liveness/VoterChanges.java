@@ -289,7 +289,9 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     Ask<QuorumStatus> current = request;
     parts
         .controller()
-        .tell(new Ask<>(new NameVoters(voters), named, current == null ? null : current.client()));
+        .tell(
+            new Ask<>(
+                new NameVoters(voters), named, current == null ? null : current.client(), null));
   }
 
   private Behavior<Command> onNamed(Named command) {

@@ -84,12 +84,16 @@ public final class ControllerActor
    * A request with its sender.
    *
    * @param client that has requested it, for the history of changes; null if none has
+   * @param partitionsMax see {@link Controller#withAtMost}; null without that condition
    */
   public record Ask<R>(
-      ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo, @Nullable String client)
+      ControllerRequest<R> request,
+      ActorRef<ControllerReply<R>> replyTo,
+      @Nullable String client,
+      @Nullable Long partitionsMax)
       implements Command {
     public Ask(ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo) {
-      this(request, replyTo, null);
+      this(request, replyTo, null, null);
     }
   }
 
@@ -377,6 +381,7 @@ public final class ControllerActor
     ControllerResult<R> result;
     List<List<MetadataEvent>> writes;
     try {
+      core.checkPartitions(image, ask.partitionsMax());
       result = core.decide(image, ask.request(), verdicts);
       if (!verdicts.isComplete()) {
         return askPolicies(ask, verdicts);

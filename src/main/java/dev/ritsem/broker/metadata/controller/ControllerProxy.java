@@ -43,6 +43,7 @@ public final class ControllerProxy implements Controller {
   private final @Nullable ClientRequests ofClients;
 
   private final @Nullable String client;
+  private final @Nullable Long partitionsMax;
 
   /**
    * @param controller on this node or another one
@@ -56,6 +57,7 @@ public final class ControllerProxy implements Controller {
         new ImageArrivals(images),
         new AtomicInteger(),
         new ClientRequests(Runtime.getRuntime().maxMemory() / PART_OF_THE_HEAP),
+        null,
         null);
   }
 
@@ -65,23 +67,32 @@ public final class ControllerProxy implements Controller {
       ImageArrivals arrivals,
       AtomicInteger inFlight,
       @Nullable ClientRequests ofClients,
-      @Nullable String client) {
+      @Nullable String client,
+      @Nullable Long partitionsMax) {
     this.controller = controller;
     this.system = system;
     this.arrivals = arrivals;
     this.inFlight = inFlight;
     this.ofClients = ofClients;
     this.client = client;
+    this.partitionsMax = partitionsMax;
   }
 
   @Override
   public Controller onBehalfOf(String named) {
-    return new ControllerProxy(controller, system, arrivals, inFlight, ofClients, named);
+    return new ControllerProxy(
+        controller, system, arrivals, inFlight, ofClients, named, partitionsMax);
+  }
+
+  @Override
+  public Controller withAtMost(long partitions) {
+    return new ControllerProxy(
+        controller, system, arrivals, inFlight, ofClients, client, partitions);
   }
 
   @Override
   public Controller onBehalfOfNode(BrokerId node) {
-    return new ControllerProxy(controller, system, arrivals, inFlight, null, "node " + node);
+    return new ControllerProxy(controller, system, arrivals, inFlight, null, "node " + node, null);
   }
 
   @Override
@@ -155,7 +166,7 @@ public final class ControllerProxy implements Controller {
     Callbacks.onComplete(
         AskPattern.<Command, ControllerReply<R>>ask(
             controller,
-            replyTo -> new ControllerActor.Ask<>(request, replyTo, client),
+            replyTo -> new ControllerActor.Ask<>(request, replyTo, client, partitionsMax),
             timeout,
             system.scheduler()),
         (reply, failure) -> {

@@ -80,6 +80,11 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   }
 
   @Override
+  public long partitionCount(ClusterImage image) {
+    return TopicsImage.of(image).partitionCount();
+  }
+
+  @Override
   public void register(Decisions decisions) {
     decisions.on(
         CreateTopics.class,

@@ -65,6 +65,11 @@ public record TopicsImage(
     return byName.size();
   }
 
+  /** The partitions of all topics; counted at each call. */
+  public long partitionCount() {
+    return all().stream().mapToLong(topic -> topic.partitions().size()).sum();
+  }
+
   TopicsImage plus(TopicImage topic) {
     if (byName.get(topic.name()) != null || byId.get(topic.id()) != null) {
       throw new IllegalStateException(

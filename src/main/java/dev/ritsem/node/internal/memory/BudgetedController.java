@@ -15,13 +15,16 @@ public record BudgetedController(Controller controller, MetadataMemory memory)
     implements Controller {
   @Override
   public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
-    Runnable ended;
+    MetadataMemory.Reservation reserved;
     try {
-      ended = memory.reserve(request);
+      reserved = memory.reserve(request);
     } catch (WireException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
-    return controller.ask(request, timeout).whenComplete((response, failure) -> ended.run());
+    Long partitionsMax = reserved.partitionsMax();
+    return (partitionsMax == null ? controller : controller.withAtMost(partitionsMax))
+        .ask(request, timeout)
+        .whenComplete((response, failure) -> reserved.end().run());
   }
 
   @Override

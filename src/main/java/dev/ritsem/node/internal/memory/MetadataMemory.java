@@ -7,6 +7,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -17,6 +18,7 @@ import dev.ritsem.broker.replication.Replicas;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Charges the cluster's metadata and this node's replicas to the memory budget. They are measured
@@ -38,7 +40,7 @@ public final class MetadataMemory {
   /** Guarded by this, like all below. */
   private final MemoryBudget.Charge charge;
 
-  private Measured measured = new Measured(-1, 0, 0);
+  private Measured measured = new Measured(-1, 0, 0, 0);
   private long replicaBytes;
 
   /** Of admitted requests without a response. */
@@ -52,7 +54,7 @@ public final class MetadataMemory {
    *
    * @param mostReplicas of one broker
    */
-  private record Measured(long version, long bytes, long mostReplicas) {
+  private record Measured(long version, long bytes, long partitions, long mostReplicas) {
     static Measured of(ClusterImage image) {
       Map<BrokerId, Long> counts = new HashMap<>();
       for (TopicImage topic : TopicsImage.of(image).all()) {
@@ -61,7 +63,10 @@ public final class MetadataMemory {
             .forEach(one -> one.replicas().forEach(id -> counts.merge(id, 1L, Long::sum)));
       }
       return new Measured(
-          image.version(), HeapSize.of(image), counts.values().stream().reduce(0L, Math::max));
+          image.version(),
+          HeapSize.of(image),
+          TopicsImage.of(image).partitionCount(),
+          counts.values().stream().reduce(0L, Math::max));
     }
   }
 
@@ -75,16 +80,24 @@ public final class MetadataMemory {
   }
 
   /**
+   * An admitted request.
+   *
+   * @param partitionsMax the partitions of the cluster beyond which it may not fit any more; null
+   *     if they do not matter
+   * @param end must run when the request has ended
+   */
+  record Reservation(@Nullable Long partitionsMax, Runnable end) {}
+
+  /**
    * Admits what a request would add.
    *
-   * @return must run when the request has ended
    * @throws WireException POLICY_VIOLATION, as for Kafka's own limits on metadata
    */
-  Runnable reserve(ControllerRequest<?> request) {
+  Reservation reserve(ControllerRequest<?> request) {
     ClusterImage before = images.current();
     MetadataGrowth growth = MetadataGrowth.of(request, before, settings.get());
     if (growth.equals(MetadataGrowth.NONE)) {
-      return () -> {};
+      return new Reservation(null, () -> {});
     }
     long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
     synchronized (this) {
@@ -103,7 +116,21 @@ public final class MetadataMemory {
               });
       pendingBytes += bytes;
     }
-    return () -> ended(bytes, images.current().version() != before.version());
+    return new Reservation(
+        partitionsMax(growth, before),
+        () -> ended(bytes, images.current().version() != before.version()));
+  }
+
+  /** Other nodes admit partitions too, and at worst the fullest broker gets a replica of each. */
+  private synchronized @Nullable Long partitionsMax(MetadataGrowth growth, ClusterImage image) {
+    if (growth.replicas() == 0
+        || growth.isAdministration()
+        || BrokersImage.of(image).byId().size() == 1) {
+      return null;
+    }
+    long room =
+        budget.accountLimit() / ACTIVE_REPLICA_BYTES - measured.mostReplicas() - growth.replicas();
+    return measured.partitions() + Math.max(0, room);
   }
 
   private synchronized void ended(long bytes, boolean mayHaveAdded) {

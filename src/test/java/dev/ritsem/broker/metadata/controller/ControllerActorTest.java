@@ -65,6 +65,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -263,6 +264,32 @@ class ControllerActorTest {
         ErrorCode.REQUEST_TIMED_OUT,
         controller.ask(
             new CreateTopics(List.of(NewTopic.withDefaults("a")), false), Duration.ofMillis(50)));
+  }
+
+  @Test
+  void aClientsRequestStaysPendingAfterItsTimeout() {
+    ActorRef<ControllerActor.Command> nobody =
+        actors.kit().createTestProbe(ControllerActor.Command.class).ref();
+    Controller client = new ControllerProxy(nobody, actors.system(), publisher).onBehalfOf("eve");
+    CreateTopics request = new CreateTopics(List.of(NewTopic.withDefaults("a")), false);
+    var abandoned =
+        Stream.generate(() -> client.ask(request, Duration.ofMillis(1)))
+            .limit(ControllerProxy.IN_FLIGHT_MAX / 2)
+            .toList();
+    abandoned.forEach(one -> assertRefused(ErrorCode.REQUEST_TIMED_OUT, one));
+
+    assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, client.ask(request));
+  }
+
+  @Test
+  void aRequestThatAnotherHasOvertakenIsRefused() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+    Controller whileEmpty = controller.withAtMost(0);
+
+    answer(create(whileEmpty, "a"));
+
+    assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, create(whileEmpty, "b"));
   }
 
   @Test

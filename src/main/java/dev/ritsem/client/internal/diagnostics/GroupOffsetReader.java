@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ClusterQueries;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.internals.CoordinatorKey;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
@@ -54,12 +56,18 @@ final class GroupOffsetReader {
    * The offsets of one group.
    *
    * @param unknown why they are not known; null if they are
+   * @param isUnreachable whether that is because its coordinator did not respond
    */
-  record GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {
+  record GroupOffsets(
+      Map<TopicPartition, GroupOffset> known, @Nullable String unknown, boolean isUnreachable) {
+    GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {
+      this(known, unknown, false);
+    }
+
     static final GroupOffsets LEFT_OUT =
         new GroupOffsets(
             Map.of(),
-            "all groups together have too many partitions for this heap; ask for the group alone");
+            "all groups together have too many partitions for this heap; run ritsem health with the name of the group");
   }
 
   CompletionStage<Map<String, GroupOffsets>> read(Collection<Listed> groups) {
@@ -108,9 +116,9 @@ final class GroupOffsetReader {
               if (room.addAndGet(-offsets) < 0) {
                 return Optional.of(GroupOffsets.LEFT_OUT);
               }
-              boolean haveAllFailed =
-                  offsets == 0 && some.values().stream().allMatch(one -> one.unknown() != null);
-              return haveAllFailed ? some.values().stream().findFirst() : Optional.empty();
+              return some.values().stream().allMatch(GroupOffsets::isUnreachable)
+                  ? some.values().stream().findFirst()
+                  : Optional.empty();
             });
   }
 
@@ -163,7 +171,8 @@ final class GroupOffsetReader {
   private static GroupOffsets unknown(int coordinator, Throwable failure) {
     return new GroupOffsets(
         Map.of(),
-        "its coordinator, node %s: %s".formatted(coordinator, ClusterReader.reason(failure)));
+        "its coordinator, node %s: %s".formatted(coordinator, ClusterReader.reason(failure)),
+        !(CompletionCause.of(failure) instanceof AuthorizationException));
   }
 
   private static Map<String, GroupOffsets> unknown(

@@ -56,17 +56,11 @@ public final class MetadataMemory {
    */
   private record Measured(long version, long bytes, long partitions, long mostReplicas) {
     static Measured of(ClusterImage image) {
-      Map<BrokerId, Long> counts = new HashMap<>();
-      for (TopicImage topic : TopicsImage.of(image).all()) {
-        topic
-            .partitions()
-            .forEach(one -> one.replicas().forEach(id -> counts.merge(id, 1L, Long::sum)));
-      }
       return new Measured(
           image.version(),
           HeapSize.of(image),
           TopicsImage.of(image).partitionCount(),
-          counts.values().stream().reduce(0L, Math::max));
+          MetadataMemory.mostReplicas(image));
     }
   }
 
@@ -122,15 +116,33 @@ public final class MetadataMemory {
   }
 
   /** Other nodes admit partitions too, and at worst the fullest broker gets a replica of each. */
-  private synchronized @Nullable Long partitionsMax(MetadataGrowth growth, ClusterImage image) {
+  private @Nullable Long partitionsMax(MetadataGrowth growth, ClusterImage image) {
     if (growth.replicas() == 0
         || growth.isAdministration()
         || BrokersImage.of(image).byId().size() == 1) {
       return null;
     }
-    long room =
-        budget.accountLimit() / ACTIVE_REPLICA_BYTES - measured.mostReplicas() - growth.replicas();
-    return measured.partitions() + Math.max(0, room);
+    long replicasMax = budget.accountLimit() / ACTIVE_REPLICA_BYTES - growth.replicas();
+    Measured last = lastMeasured();
+    long partitions = TopicsImage.of(image).partitionCount();
+    long room = replicasMax - last.mostReplicas() - Math.max(0, partitions - last.partitions());
+    // Counting anew takes long, so only when the estimate leaves little.
+    return partitions
+        + Math.max(0, room > replicasMax / 4 ? room : replicasMax - mostReplicas(image));
+  }
+
+  private synchronized Measured lastMeasured() {
+    return measured;
+  }
+
+  private static long mostReplicas(ClusterImage image) {
+    Map<BrokerId, Long> counts = new HashMap<>();
+    for (TopicImage topic : TopicsImage.of(image).all()) {
+      topic
+          .partitions()
+          .forEach(one -> one.replicas().forEach(id -> counts.merge(id, 1L, Long::sum)));
+    }
+    return counts.values().stream().reduce(0L, Math::max);
   }
 
   private synchronized void ended(long bytes, boolean mayHaveAdded) {

@@ -24,8 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class ProtobufBudget {
   static final String ANY = "google.protobuf.Any";
 
+  /** Fixed, because it decides on the normalized form of a schema. */
+  private static final long OPTIONS_BYTES_MAX = 32_000_000;
+
   /** Several threads build values at the same time. */
-  private static final long BYTES_MAX = Math.min(32_000_000, Runtime.getRuntime().maxMemory() / 16);
+  private static final long VALUE_BYTES_MAX =
+      Math.min(OPTIONS_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
 
   private static final int MESSAGE_BYTES = 200;
   private static final int BYTES_PER_DECLARED_FIELD = 4;
@@ -45,6 +49,7 @@ final class ProtobufBudget {
 
   private final ExtensionRegistry extensions;
   private final JsonFormat.TypeRegistry types;
+  private final long bytesMax;
   private long bytes;
   private boolean countsNames;
 
@@ -52,8 +57,20 @@ final class ProtobufBudget {
    * @param types those that an {@code Any} may hold
    */
   ProtobufBudget(ExtensionRegistry extensions, JsonFormat.TypeRegistry types) {
+    this(extensions, types, VALUE_BYTES_MAX);
+  }
+
+  private ProtobufBudget(
+      ExtensionRegistry extensions, JsonFormat.TypeRegistry types, long bytesMax) {
     this.extensions = extensions;
     this.types = types;
+    this.bytesMax = bytesMax;
+  }
+
+  /** For all options of a file. */
+  static ProtobufBudget ofOptions(ExtensionRegistry extensions) {
+    return new ProtobufBudget(
+        extensions, JsonFormat.TypeRegistry.getEmptyTypeRegistry(), OPTIONS_BYTES_MAX);
   }
 
   /**
@@ -84,7 +101,7 @@ final class ProtobufBudget {
             .orElse(0));
   }
 
-  private static boolean isEnum(FieldDescriptor field) {
+  static boolean isEnum(FieldDescriptor field) {
     return field.getJavaType() == FieldDescriptor.JavaType.ENUM;
   }
 
@@ -225,10 +242,10 @@ final class ProtobufBudget {
 
   private void add(long more) {
     bytes += more;
-    if (bytes > BYTES_MAX) {
+    if (bytes > bytesMax) {
       throw new SchemaLimitException(
           String.format(
-              Locale.ROOT, "the value would take more than %,d bytes of memory", BYTES_MAX));
+              Locale.ROOT, "the value would take more than %,d bytes of memory", bytesMax));
     }
   }
 }

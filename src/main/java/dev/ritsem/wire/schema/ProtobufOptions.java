@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import com.google.protobuf.util.JsonFormat;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.OptionElement.Kind;
 import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
@@ -24,6 +23,7 @@ final class ProtobufOptions {
 
   private final ExtensionRegistry extensions;
   private final long messageBytes;
+  private final long constantBytes;
   private final ProtobufBudget budget;
   private long characters;
 
@@ -31,7 +31,8 @@ final class ProtobufOptions {
   ProtobufOptions(ProtobufFiles files) {
     this.extensions = files.extensions();
     this.messageBytes = ProtobufBudget.sizeOfLargest(files.messages());
-    this.budget = new ProtobufBudget(extensions, JsonFormat.TypeRegistry.getEmptyTypeRegistry());
+    this.budget = ProtobufBudget.ofOptions(extensions);
+    this.constantBytes = ProtobufBudget.sizeOfUnknownConstant(files.messages());
   }
 
   /**
@@ -53,8 +54,7 @@ final class ProtobufOptions {
         throw new SchemaLimitException("its options are too long once each range has its own");
       }
       try {
-        budget.addText(
-            value, messageBytes, ProtobufBudget.sizeOfUnknownConstant(SchemaNames.CHARACTERS_MAX));
+        budget.addText(value, messageBytes, elementBytes(option, scope));
         Message.Builder one = target.getDefaultInstanceForType().newBuilderForType();
         TextFormat.merge(name + ": " + value, extensions, one);
         target.mergeFrom(one.buildPartial());
@@ -70,6 +70,16 @@ final class ProtobufOptions {
                 .build());
       }
     }
+  }
+
+  /** An extension's own enum need not be used by any message. */
+  private long elementBytes(OptionElement option, String scope) {
+    ExtensionRegistry.ExtensionInfo found =
+        extensions.findImmutableExtensionByName(extension(option.getName(), scope));
+    return found != null && ProtobufBudget.isEnum(found.descriptor)
+        ? ProtobufBudget.sizeOfUnknownConstant(
+            found.descriptor.getEnumType().getFullName().length())
+        : constantBytes;
   }
 
   private String extension(String name, String scope) {

@@ -198,8 +198,8 @@ final class RemoteBatchCache {
       if (part == null) {
         return null;
       }
-      copied = !part.hasReaders() && bytesInUse + part.memory().capacity() > bytesMax / 2;
-      if (copied && lacksRoomToCopy(part)) {
+      copied = mustCopy(part);
+      if (lacksRoomToCopy(part)) {
         return null;
       }
       read = hold(segment, part, offset, maxBytes, atLeastOneBatch, upToOffset);
@@ -243,9 +243,13 @@ final class RemoteBatchCache {
   }
 
   /** Whether a part is a large batch, and the copies of such batches have used up their memory. */
-  boolean lacksRoomToCopy(RemoteBatches part) {
+  synchronized boolean lacksRoomToCopy(RemoteBatches part) {
     int size = part.memory().capacity();
-    return size > PART_BYTES && largeCopyBytes.get() + size > bytesMax;
+    return size > PART_BYTES && mustCopy(part) && largeCopyBytes.get() + size > bytesMax;
+  }
+
+  private boolean mustCopy(RemoteBatches part) {
+    return !part.hasReaders() && bytesInUse + part.memory().capacity() > bytesMax / 2;
   }
 
   /** A connection is charged only after the copy is made, which is too late for a large one. */

@@ -217,10 +217,10 @@ final class DelayedPartition {
       }
       known.add(new WaitingRecord(DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record)));
     }
-    boolean more = next > known.next();
+    long before = known.next();
     known.readTo(next);
     charge(known);
-    if (more) {
+    if (known.next() > before) {
       readsInRow++;
       return CompletableFuture.completedFuture(0L);
     }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,14 +132,20 @@ final class PartitionCoordinator<
    * Work on many entities, some in each turn.
    *
    * @param rest the entities that are not processed yet
+   * @param mustWait whether the rest has to wait for the log; only if nothing runs when stopped
    * @param end runs after the last one
    * @param ifStopped runs instead, on any thread, if this actor stops before
    */
-  private record Round<T>(Iterator<T> rest, Consumer<T> work, Runnable end, Runnable ifStopped)
+  private record Round<T>(
+      Iterator<T> rest,
+      Consumer<T> work,
+      BooleanSupplier mustWait,
+      Runnable end,
+      Runnable ifStopped)
       implements Command, Undeliverable {
     /** Returns whether all entities are processed. */
     boolean runBatch() {
-      for (int i = 0; i < ENTITIES_PER_BATCH && rest.hasNext(); i++) {
+      for (int i = 0; i < ENTITIES_PER_BATCH && rest.hasNext() && !mustWait.getAsBoolean(); i++) {
         work.accept(rest.next());
       }
       return !rest.hasNext();
@@ -236,6 +243,7 @@ final class PartitionCoordinator<
         new Round<>(
             loaded.machines().entrySet().iterator(),
             one -> machines.start(one.getKey(), one.getValue()),
+            this::hasFullBacklog,
             () -> serve(loaded),
             () -> {}));
   }
@@ -274,14 +282,18 @@ final class PartitionCoordinator<
     if (!message.claim()) {
       return;
     }
-    backlog.resize(appends.waitingBytes());
-    if (backlog.isFull()) {
+    if (hasFullBacklog()) {
       message
           .request()
           .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes are waiting to be appended");
       return;
     }
     machines.handle((Q) message.request());
+  }
+
+  private boolean hasFullBacklog() {
+    backlog.resize(appends.waitingBytes());
+    return backlog.isFull();
   }
 
   // Safe: the query was made for this coordinator's state machines.
@@ -292,6 +304,7 @@ final class PartitionCoordinator<
         new Round<>(
             machines.entityIds().iterator(),
             entityId -> machines.query(entityId, query),
+            () -> false,
             query::answered,
             query::answered));
   }
@@ -299,7 +312,12 @@ final class PartitionCoordinator<
   private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
     machines.imageChanged(changed.image());
     return onRound(
-        new Round<>(machines.entityIds().iterator(), machines::showImage, () -> {}, () -> {}));
+        new Round<>(
+            machines.entityIds().iterator(),
+            machines::showImage,
+            this::hasFullBacklog,
+            () -> {},
+            () -> {}));
   }
 
   private Behavior<Command> onRound(Round<?> round) {
@@ -308,6 +326,8 @@ final class PartitionCoordinator<
       round.undelivered();
     } else if (isOver) {
       round.end().run();
+    } else if (round.mustWait().getAsBoolean()) {
+      timers.startSingleTimer(round, Duration.ofMillis(TIMER_MS_MIN));
     } else {
       getContext().getSelf().tell(round);
     }
@@ -316,7 +336,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onTimeReached() {
     armedForMs = StateMachineTimers.NEVER;
-    machines.timeReached(ENTITIES_PER_BATCH);
+    machines.timeReached(ENTITIES_PER_BATCH, this::hasFullBacklog);
     return proceed();
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.coordinator.AppendQueue.Item;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -177,10 +179,11 @@ final class RunningStateMachines<
    * Runs the timers that are due.
    *
    * @param entitiesMax the others stay due
+   * @param mustWait asked before each; if so, they stay due too
    */
-  void timeReached(int entitiesMax) {
+  void timeReached(int entitiesMax, BooleanSupplier mustWait) {
     long nowMs = monotonicMs();
-    for (int i = 0; i < entitiesMax; i++) {
+    for (int i = 0; i < entitiesMax && !mustWait.getAsBoolean(); i++) {
       String entityId = deadlines.takeDue(nowMs);
       if (entityId == null) {
         return;
@@ -197,7 +200,10 @@ final class RunningStateMachines<
       Marker marker = item.marker();
       if (write != null) {
         if (clientError == ErrorCode.UNKNOWN_SERVER_ERROR) {
-          logger.warn("{}: the log has refused a change: {}", write.entityId(), settled.error());
+          logger.warn(
+              "{}: the log has refused a change: {}",
+              ClientNames.kept(write.entityId()),
+              settled.error());
         }
         settle(write, settled.outcome(), clientError);
       } else if (marker != null) {

@@ -53,6 +53,10 @@ public final class GroupOffsets {
     return state.isEmpty();
   }
 
+  String groupId() {
+    return groupId;
+  }
+
   /** The committed offset of each partition. */
   public SortedMap<TopicPartition, Long> committedOffsets() {
     SortedMap<TopicPartition, Long> committed = new TreeMap<>();

@@ -27,6 +27,9 @@ public final class OffsetExpiry {
   /** Maximum number of removals in one batch of the log. */
   static final int REMOVALS_AT_ONCE = 1_000;
 
+  /** Each removal repeats the group ID, which may be long. */
+  private static final int ID_CHARACTERS_AT_ONCE = 100_000;
+
   private final GroupOffsets offsets;
   private final OffsetSettings settings;
   private final Deque<Entry> ofDeletedTopics = new ArrayDeque<>();
@@ -59,7 +62,7 @@ public final class OffsetExpiry {
     int removed = 0;
     for (Entry entry : offsets.state().committed().values()) {
       if (isExpired(entry, validator, nowMs)) {
-        if (removed == REMOVALS_AT_ONCE) {
+        if (removed == removalsAtOnce()) {
           return false;
         }
         offsets.remove(entry.partition(), output);
@@ -67,6 +70,11 @@ public final class OffsetExpiry {
       }
     }
     return true;
+  }
+
+  private int removalsAtOnce() {
+    return Math.min(
+        REMOVALS_AT_ONCE, ID_CHARACTERS_AT_ONCE / Math.max(1, offsets.groupId().length()));
   }
 
   private boolean isExpired(Entry entry, CommitValidator validator, long nowMs) {
@@ -150,7 +158,7 @@ public final class OffsetExpiry {
    * @return whether there are more to remove
    */
   public boolean removeOfDeletedTopics(StateMachineOutput<GroupEvent> output) {
-    for (int i = 0; i < REMOVALS_AT_ONCE && !ofDeletedTopics.isEmpty(); i++) {
+    for (int i = 0; i < removalsAtOnce() && !ofDeletedTopics.isEmpty(); i++) {
       Entry noted = ofDeletedTopics.remove();
       // The topic may have been created again, with a newer offset.
       if (offsets.state().contains(noted)) {

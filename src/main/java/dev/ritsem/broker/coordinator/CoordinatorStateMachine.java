@@ -91,4 +91,12 @@ public interface CoordinatorStateMachine<E, Q> {
    * requests. The next request creates it again.
    */
   boolean isEmpty();
+
+  /**
+   * Whether it is also like a new one in the middle of a load. A compacted log may have the parts
+   * of an entity before the record that makes it exist.
+   */
+  default boolean isBlank() {
+    return isEmpty();
+  }
 }

@@ -32,7 +32,11 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
   private final int bufferBytes;
   private final BooleanSupplier cancelled;
 
+  /** Without blank ones: the log may hold far more deleted entities than the heap could. */
   private final Map<String, M> machines = new HashMap<>();
+
+  /** One copy of the ID of each of the machines; each record is decoded with its own. */
+  private final Map<String, String> ids = new HashMap<>();
 
   /** By producer id: the entities with events of its open transaction. */
   private final Map<Long, Set<String>> openTransactions = new HashMap<>();
@@ -124,12 +128,21 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       unknownCount++;
       return;
     }
-    String entityId = format.entityId(event);
+    String entityId = ids.computeIfAbsent(format.entityId(event), first -> first);
     long producerId =
         batch.isTransactional() ? batch.producerId() : CoordinatorStateMachine.NO_PRODUCER;
     machines.computeIfAbsent(entityId, factory::create).replay(event, producerId);
     if (producerId != CoordinatorStateMachine.NO_PRODUCER) {
       openTransactions.computeIfAbsent(producerId, first -> new HashSet<>()).add(entityId);
+    } else if (record.value() == null) {
+      forgetIfBlank(entityId);
+    }
+  }
+
+  private void forgetIfBlank(String entityId) {
+    if (machines.computeIfPresent(entityId, (id, machine) -> machine.isBlank() ? null : machine)
+        == null) {
+      ids.remove(entityId);
     }
   }
 
@@ -141,6 +154,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
         M machine = machines.get(entityId);
         if (machine != null) {
           machine.transactionEnded(producerId, type == ControlRecordType.COMMIT);
+          forgetIfBlank(entityId);
         }
       }
     }

@@ -81,6 +81,12 @@ public final class RegistryStateMachine
     return state.isEmpty();
   }
 
+  /** There is only one, so nothing is gained by forgetting it during a load. */
+  @Override
+  public boolean isBlank() {
+    return false;
+  }
+
   /** Corrects some keys at a time. */
   @Override
   public void timer(String name, long nowMs, StateMachineOutput<RegistryEvent> output) {

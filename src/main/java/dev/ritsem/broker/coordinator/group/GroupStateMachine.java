@@ -343,6 +343,11 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
     return offsets.isEmpty() && present() == null;
   }
 
+  @Override
+  public boolean isBlank() {
+    return offsets.isEmpty() && protocols.stream().allMatch(GroupProtocol::isBlank);
+  }
+
   /** The group's values for metrics; null if it does not exist. */
   @Nullable GroupSample sample() {
     GroupListing listing = listing();

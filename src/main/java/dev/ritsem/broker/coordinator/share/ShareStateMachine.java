@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareSnapshot;
@@ -277,7 +278,8 @@ public final class ShareStateMachine
   public long heapBytes() {
     Stored present = stored;
     return PARTITION_BYTES
-        + key.groupId().length()
+        // A snapshot that was loaded has its own copy.
+        + 2 * HeapSize.of(key.groupId())
         + (present == null ? 0 : present.state().batches().size() * BATCH_BYTES);
   }
 

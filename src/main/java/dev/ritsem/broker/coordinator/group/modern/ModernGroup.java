@@ -50,6 +50,11 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
   }
 
   @Override
+  public boolean isBlank() {
+    return core().isBlank();
+  }
+
+  @Override
   public long heapBytes() {
     return core().heapBytes();
   }

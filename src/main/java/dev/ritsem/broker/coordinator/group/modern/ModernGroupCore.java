@@ -27,6 +27,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   private final String groupId;
   private final MemberTimers timers;
   private final HeartbeatIntervals intervals = new HeartbeatIntervals();
+  private final S blank;
   private S state;
 
   /** The size of {@link ModernGroupState#common}. */
@@ -38,6 +39,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   protected ModernGroupCore(String groupId, S none, MemberTimers timers) {
     this.groupId = groupId;
     this.state = none;
+    this.blank = none;
     this.timers = timers;
   }
 
@@ -63,6 +65,10 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
 
   public void replay(GroupEvent event) {
     become(state.apply(event));
+  }
+
+  boolean isBlank() {
+    return state.equals(blank);
   }
 
   /** Restores an earlier state; later events are dropped. */

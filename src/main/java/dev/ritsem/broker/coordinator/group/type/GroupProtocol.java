@@ -18,6 +18,11 @@ public interface GroupProtocol extends CommitValidator {
   /** Whether the group exists in this protocol: it has a record or members. */
   boolean isPresent();
 
+  /** Whether it does not even have a part of a group. */
+  default boolean isBlank() {
+    return !isPresent();
+  }
+
   /** Whether it has members or pending joins. */
   default boolean hasMembers() {
     return memberCount() > 0;

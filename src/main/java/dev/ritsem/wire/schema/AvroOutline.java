@@ -22,6 +22,12 @@ final class AvroOutline {
   private static final Set<String> PRIMITIVES =
       Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
 
+  /** Avro writes a type with such a name in full, wherever it is used. */
+  private static final Set<String> KEYWORDS =
+      Set.of("record", "enum", "array", "map", "union", "fixed");
+
+  private static final long COPIES_WHILE_WRITTEN = 4;
+
   /** The levels of each named type; 0 for those that are being read. */
   private final Map<String, Integer> heights = new HashMap<>();
 
@@ -121,6 +127,9 @@ final class AvroOutline {
 
   /** Other parsers than Java's newest need names to be defined first, as the specification says. */
   private int known(String name, String namespace) throws InvalidSchemaException {
+    if (KEYWORDS.contains(name)) {
+      names.count(COPIES_WHILE_WRITTEN * fullName(name, namespace).length());
+    }
     Integer height = name.contains(".") ? null : heights.get(fullName(name, namespace));
     if (height == null) {
       height = heights.get(name);

@@ -186,8 +186,28 @@ final class AvroSchema implements ParsedSchema {
    * of a recursive one.
    */
   private static final class UncachedReader extends GenericDatumReader<Object> {
+    /** Several threads build values at the same time. */
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+    private static final int MAP_BYTES = 150;
+    private static final int ELEMENT_BYTES = 50;
+
+    private long bytes;
+
     UncachedReader(Schema schema) {
       super(schema, schema, GenericData.get());
+    }
+
+    @Override
+    protected Object readWithoutConversion(Object old, Schema expected, ResolvingDecoder in)
+        throws IOException {
+      bytes += expected.getType() == Schema.Type.MAP ? MAP_BYTES : ELEMENT_BYTES;
+      if (bytes > BYTES_MAX) {
+        throw new IOException(
+            String.format(
+                Locale.ROOT, "the value would take more than %,d bytes of memory", BYTES_MAX));
+      }
+      return super.readWithoutConversion(old, expected, in);
     }
 
     Object read(ResolvingDecoder resolver, Decoder input) throws IOException {

@@ -145,6 +145,8 @@ final class ProtobufOutline {
   private static void checkNames(List<ExtendElement> extensions, SchemaNames names)
       throws InvalidSchemaException {
     for (ExtendElement extension : extensions) {
+      // Each field repeats the full name of the extended message, which is not known yet.
+      names.count((long) SchemaNames.CHARACTERS_MAX * extension.getFields().size());
       checkFields(extension.getFields(), names);
     }
   }

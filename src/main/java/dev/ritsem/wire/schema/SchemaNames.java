@@ -7,7 +7,7 @@ import java.util.Locale;
  * one long prefix and many names would need gigabytes.
  */
 final class SchemaNames {
-  private static final int CHARACTERS_MAX = 1_000;
+  static final int CHARACTERS_MAX = 1_000;
 
   /** The length limit for all full names in a schema and its references. */
   private static final long TOTAL_MAX = 10_000_000;

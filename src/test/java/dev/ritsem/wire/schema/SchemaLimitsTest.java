@@ -51,6 +51,13 @@ class SchemaLimitsTest {
             "names used too early",
             "[" + each(9_000, i -> record(i, ref(i + 1))) + "]",
             "R1 is undefined"),
+        avro(
+            "a name that is written in full at each use",
+            "{\"type\":\"record\",\"name\":\"map\",\"namespace\":\"%s\",\"fields\":[%s]}"
+                .formatted(
+                    "n".repeat(900),
+                    each(9_000, i -> "{\"name\":\"f" + i + "\",\"type\":\"map\"}")),
+            "fully qualified names"),
         avro("many records", "[" + each(9_000, i -> record(i, "\"int\"")) + "]", "too many types"),
         avro(
             "a long namespace",

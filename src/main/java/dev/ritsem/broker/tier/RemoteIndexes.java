@@ -39,8 +39,12 @@ final class RemoteIndexes {
   private static final int TIME_ENTRY_BYTES = 12;
   private static final int TRANSACTION_ENTRY_BYTES = 34;
 
-  /** No segment has a larger one: an entry belongs to at least some KB of records. */
-  private static final int BYTES_MAX = 64 << 20;
+  /**
+   * No segment has a larger one: an entry belongs to at least some KB of records. Less on a small
+   * heap.
+   */
+  private static final int BYTES_MAX =
+      (int) Math.min(64 << 20, Math.max(16 << 20, Runtime.getRuntime().maxMemory() / 16));
 
   private static final int USUAL_BYTES_MAX = 4 << 20;
 

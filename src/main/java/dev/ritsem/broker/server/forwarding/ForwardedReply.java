@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.wire.protocol.EncodedResponse;
 import dev.ritsem.wire.protocol.ResponseEncoder;
+import dev.ritsem.wire.protocol.WireRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -14,10 +15,18 @@ import org.slf4j.LoggerFactory;
 
 /** Sends the response to a forwarded request in an Envelope response. */
 record ForwardedReply(ApiKeys api, short version, String account, Reply envelope) implements Reply {
+  /** A response is copied here before anything is charged. A fetch has limits of its own. */
+  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
   private static final Logger log = LoggerFactory.getLogger(ForwardedReply.class);
 
   @Override
   public void send(ApiMessage response) {
+    if (api != ApiKeys.FETCH && ResponseEncoder.bytesInMemory(response, version) > BYTES_MAX) {
+      WireRecords.releaseAll(response);
+      closeConnection("its response would take more than an eighth of the heap");
+      return;
+    }
     EncodedResponse encoded = ResponseEncoder.encode(api, version, 0, response);
     try {
       envelope.send(

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.transaction;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
 import dev.ritsem.broker.coordinator.transaction.TransactionFilter;
 import dev.ritsem.broker.coordinator.transaction.TransactionListing;
@@ -9,6 +10,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import java.util.HashSet;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -21,6 +23,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * (KIP-1152).
  */
 public final class ListTransactionsHandler implements RequestHandler<ListTransactionsRequestData> {
+  /** Of the IDs in a response. Encoding and forwarding copy them, before anything is charged. */
+  private static final long CHARACTERS_MAX = Runtime.getRuntime().maxMemory() / 32;
+
   private final TransactionCoordinator transactions;
 
   public ListTransactionsHandler(TransactionCoordinator transactions) {
@@ -40,13 +45,19 @@ public final class ListTransactionsHandler implements RequestHandler<ListTransac
         transactions.list(
             filter,
             id -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)),
-        listings ->
-            new ListTransactionsResponseData()
-                .setUnknownStateFilters(filter.unknownStates())
-                .setTransactionStates(
-                    listings.stream().map(ListTransactionsHandler::line).toList()),
+        listings -> response(filter, listings),
         refusal -> new ListTransactionsResponseData().setErrorCode(refusal.code()),
         reply);
+  }
+
+  private static ListTransactionsResponseData response(
+      TransactionFilter filter, List<TransactionListing> listings) {
+    if (listings.stream().mapToLong(one -> one.transactionalId().length()).sum() > CHARACTERS_MAX) {
+      return new ListTransactionsResponseData().setErrorCode(ErrorCode.MESSAGE_TOO_LARGE.code());
+    }
+    return new ListTransactionsResponseData()
+        .setUnknownStateFilters(filter.unknownStates())
+        .setTransactionStates(listings.stream().map(ListTransactionsHandler::line).toList());
   }
 
   private static TransactionState line(TransactionListing transaction) {

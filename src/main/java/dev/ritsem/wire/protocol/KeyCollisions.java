@@ -126,7 +126,7 @@ public final class KeyCollisions {
         distance += distances[slot];
       }
       // Each element that leaves a run of taken slots visits the rest, and moves the displaced.
-      long run = end - start;
+      long run = (long) end - start;
       steps += run * run / 2 + run * distance;
       start = taken.nextSetBit(end);
     }

@@ -185,6 +185,11 @@ final class PartitionCoordinator<
 
   private boolean appendDue;
 
+  /** Whether a round shows the image to the entities, and whether it has changed again since. */
+  private boolean isShowingImage;
+
+  private boolean hasNewerImage;
+
   /** When the timer for the state machines' timers expires. */
   private long armedForMs = StateMachineTimers.NEVER;
 
@@ -311,13 +316,30 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
     machines.imageChanged(changed.image());
-    return onRound(
-        new Round<>(
-            machines.entityIds().iterator(),
-            machines::showImage,
-            this::hasFullBacklog,
-            () -> {},
-            () -> {}));
+    if (isShowingImage) {
+      // A round may wait for the log, and each has a list of all entities.
+      hasNewerImage = true;
+      return this;
+    }
+    return onRound(imageRound());
+  }
+
+  private Round<String> imageRound() {
+    isShowingImage = true;
+    hasNewerImage = false;
+    return new Round<>(
+        machines.entityIds().iterator(),
+        machines::showImage,
+        this::hasFullBacklog,
+        this::imageShown,
+        () -> {});
+  }
+
+  private void imageShown() {
+    isShowingImage = false;
+    if (hasNewerImage) {
+      getContext().getSelf().tell(imageRound());
+    }
   }
 
   private Behavior<Command> onRound(Round<?> round) {

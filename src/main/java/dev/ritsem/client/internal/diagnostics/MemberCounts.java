@@ -3,6 +3,7 @@ package dev.ritsem.client.internal.diagnostics;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.wire.routing.ClusterClient;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,8 @@ public final class MemberCounts {
   public CompletionStage<Map<String, Integer>> count(List<GroupLag> groups) {
     return ClusterReader.merged(
         groups.stream()
+            // Those that have just failed come last, so that they do not end the reading.
+            .sorted(Comparator.comparing(group -> group.lag() == null))
             .collect(Collectors.groupingBy(group -> List.of(group.coordinator(), typeOf(group))))
             .values()
             .stream()

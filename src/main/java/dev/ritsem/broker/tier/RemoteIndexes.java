@@ -39,10 +39,7 @@ final class RemoteIndexes {
   private static final int TIME_ENTRY_BYTES = 12;
   private static final int TRANSACTION_ENTRY_BYTES = 34;
 
-  /**
-   * No segment has a larger one: an entry belongs to at least some KB of records. Less on a small
-   * heap.
-   */
+  /** Two million aborted transactions; half a million on a small heap. */
   private static final int BYTES_MAX =
       (int) Math.min(64 << 20, Math.max(16 << 20, Runtime.getRuntime().maxMemory() / 16));
 
@@ -341,7 +338,7 @@ final class RemoteIndexes {
       byte[] rest = index.readNBytes(BYTES_MAX - begin.length);
       if (begin.length + rest.length == BYTES_MAX) {
         throw new IOException(
-            "the %s index of %s has more than %s bytes"
+            "the %s index of %s has more than %s bytes; a heap of 1 GB reads up to 64 MB"
                 .formatted(type, segment.remoteLogSegmentId(), BYTES_MAX));
       }
       byte[] all = Arrays.copyOf(begin, begin.length + rest.length);

@@ -46,7 +46,7 @@ final class CrashSurvivors {
       int position = positionAfterRot(bytes, garbage);
       StoredBatch next = position < 0 ? null : StoredBatch.at(bytes, position);
       if (next != null && isOffsetConfirmed(bytes, garbage, position)) {
-        missing.clear((int) garbage.afterOffset(), (int) next.baseOffset());
+        missing.clear(startOf(garbage), (int) next.baseOffset());
       } else if (garbage.afterOffset() >= kept || endOf(garbage, next, files) >= kept) {
         missing.set((int) Math.max(startOf(garbage), kept));
       }

@@ -24,7 +24,9 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
   public void send(ApiMessage response) {
     if (api != ApiKeys.FETCH && ResponseEncoder.bytesInMemory(response, version) > BYTES_MAX) {
       WireRecords.releaseAll(response);
-      closeConnection("its response would take more than an eighth of the heap");
+      closeConnection(
+          "encoding the response for %s would take more than %s bytes, an eighth of the heap; request fewer items, or increase the heap"
+              .formatted(account, BYTES_MAX));
       return;
     }
     EncodedResponse encoded = ResponseEncoder.encode(api, version, 0, response);

@@ -268,9 +268,10 @@ class ControllerActorTest {
 
   @Test
   void aClientsRequestStaysPendingAfterItsTimeout() {
-    ActorRef<ControllerActor.Command> nobody =
+    ActorRef<ControllerActor.Command> unresponsive =
         actors.kit().createTestProbe(ControllerActor.Command.class).ref();
-    Controller client = new ControllerProxy(nobody, actors.system(), publisher).onBehalfOf("eve");
+    Controller client =
+        new ControllerProxy(unresponsive, actors.system(), publisher).onBehalfOf("eve");
     CreateTopics request = new CreateTopics(List.of(NewTopic.withDefaults("a")), false);
     var abandoned =
         Stream.generate(() -> client.ask(request, Duration.ofMillis(1)))

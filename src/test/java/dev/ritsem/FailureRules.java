@@ -56,6 +56,15 @@ class FailureRules {
         .containsOnly("Supervised", "ReplicaEntity");
   }
 
+  /** Parts of the heap that each class picks for itself add up to several heaps. */
+  @ArchTest
+  static void the_heap_is_divided_in_few_places(JavaClasses all) {
+    assertThat(
+            classesWith(
+                all, unit -> accesses(unit, call -> nameOf(call).equals("Runtime.maxMemory"))))
+        .containsOnly("MemoryArea", "OperationLimit", "SocketServerSettings", "HeapExhaustion");
+  }
+
   /** An exception would end the repetition without a word. */
   @ArchTest
   static void periodic_tasks_survive_their_failures(JavaClasses all) {

@@ -1,11 +1,12 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.limit.OperationLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 
 /** The body of a response while it is built, which is before the memory budget knows of it. */
 final class ResponseBytes extends OutputStream {
-  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+  private static final long BYTES_MAX = OperationLimit.HTTP_RESPONSE.bytes();
 
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.disk.CorruptFileException;
 import dev.ritsem.broker.log.index.AbortedTransaction;
@@ -41,7 +42,7 @@ final class RemoteIndexes {
 
   /** Two million aborted transactions; half a million on a small heap. */
   private static final int BYTES_MAX =
-      (int) Math.min(64 << 20, Math.max(16 << 20, Runtime.getRuntime().maxMemory() / 16));
+      (int) Math.min(64 << 20, Math.max(16 << 20, OperationLimit.REMOTE_INDEX.bytes()));
 
   private static final int USUAL_BYTES_MAX = 4 << 20;
 

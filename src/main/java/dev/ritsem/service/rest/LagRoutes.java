@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import dev.ritsem.base.ShellWords;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
@@ -21,7 +22,7 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
   private static final int UNAVAILABLE = 503;
 
   /** Each can take nine bytes in each of a group's URLs. */
-  private static final long NAME_CHARACTERS_MAX = Runtime.getRuntime().maxMemory() / 512;
+  private static final long NAME_CHARACTERS_MAX = OperationLimit.HTTP_RESPONSE.bytes() / 32;
 
   List<HttpRoute> below(String prefix) {
     return List.of(

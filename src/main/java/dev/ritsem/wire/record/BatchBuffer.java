@@ -1,5 +1,6 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.limit.OperationLimit;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
@@ -10,8 +11,7 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 final class BatchBuffer extends ByteBufferOutputStream {
   private static final int INITIAL_BYTES_MIN = 512;
 
-  /** A sixteenth of the heap. */
-  static final long REWRITTEN_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+  private static final long REWRITTEN_BYTES_MAX = OperationLimit.REWRITTEN_BATCH.bytes();
 
   private final int bytesMax;
   private boolean overflowed;

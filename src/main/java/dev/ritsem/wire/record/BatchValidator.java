@@ -1,6 +1,7 @@
 package dev.ritsem.wire.record;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.OperationLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -130,7 +131,7 @@ public final class BatchValidator {
     // Snappy inflates a block at once, and a batch may be one block.
     long bytesMax =
         source == Compression.SNAPPY
-            ? Math.min(decompressedMax(rules), 2 * BatchBuffer.REWRITTEN_BYTES_MAX)
+            ? Math.min(decompressedMax(rules), OperationLimit.INFLATED_BATCH.bytes())
             : decompressedMax(rules);
     try (InputStream records = source.decompress(batch.recordsBytes(), bytesMax)) {
       RecordCursor cursor = RecordCursor.over(records);

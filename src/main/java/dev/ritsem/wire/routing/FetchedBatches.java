@@ -1,5 +1,6 @@
 package dev.ritsem.wire.routing;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.wire.protocol.WireRecords;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ public record FetchedBatches(
     List<AbortedTransaction> aborted) {
 
   /** A topic's owner decides how large its batches are, and many readers may copy one at once. */
-  private static final long BYTES_MAX = Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final long BYTES_MAX = Math.max(8 << 20, OperationLimit.FETCHED_BATCHES.bytes());
 
   /** The batches, in a view that the caller may consume. */
   @Override

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.routing;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.IntactBatches;
@@ -26,8 +27,7 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   /** JSON may need six bytes for each. */
   private static final int HEADER_KEY_CHARACTERS_MAX = 256 * 1024;
 
-  /** A response takes about five times the size of its record while it is built. */
-  private static final long WHOLE_BATCH_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+  private static final long WHOLE_BATCH_BYTES_MAX = OperationLimit.SHOWN_BATCH.bytes();
 
   /**
    * A record.

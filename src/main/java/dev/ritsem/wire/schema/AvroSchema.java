@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.OperationLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -187,7 +188,7 @@ final class AvroSchema implements ParsedSchema {
    */
   private static final class UncachedReader extends GenericDatumReader<Object> {
     /** Several threads build values at the same time. */
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+    private static final long BYTES_MAX = OperationLimit.PARSED_VALUE.bytes();
 
     private static final int MAP_BYTES = 150;
     private static final int ELEMENT_BYTES = 50;

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.WireFormat;
 import com.google.protobuf.util.JsonFormat;
+import dev.ritsem.base.limit.OperationLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ final class ProtobufBudget {
 
   /** Several threads build values at the same time. */
   private static final long VALUE_BYTES_MAX =
-      Math.min(OPTIONS_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
+      Math.min(OPTIONS_BYTES_MAX, OperationLimit.PARSED_VALUE.bytes());
 
   private static final int MESSAGE_BYTES = 200;
   private static final int BYTES_PER_DECLARED_FIELD = 4;

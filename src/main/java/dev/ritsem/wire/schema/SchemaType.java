@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.OperationLimit;
 import java.util.List;
 import java.util.Locale;
 
@@ -25,7 +26,7 @@ public enum SchemaType {
    * because one user can have four schemas in work.
    */
   private static final long WEIGHT_MAX =
-      Math.min(4_000_000, Runtime.getRuntime().maxMemory() / 12 / SchemaCache.BYTES_PER_CHARACTER);
+      Math.min(4_000_000, OperationLimit.PARSED_SCHEMA.bytes() / SchemaCache.BYTES_PER_CHARACTER);
 
   /** Schemas that one schema uses, directly or not. */
   public static final int REFERENCES_MAX = 200;

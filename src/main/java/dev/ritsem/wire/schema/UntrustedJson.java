@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.base.limit.OperationLimit;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -20,7 +21,7 @@ public final class UntrustedJson {
    * it at once.
    */
   public static final long VALUE_TOKENS_MAX =
-      Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 2_000);
+      Math.min(1_000_000, OperationLimit.PARSED_VALUE.bytes() / 125);
 
   private UntrustedJson() {}
 

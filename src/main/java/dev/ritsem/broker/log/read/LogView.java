@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public interface LogView {
    * How many lookups by time one caller should run at once. Each holds a batch, and up to an eighth
    * of the heap to decompress it.
    */
-  int TIME_LOOKUPS_MAX = (int) Math.max(1, Runtime.getRuntime().maxMemory() / (200 << 20));
+  int TIME_LOOKUPS_MAX = (int) Math.max(1, OperationLimit.INFLATED_BATCH.bytes() / (25 << 20));
 
   /** The first offset that may be read. */
   long logStartOffset();

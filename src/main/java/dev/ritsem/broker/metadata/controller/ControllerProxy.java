@@ -9,6 +9,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImageArrivals;
@@ -32,8 +33,6 @@ public final class ControllerProxy implements Controller {
   /** How long a response is delayed until this node's image has its version. */
   private static final Duration IMAGE_LIMIT = Duration.ofSeconds(5);
 
-  private static final int PART_OF_THE_HEAP = 32;
-
   private final ActorRef<Command> controller;
   private final ActorSystem<?> system;
   private final ImageArrivals arrivals;
@@ -56,7 +55,7 @@ public final class ControllerProxy implements Controller {
         system,
         new ImageArrivals(images),
         new AtomicInteger(),
-        new ClientRequests(Runtime.getRuntime().maxMemory() / PART_OF_THE_HEAP),
+        new ClientRequests(OperationLimit.CONTROLLER_REQUESTS.bytes()),
         null,
         null);
   }

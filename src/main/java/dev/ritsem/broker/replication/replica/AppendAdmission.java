@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.replica;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.directory.DiskReserve.Writer;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendAdmission {
   /** A follower holds a whole batch of each leader at once, outside of its budget. */
-  private static final long REPLICATED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+  private static final long REPLICATED_BYTES_MAX = OperationLimit.REPLICATED_BATCH.bytes();
 
   private final ReplicaHandle partition;
   private final LogMemory memory;

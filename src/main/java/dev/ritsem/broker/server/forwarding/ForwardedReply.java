@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.forwarding;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.wire.protocol.EncodedResponse;
 import dev.ritsem.wire.protocol.ResponseEncoder;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Sends the response to a forwarded request in an Envelope response. */
 record ForwardedReply(ApiKeys api, short version, String account, Reply envelope) implements Reply {
   /** A response is copied here before anything is charged. A fetch has limits of its own. */
-  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+  private static final long BYTES_MAX = OperationLimit.FORWARDED_RESPONSE.bytes();
 
   private static final Logger log = LoggerFactory.getLogger(ForwardedReply.class);
 

@@ -5,6 +5,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.Portions;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
@@ -37,7 +38,7 @@ public final class ShareGroupStates {
   /** What is held for a partition until the last one has its result. */
   private static final int RESULT_BYTES = 300;
 
-  private static final long PENDING_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+  private static final long PENDING_BYTES_MAX = OperationLimit.SHARE_INITIALIZATIONS.bytes();
 
   /** The bytes of the initializations in progress, by account. */
   private final Limiter<String> pending = new Limiter<>();

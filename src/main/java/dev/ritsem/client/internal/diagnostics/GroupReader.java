@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
 import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffset;
@@ -33,8 +34,8 @@ public final class GroupReader {
   /** Transactions and lags that are shorter are normal, and need no cause. */
   private static final long HELD_S_MIN = 5;
 
-  /** A partition of a group takes some 400 bytes during a reading, and a node may run two. */
-  private static final long HEAP_BYTES_PER_PARTITION = 3_000;
+  /** A partition of a group takes about this much during a reading. */
+  private static final long BYTES_PER_PARTITION = 375;
 
   private final ClusterReader reader;
   private final long partitionsMax;
@@ -48,7 +49,7 @@ public final class GroupReader {
   private final Map<String, LagTrend> trends = new ConcurrentHashMap<>();
 
   public GroupReader(ClusterReader reader, Clock clock) {
-    this(reader, clock, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARTITION);
+    this(reader, clock, OperationLimit.LAG_READING.bytes() / BYTES_PER_PARTITION);
   }
 
   /**

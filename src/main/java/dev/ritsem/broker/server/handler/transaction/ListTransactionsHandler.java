@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler.transaction;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
 import dev.ritsem.broker.coordinator.transaction.TransactionFilter;
 import dev.ritsem.broker.coordinator.transaction.TransactionListing;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 public final class ListTransactionsHandler implements RequestHandler<ListTransactionsRequestData> {
   /** Of the IDs in a response. Encoding and forwarding copy them, before anything is charged. */
-  private static final long CHARACTERS_MAX = Runtime.getRuntime().maxMemory() / 32;
+  private static final long CHARACTERS_MAX = OperationLimit.LISTED_NAMES.bytes();
 
   private final TransactionCoordinator transactions;
 

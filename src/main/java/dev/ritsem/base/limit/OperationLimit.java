@@ -1,0 +1,48 @@
+package dev.ritsem.base.limit;
+
+/**
+ * The most that one operation may build on the heap. Such memory is freed, or charged to the {@link
+ * MemoryBudget}, when the operation ends. Few threads run each kind of operation, so each limit is
+ * a small part of the JVM's heap, whatever the budget of a node in it.
+ */
+public enum OperationLimit {
+  /** A batch that a follower receives. It holds one of each leader at once. */
+  REPLICATED_BATCH(8),
+  /** A batch that is decompressed as a whole. */
+  INFLATED_BATCH(8),
+  /** A batch that is compressed again. */
+  REWRITTEN_BATCH(16),
+  /** The batches that a reader within the node copies. */
+  FETCHED_BATCHES(16),
+  /** A batch that is shown over HTTP, which takes about five times its size. */
+  SHOWN_BATCH(64),
+  /** An index of a remote segment. */
+  REMOTE_INDEX(16),
+  /** The response to a forwarded request, while it is copied into its envelope. */
+  FORWARDED_RESPONSE(8),
+  /** The body of an HTTP response. */
+  HTTP_RESPONSE(16),
+  /** The names in a listing, which encoding and forwarding copy. */
+  LISTED_NAMES(32),
+  /** The requests that wait for the controller. */
+  CONTROLLER_REQUESTS(32),
+  /** The state of the share partitions that one account initializes. */
+  SHARE_INITIALIZATIONS(16),
+  /** A schema and its references, parsed. One user can have four in work. */
+  PARSED_SCHEMA(12),
+  /** A record's value as a tree. */
+  PARSED_VALUE(16),
+  /** One reading of the lag of all groups. A node may run two. */
+  LAG_READING(8);
+
+  private final int partOfTheHeap;
+
+  OperationLimit(int partOfTheHeap) {
+    this.partOfTheHeap = partOfTheHeap;
+  }
+
+  /** The limit in this JVM. */
+  public long bytes() {
+    return Runtime.getRuntime().maxMemory() / partOfTheHeap;
+  }
+}

@@ -81,6 +81,28 @@ class MemoryExhaustionIT {
     }
   }
 
+  /** Each limit holds by itself. This asks whether their sum fits into the heap. */
+  @Tag("nightly")
+  @Test
+  void allFloodsTogetherStayWithinTheBudget() throws IOException {
+    List<Flood> floods = floods().toList();
+    AtomicInteger next = new AtomicInteger();
+    Flood all =
+        Flood.of(
+            "all floods",
+            attacker -> floods.get(next.getAndIncrement() % floods.size()).step().run(attacker));
+    stateStaysWithinTheBudget(Clients.at(ApiKeys.OFFSET_COMMIT, KafkaFloods.ADDING).get(0));
+
+    try (Siege siege = new Siege(victim, all, 16)) {
+      Deadline.in(Duration.ofMinutes(8))
+          .await(
+              "each was repeated",
+              () -> next.get() >= 20 * floods.size() || !victim.node().isRunning(),
+              siege::toString);
+      check(siege, all);
+    }
+  }
+
   /** If this fails, think about what the new API can make a node hold, and add it to a list. */
   @Tag("pre-merge")
   @Test

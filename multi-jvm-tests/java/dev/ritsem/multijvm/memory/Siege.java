@@ -18,7 +18,11 @@ final class Siege implements AutoCloseable {
   private volatile boolean goesOn = true;
 
   Siege(Victim victim, Flood flood) {
-    this.attackers = Stream.generate(() -> new Attacker(victim)).limit(ATTACKERS).toList();
+    this(victim, flood, ATTACKERS);
+  }
+
+  Siege(Victim victim, Flood flood, int threads) {
+    this.attackers = Stream.generate(() -> new Attacker(victim)).limit(threads).toList();
     this.ended =
         CompletableFuture.allOf(
             attackers.stream()

@@ -31,7 +31,7 @@ final class VoterDirectory {
     REPAIR
   }
 
-  /** An intact segment, which is open, and its entries. */
+  /** An intact segment, which is open, and its entries; only voter sets have their payload. */
   record Intact(VoterSegment segment, List<Found> entries) {}
 
   /**
@@ -163,7 +163,7 @@ final class VoterDirectory {
       if (!whole && (!isLast || state == null || reached.isBefore(flushed()))) {
         throw segment.damagedAt(segment.sizeInBytes());
       }
-      segments.add(new Intact(segment, found));
+      segments.add(new Intact(segment, found.stream().map(Found::forIndex).toList()));
       end = reached;
     } catch (IOException | RuntimeException e) {
       segment.close();

@@ -68,7 +68,21 @@ final class VoterSegment extends JournalFile {
    *
    * @param previous the end of the log before it
    */
-  record Found(QuorumEntry entry, LogEnd previous, int position, int sizeInBytes, long committed) {}
+  record Found(QuorumEntry entry, LogEnd previous, int position, int sizeInBytes, long committed) {
+    /** Without the bytes of its segment, because the whole log may not fit into the heap. */
+    Found forIndex() {
+      ByteBuffer kept =
+          entry.kind() == Kind.VOTER_SET
+              ? VoterSet.decode(entry.payload()).encode()
+              : ByteBuffer.allocate(0);
+      return new Found(
+          new QuorumEntry(entry.index(), entry.epoch(), entry.kind(), kept),
+          previous,
+          position,
+          sizeInBytes,
+          committed);
+    }
+  }
 
   long baseIndex() {
     return baseIndex;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.disk.BrokenLogException;
 import dev.ritsem.broker.metadata.quorum.LogStart.IdState;
 import dev.ritsem.broker.metadata.quorum.QuorumEntry.Kind;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.WriterId;
+import dev.ritsem.broker.metadata.quorum.VoterDirectory.Intact;
 import dev.ritsem.broker.metadata.quorum.VoterDirectory.OnDamage;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
@@ -52,6 +54,24 @@ class VoterLogTest {
     assertThat(again.epochAt(21)).isEqualTo(4);
     assertThat(again.segmentCount()).isGreaterThan(2);
     assertThat(again.read(7, 7, 1).get(0).payload().get(0)).isEqualTo((byte) 7);
+  }
+
+  @Test
+  void theRecoveryDoesNotKeepTheEntriesInMemory() throws IOException {
+    int entryBytes = 100_000;
+    try (VoterLog log = open()) {
+      for (long index = 1; index <= 20; index++) {
+        log.append(
+            List.of(new QuorumEntry(index, 1, Kind.WHOLE, ByteBuffer.allocate(entryBytes))), 0);
+      }
+    }
+
+    VoterDirectory.Recovered recovered =
+        new VoterDirectory(disk, DIRECTORY, new VoterStateFile(disk, DIRECTORY), OnDamage.FAIL)
+            .recover(ids);
+
+    assertThat(HeapSize.of(recovered.segments().stream().map(Intact::entries).toList()))
+        .isLessThan(entryBytes);
   }
 
   @Test

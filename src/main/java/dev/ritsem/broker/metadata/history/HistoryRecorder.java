@@ -9,6 +9,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,11 +38,23 @@ public final class HistoryRecorder {
      * recorded.
      */
     List<RecordedChange> without(HistoryImage recorded) {
-      List<RecordedChange> newer =
-          recorded.changes().stream().filter(one -> one.version() > before).toList();
+      Map<String, List<RecordedChange>> newer =
+          recorded.changes().stream()
+              .filter(one -> one.version() > before)
+              .collect(Collectors.groupingBy(RecordedChange::subject));
       return changes.stream()
-          .filter(change -> newer.stream().noneMatch(one -> one.covers(change)))
+          .filter(
+              change ->
+                  newer.getOrDefault(change.subject(), List.of()).stream()
+                      .noneMatch(one -> one.covers(change)))
           .toList();
+    }
+
+    /** The latest of these changes, as many as the history keeps. */
+    Comparison latestWithout(HistoryImage recorded) {
+      List<RecordedChange> left = without(recorded);
+      int extra = Math.max(0, left.size() - HistoryImage.KEPT);
+      return new Comparison(before, after, left.stream().skip(extra).toList());
     }
   }
 
@@ -68,20 +82,24 @@ public final class HistoryRecorder {
   public List<RecordedChange> update(ClusterImage image) {
     ClusterImage before = last;
     last = image;
+    HistoryImage recorded = HistoryImage.of(image);
     if (before != null && before.version() < image.version()) {
       List<RecordedChange> changes = ImageChanges.between(before, image, clock.nowMs(), settings);
       changes.stream()
           .filter(change -> change.kind().equals(RecordedChange.LEADER))
           .forEach(change -> logger.info("{}: {}", change.subject(), change.text()));
       if (!changes.isEmpty()) {
-        waiting.add(new Comparison(before.version(), image.version(), changes));
+        waiting.add(
+            new Comparison(before.version(), image.version(), changes).latestWithout(recorded));
       }
       if (waiting.size() > WAITING_MAX) {
         waiting.remove();
       }
     }
-    HistoryImage recorded = HistoryImage.of(image);
     waiting.removeIf(one -> one.after() <= recorded.version() || one.without(recorded).isEmpty());
+    while (waiting.stream().mapToInt(one -> one.changes().size()).sum() > HistoryImage.KEPT) {
+      waiting.remove();
+    }
     if (!self.equals(image.controllerId())) {
       return List.of();
     }

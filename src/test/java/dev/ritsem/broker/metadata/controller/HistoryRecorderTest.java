@@ -67,6 +67,21 @@ class HistoryRecorderTest {
   }
 
   @Test
+  void noMoreChangesWaitThanTheHistoryKeeps() {
+    List<RecordedChange> waiting = List.of();
+    int topics = 0;
+    for (int round : List.of(1_100, 400, 400, 400)) {
+      for (int i = 0; i < round; i++) {
+        cluster.assigned("t" + (10_000 + ++topics), 0);
+      }
+      waiting = first.update(cluster.image);
+      assertThat(waiting).hasSizeLessThanOrEqualTo(1_000);
+    }
+
+    assertThat(waiting).last().extracting(RecordedChange::subject).isEqualTo("t12300");
+  }
+
+  @Test
   void aFailedRequestIsRepeatedAndCountsOnce() {
     cluster.assigned("orders", 0, 1);
     List<RecordedChange> lost = first.update(cluster.image);

@@ -78,6 +78,7 @@ final class GroupConfigChanges {
   }
 
   private static void checkSize(List<GroupConfigAlteration> alterations) {
+    RequestLimits.checkEntries(alterations);
     RequestLimits.checkText(
         alterations.stream()
             .mapToLong(one -> one.group().length() + ConfigOperation.textOf(one.operations()))

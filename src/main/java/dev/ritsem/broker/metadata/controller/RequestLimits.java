@@ -19,7 +19,16 @@ public final class RequestLimits {
   /** The maximum total length of names and config values in a request. */
   public static final int TEXT_CHARS_MAX = 2 * 1024 * 1024;
 
+  /** The maximum number of topics or groups in a request, each of which gets a result. */
+  private static final int ENTRIES_MAX = 50_000;
+
   private RequestLimits() {}
+
+  public static void checkEntries(List<?> entries) {
+    if (entries.size() > ENTRIES_MAX) {
+      throw excessive();
+    }
+  }
 
   public static void checkText(long chars) {
     if (chars > TEXT_CHARS_MAX) {

@@ -16,6 +16,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -31,6 +32,7 @@ final class PartitionCreation {
 
   ControllerResult<List<TopicResult>> create(
       ClusterImage image, List<NewPartitions> requests, boolean validateOnly, Charge charge) {
+    RequestLimits.checkEntries(requests);
     Set<String> repeated = DuplicateNames.in(requests.stream().map(NewPartitions::topic).toList());
     Set<String> answered = new HashSet<>();
     List<TopicResult> results = new ArrayList<>();
@@ -123,6 +125,6 @@ final class PartitionCreation {
 
   private static TopicResult success(TopicImage topic, int partitions) {
     return TopicResult.success(
-        topic.name(), topic.id(), partitions, topic.replicationFactor(), topic.configs());
+        topic.name(), topic.id(), partitions, topic.replicationFactor(), Map.of());
   }
 }

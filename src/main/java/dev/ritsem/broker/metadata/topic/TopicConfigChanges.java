@@ -82,6 +82,7 @@ final class TopicConfigChanges {
   }
 
   private static void checkSize(List<ConfigAlteration> alterations) {
+    RequestLimits.checkEntries(alterations);
     RequestLimits.checkText(
         alterations.stream().mapToLong(one -> ConfigOperation.textOf(one.operations())).sum());
   }

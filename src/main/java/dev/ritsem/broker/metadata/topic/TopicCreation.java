@@ -105,6 +105,7 @@ final class TopicCreation {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION, "Excessively large number of partitions per request.");
     }
+    RequestLimits.checkEntries(topics);
     RequestLimits.checkText(chars);
   }
 

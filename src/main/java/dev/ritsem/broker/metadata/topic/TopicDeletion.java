@@ -38,6 +38,7 @@ final class TopicDeletion {
     if (!settings.topicDeletionEnabled()) {
       throw new WireException(ErrorCode.TOPIC_DELETION_DISABLED, "Topic deletion is disabled.");
     }
+    RequestLimits.checkEntries(topics);
     Request request = new Request(image, topics);
     List<TopicResult> results = new ArrayList<>();
     List<MetadataEvent> events = new ArrayList<>();

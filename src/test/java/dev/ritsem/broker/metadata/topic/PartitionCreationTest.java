@@ -8,6 +8,7 @@ import dev.ritsem.base.SystemTopics;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PartitionCreationTest {
@@ -21,6 +22,14 @@ class PartitionCreationTest {
         NewPartitions.increaseTo(SystemTopics.REMOTE_LOG_METADATA, 3),
         ErrorCode.INVALID_PARTITIONS,
         "Partitions cannot be added to __remote_log_metadata: nodes would not find the remote segments.");
+  }
+
+  @Test
+  void theResultDoesNotRepeatTheConfigs() {
+    cluster.create(new NewTopic("a", 1, 1, Map.of("retention.ms", "5")));
+
+    assertThat(grow(NewPartitions.increaseTo("a", 2)))
+        .allMatch(result -> result.succeeded() && result.configs().isEmpty());
   }
 
   @Test

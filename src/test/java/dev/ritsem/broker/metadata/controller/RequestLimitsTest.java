@@ -1,0 +1,42 @@
+package dev.ritsem.broker.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
+import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
+import dev.ritsem.broker.metadata.config.GroupConfigAlteration;
+import dev.ritsem.broker.metadata.topic.NewPartitions;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicRef;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RequestLimitsTest {
+  private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
+
+  @Test
+  void entriesThatChangeNothingAreLimitedToo() {
+    assertRefused(new CreateTopics(tooMany(new NewTopic("a", 0, 1, Map.of())), false));
+    assertRefused(new DeleteTopics(tooMany(TopicRef.named("a")), null));
+    assertRefused(new CreatePartitions(tooMany(NewPartitions.increaseTo("a", 2)), false, null));
+    assertRefused(
+        new AlterTopicConfigs(tooMany(ConfigAlteration.incremental("a", List.of())), false));
+    assertRefused(
+        new AlterGroupConfigs(tooMany(new GroupConfigAlteration("a", List.of(), false)), false));
+  }
+
+  private static <T> List<T> tooMany(T entry) {
+    return Collections.nCopies(50_001, entry);
+  }
+
+  private void assertRefused(ControllerRequest<?> request) {
+    assertThatThrownBy(() -> cluster.core.decide(cluster.image, request))
+        .hasMessageContaining("excessively large");
+  }
+}

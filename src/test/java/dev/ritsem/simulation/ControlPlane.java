@@ -54,7 +54,7 @@ final class ControlPlane {
                 machine.id(),
                 proxy,
                 ClusterScenario.TIMINGS.session(),
-                ClusterImage.EMPTY,
+                /* savedVersion= */ 0,
                 images,
                 new ImageFile(machine.disk(), SimulatedBroker.FIRST_DIRECTORY),
                 process.threads().blockingPool(),

@@ -201,7 +201,7 @@ final class SessionNode {
                 id,
                 controllerRef,
                 TIMINGS.session(),
-                ClusterImage.EMPTY,
+                /* savedVersion= */ 0,
                 images,
                 file,
                 Runnable::run,

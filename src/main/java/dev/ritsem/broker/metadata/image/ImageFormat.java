@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import dev.ritsem.base.BrokerId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -54,16 +55,48 @@ public final class ImageFormat {
 
   public byte[] write(Object object) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator out = cbor.createGenerator(bytes)) {
+    try {
+      write(object, bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory failed", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Writes an image or an event without a copy in memory, and closes the stream. */
+  public void write(Object object, OutputStream target) throws IOException {
+    try (JsonGenerator out = cbor.createGenerator(target)) {
       if (object instanceof ClusterImage image) {
         writeImage(image, out);
       } else {
         format(object).format().write(object, out);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory failed", e);
     }
-    return bytes.toByteArray();
+  }
+
+  /** The number of bytes that an image is written with. */
+  public long sizeOf(ClusterImage image) {
+    ByteCount count = new ByteCount();
+    try {
+      write(image, count);
+    } catch (IOException e) {
+      throw new UncheckedIOException("counting bytes failed", e);
+    }
+    return count.bytes;
+  }
+
+  private static final class ByteCount extends OutputStream {
+    private long bytes;
+
+    @Override
+    public void write(int one) {
+      bytes++;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      bytes += length;
+    }
   }
 
   private EventFormat<?> format(Object object) {

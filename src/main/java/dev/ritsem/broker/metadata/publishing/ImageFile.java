@@ -2,8 +2,11 @@ package dev.ritsem.broker.metadata.publishing;
 
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;
+import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -25,6 +28,7 @@ public final class ImageFile {
   private static final int MAGIC = 0x5249_4D47;
   private static final int FORMAT = 1;
   private static final int HEADER_BYTES = 16;
+  private static final int PART_BYTES = 64 * 1024;
 
   private final Disk disk;
   private final Path file;
@@ -71,17 +75,39 @@ public final class ImageFile {
 
   /** Replaces the file atomically. */
   public void write(ClusterImage image) throws IOException {
-    byte[] content = ImageTransfer.ofImage(image).array();
-    ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
-    bytes.putInt(MAGIC).putInt(FORMAT).putInt(checksum(content)).putInt(content.length);
-    bytes.put(content).flip();
     try (DiskFile target = disk.open(temporary)) {
       disk.closeToOthers(temporary);
       target.truncate(0);
-      target.write(bytes, 0);
+      ImageContentStream content = new ImageContentStream(target);
+      MetadataSubjects.FORMAT.write(image, new BufferedOutputStream(content, PART_BYTES));
+      ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putInt(MAGIC).putInt(FORMAT);
+      target.write(header.putInt((int) content.crc.getValue()).putInt(content.size).flip(), 0);
       target.force();
     }
     disk.rename(temporary, file);
+  }
+
+  /** Writes the content behind the header. */
+  private static final class ImageContentStream extends OutputStream {
+    private final DiskFile target;
+    private final CRC32C crc = new CRC32C();
+    private int size;
+
+    ImageContentStream(DiskFile target) {
+      this.target = target;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      target.write(ByteBuffer.wrap(source, offset, length), (long) HEADER_BYTES + size);
+      crc.update(source, offset, length);
+      size += length;
+    }
   }
 
   private byte[] content() throws IOException {

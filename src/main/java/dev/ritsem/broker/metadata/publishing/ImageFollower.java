@@ -5,7 +5,6 @@ import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.controller.ControllerMessage;
-import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import java.time.Duration;
@@ -29,8 +28,7 @@ public final class ImageFollower {
    *
    * @param controller wherever it runs
    * @param retryInterval the retry interval of requests without a response
-   * @param base the image that {@link ImageFile#read} returned, or {@link ClusterImage#EMPTY}; it
-   *     is neither published nor written again
+   * @param savedVersion of the image in the file, which is not written again; 0 without one
    * @param images publishes every image received from the controller
    * @param file for saving the newest image
    * @param blocking for writing it
@@ -39,7 +37,7 @@ public final class ImageFollower {
       BrokerId self,
       ActorRef<ControllerMessage> controller,
       Duration retryInterval,
-      ClusterImage base,
+      long savedVersion,
       ImagePublisher images,
       ImageFile file,
       Executor blocking,

@@ -68,10 +68,11 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
     context.setLoggerName(ImageFollowerActor.class);
     this.parts = parts;
     this.timers = timers;
-    // Starts empty, not from the base image: without newer events the controller would not respond,
+    // Starts empty, not from the saved image: without newer events the controller would not
+    // respond,
     // and the node's start waits for a response.
     this.core = new ImageFollowerCore(ClusterImage.EMPTY);
-    this.writtenVersion = parts.base().version();
+    this.writtenVersion = parts.savedVersion();
     this.answers = context.messageAdapter(ImageTransferPart.class, Arrived::new);
     this.backoff = Backoff.of(parts.retryInterval(), RETRY_INTERVAL_MAX);
     fetch();

@@ -388,7 +388,7 @@ public final class ClusteredControl implements NodeControl {
         parts.nodeId(),
         singleton,
         timings.session(),
-        parts.directories().clusterId().flatMap(file::read).orElse(ClusterImage.EMPTY),
+        parts.directories().clusterId().flatMap(file::read).map(ClusterImage::version).orElse(0L),
         parts.images(),
         file,
         blockingIo,

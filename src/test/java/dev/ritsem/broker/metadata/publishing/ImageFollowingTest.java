@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.broker.liveness.SessionFixture;
 import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.config.ConfigEvent.GroupConfigsChanged;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.testing.Seeds;
@@ -18,8 +19,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -178,6 +182,25 @@ class ImageFollowingTest {
 
     assertThat(file.read(SessionFixture.CLUSTER_ID)).contains(clusterOf(1, 2));
     assertThat(file.read("another")).isEmpty();
+  }
+
+  @Test
+  void aLargeImageIsWrittenInParts() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    disk.createDirectories(DIRECTORY);
+    ImageFile file = new ImageFile(disk, DIRECTORY);
+    ClusterImage image = clusterOf(1);
+    for (int i = 0; i < 200; i++) {
+      image =
+          image.apply(new GroupConfigsChanged(i + "g".repeat(10_000), Map.of("a", "1"), Set.of()));
+    }
+    AtomicInteger changes = new AtomicInteger();
+    disk.beforeChange(changes::incrementAndGet);
+
+    file.write(image);
+
+    assertThat(changes).hasValueGreaterThan(20);
+    assertThat(file.read(SessionFixture.CLUSTER_ID)).contains(image);
   }
 
   @Test

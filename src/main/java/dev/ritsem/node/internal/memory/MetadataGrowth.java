@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.metadata.access.AclRequest.CreateAclRecords;
 import dev.ritsem.broker.metadata.access.ScramRequest.AlterScramCredentials;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
@@ -25,6 +26,7 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,8 +44,8 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
 
   private static final long PARTITION_BYTES = 400;
 
-  /** Changes of configs up to this size always pass: they are the way to lower a retention. */
-  private static final long SMALL_CONFIG_BYTES = 1_000;
+  private static final int SHORT_VALUE_CHARS = 40;
+  private static final int FEW_CONFIGS = 12;
 
   static MetadataGrowth of(ControllerRequest<?> request, ClusterImage image, Settings settings) {
     if (request instanceof CreateTopics create) {
@@ -51,11 +53,7 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
     } else if (request instanceof CreatePartitions create) {
       return sum(create.topics().stream().map(more -> of(more, image)));
     } else if (request instanceof AlterTopicConfigs alter) {
-      return sum(
-          alter.alterations().stream()
-              .map(one -> HeapSize.of(one.operations()))
-              .filter(bytes -> bytes > SMALL_CONFIG_BYTES)
-              .map(bytes -> new MetadataGrowth(bytes, 0, false)));
+      return sum(alter.alterations().stream().map(one -> of(one, image)));
     } else if (request instanceof AlterGroupConfigs alter) {
       return of(
           alter.alterations().stream().filter(one -> setsAny(one.operations())).toList(), false);
@@ -79,7 +77,37 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
   }
 
   private static MetadataGrowth of(List<?> added, boolean isAdministration) {
-    return added.isEmpty() ? NONE : new MetadataGrowth(HeapSize.of(added), 0, isAdministration);
+    return added.isEmpty() ? NONE : new MetadataGrowth(withCopies(added), 0, isAdministration);
+  }
+
+  private static long withCopies(Object added) {
+    return (MetadataMemory.IMAGES + MetadataMemory.ENCODED_IMAGES) * HeapSize.of(added);
+  }
+
+  private static MetadataGrowth of(ConfigAlteration change, ClusterImage image) {
+    TopicImage topic = TopicsImage.of(image).find(change.topic());
+    Map<String, String> present = topic == null ? Map.of() : topic.configs();
+    boolean hasFew = present.size() + change.operations().size() <= FEW_CONFIGS;
+    return of(
+        change.operations().stream().filter(one -> !addsLittle(one, present, hasFew)).toList(),
+        false);
+  }
+
+  /**
+   * Such changes always pass: they are the way to lower a retention. Repeating them adds nothing.
+   */
+  private static boolean addsLittle(
+      ConfigOperation change, Map<String, String> present, boolean hasFew) {
+    String value = change.value();
+    if (value == null
+        || change.type() == OperationType.DELETE
+        || change.type() == OperationType.SUBTRACT) {
+      return true;
+    }
+    String kept =
+        change.type() == OperationType.APPEND ? present.getOrDefault(change.key(), "") : "";
+    return kept.length() + value.length() <= SHORT_VALUE_CHARS
+        && (hasFew || present.containsKey(change.key()) || change.key().contains("retention"));
   }
 
   private static MetadataGrowth of(NewTopic topic, ClusterImage image, Settings settings) {
@@ -96,7 +124,7 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
                 image)
             : assigned(topic.assignments().stream().map(ReplicaAssignment::brokerIds).toList());
     return new MetadataGrowth(
-        partitions.bytes + HeapSize.of(topic),
+        partitions.bytes + withCopies(topic.name()) + withCopies(topic.configs()),
         partitions.replicas,
         SystemTopics.isManagedByBrokers(topic.name()));
   }

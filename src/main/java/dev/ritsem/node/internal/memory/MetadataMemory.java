@@ -7,6 +7,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -31,6 +32,12 @@ public final class MetadataMemory {
   private static final String ADMINISTRATION = "(administration)";
   private static final long ACTIVE_REPLICA_BYTES = 20_000;
   private static final long IDLE_REPLICA_BYTES = 3_000;
+
+  /** The controller, which may move to this node, has an image of its own. */
+  static final int IMAGES = 2;
+
+  /** The copies of the encoded image while a snapshot is saved or loaded. */
+  static final int ENCODED_IMAGES = 3;
 
   private final MemoryBudget budget;
   private final ImagePublisher images;
@@ -58,7 +65,7 @@ public final class MetadataMemory {
     static Measured of(ClusterImage image) {
       return new Measured(
           image.version(),
-          HeapSize.of(image),
+          IMAGES * HeapSize.of(image) + ENCODED_IMAGES * MetadataSubjects.FORMAT.sizeOf(image),
           TopicsImage.of(image).partitionCount(),
           MetadataMemory.mostReplicas(image));
     }
@@ -150,7 +157,7 @@ public final class MetadataMemory {
     unmeasuredBytes += mayHaveAdded ? bytes : 0;
   }
 
-  /** Updates the charge. Takes some 20 ms for 10,000 topics. One call at a time. */
+  /** Updates the charge. Takes some 40 ms for 10,000 topics. One call at a time. */
   void measure() {
     long covered;
     Measured last;

@@ -1,0 +1,90 @@
+package dev.ritsem.node.internal.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.metadata.MetadataSubjects;
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
+import dev.ritsem.broker.metadata.config.ConfigEvent.GroupConfigsChanged;
+import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
+import dev.ritsem.broker.metadata.config.GroupConfigAlteration;
+import dev.ritsem.broker.metadata.controller.ClusterFixture;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.testing.ReplicasInMemory;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MetadataMemoryTest {
+  private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
+  private final MemoryBudget budget = new MemoryBudget(4_000_000);
+  private final ImagePublisher images = new ImagePublisher();
+  private final MetadataMemory memory =
+      new MetadataMemory(budget, images, new ReplicasInMemory(List.of()), Settings::defaults);
+
+  @Test
+  void theCopiesOfTheMetadataFitIntoTheBudget() {
+    for (int i = 0; ; i++) {
+      String group = i + "\u4e00".repeat(10_000);
+      var alteration =
+          new GroupConfigAlteration(group, List.of(ConfigOperation.set("a", "1")), false);
+      if (!admits(new AlterGroupConfigs(List.of(alteration), false))) {
+        break;
+      }
+      cluster.apply(new GroupConfigsChanged(group, Map.of("a", "1"), Set.of()));
+    }
+
+    long encoded = MetadataSubjects.FORMAT.write(cluster.image).length;
+    assertThat(2 * HeapSize.of(cluster.image) + 3 * encoded)
+        .isBetween(budget.accountLimit() / 2, budget.limit());
+  }
+
+  @Test
+  void withoutRoomConfigsChangeButDoNotGrow() {
+    cluster.created("a", 1, 1);
+    stored("list", "0:1,".repeat(10));
+    budget.heapIsNearlyFull(true);
+
+    assertThat(admits(ConfigOperation.set("min.insync.replicas", "1"))).isTrue();
+    assertThat(admits(ConfigOperation.set("text", "x".repeat(500)))).isFalse();
+    assertThat(admits(new ConfigOperation("list", OperationType.APPEND, "1:1"))).isFalse();
+
+    for (int i = 0; i < 20; i++) {
+      stored("key" + i, "1");
+    }
+    assertThat(admits(ConfigOperation.set("another", "1"))).isFalse();
+    assertThat(admits(ConfigOperation.set("key1", "2"))).isTrue();
+    assertThat(admits(ConfigOperation.set("retention.ms", "1000"))).isTrue();
+    assertThat(admits(ConfigOperation.delete("list"))).isTrue();
+  }
+
+  private void stored(String key, String value) {
+    cluster.apply(new TopicConfigsChanged(cluster.topic("a").id(), Map.of(key, value), Set.of()));
+  }
+
+  private boolean admits(ConfigOperation operation) {
+    return admits(
+        new AlterTopicConfigs(
+            List.of(ConfigAlteration.incremental("a", List.of(operation))), false));
+  }
+
+  private boolean admits(ControllerRequest<?> request) {
+    images.publish(cluster.image);
+    memory.measure();
+    try {
+      memory.reserve(request).end().run();
+      return true;
+    } catch (WireException refused) {
+      return false;
+    }
+  }
+}

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The event-sourced actor of {@link ControllerCore}. It persists the core's events, applies them to
  * the image, notifies the commit listener and responds, in this order. It handles one request at a
- * time.
+ * time. Those of nodes overtake those of clients.
  *
  * <p>Each start begins with a new controller epoch; earlier requests are stashed. After a journal
  * failure the actor restarts with backoff and recovers. The pending request then gets no response
@@ -77,6 +77,12 @@ public final class ControllerActor
   /** The journal no longer accepts the writes of this node. */
   private record WriterStopped() implements Command {}
 
+  /** The next request of a client has its turn; sent by the actor to itself. */
+  private record ClientTurn() implements Command {}
+
+  /** Ends the wait of requests whose senders no longer count them as pending. */
+  private record DropOverdue() implements Command {}
+
   /** A periodic decision is due. */
   private record Due(SubjectControl.Periodic periodic) implements Command {}
 
@@ -92,8 +98,15 @@ public final class ControllerActor
       @Nullable String client,
       @Nullable Long partitionsMax)
       implements Command {
+    /** Begins the {@code client} of a node's own report. */
+    static final String NODE_PREFIX = "node ";
+
     public Ask(ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo) {
       this(request, replyTo, null, null);
+    }
+
+    boolean isOfClient() {
+      return client != null && !client.startsWith(NODE_PREFIX);
     }
   }
 
@@ -113,6 +126,10 @@ public final class ControllerActor
   private final ControllerCore core;
   private final Supplier<List<ObserverStatus>> observers;
   private final CommitListener commits;
+  private final WaitingClientAsks ofClients = new WaitingClientAsks();
+
+  /** Whether a {@link ClientTurn} is on its way. */
+  private boolean isTurnSent;
 
   /** Whether the actor has started its controller epoch. */
   private boolean elected;
@@ -161,6 +178,7 @@ public final class ControllerActor
       TimerScheduler<Command> timers, List<SubjectControl.Periodic> periodic) {
     periodic.forEach(
         one -> timers.startTimerWithFixedDelay(one.name(), new Due(one), one.interval()));
+    timers.startTimerWithFixedDelay(new DropOverdue(), Controller.DEFAULT_TIMEOUT);
   }
 
   private ControllerActor(
@@ -236,6 +254,8 @@ public final class ControllerActor
         .forAnyState()
         .onCommand(Start.class, this::onStart)
         .onCommand(Ask.class, this::onAsk)
+        .onCommand(ClientTurn.class, this::onClientTurn)
+        .onCommand(DropOverdue.class, this::onDropOverdue)
         .onCommand(PolicyChecked.class, this::onPolicyChecked)
         .onCommand(NewerImage.class, this::onNewerImage)
         .onCommand(WriterStopped.class, this::onWriterStopped)
@@ -255,6 +275,7 @@ public final class ControllerActor
     // which first completes what was not committed.
     elected = false;
     remaining = null;
+    isTurnSent = false;
     // No broker must get the image of another cluster, on which the start fails.
     if (!image.isFormatted() || image.clusterId().equals(clusterIdWith(image))) {
       commits.recovered(image);
@@ -324,8 +345,45 @@ public final class ControllerActor
       // (liveness.VoterChanges).
       return ofQuorum(
           image, (Ask<QuorumStatus>) command, quorum -> quorum.change(request.change()));
+    } else if (command.isOfClient()) {
+      ofClients.add(command);
+      sendTurn();
+      return Effect().noReply();
     }
     return decide(image, command, core.newVerdicts());
+  }
+
+  private void sendTurn() {
+    if (!isTurnSent && !ofClients.isEmpty()) {
+      isTurnSent = true;
+      context.getSelf().tell(new ClientTurn());
+    }
+  }
+
+  /** While a decision is being written, the end of its last write sends the next turn. */
+  private ReplyEffect<MetadataEvent, ClusterImage> onClientTurn(
+      ClusterImage image, ClientTurn command) {
+    isTurnSent = false;
+    Ask<?> next = elected && remaining == null ? ofClients.next() : null;
+    if (next == null) {
+      return Effect().noReply();
+    }
+    sendTurn();
+    return decide(image, next, core.newVerdicts());
+  }
+
+  private ReplyEffect<MetadataEvent, ClusterImage> onDropOverdue(
+      ClusterImage image, DropOverdue command) {
+    ofClients.removeOverdue().forEach(ask -> refuseAsOverdue(ask, image));
+    // A full stash may have dropped the turn.
+    isTurnSent = false;
+    sendTurn();
+    return Effect().noReply();
+  }
+
+  private static <R> void refuseAsOverdue(Ask<R> ask, ClusterImage image) {
+    String why = "The controller was too busy for this request; nothing was changed.";
+    ask.replyTo().tell(rejection(ask, ErrorCode.REQUEST_TIMED_OUT, why, image));
   }
 
   private ReplyEffect<MetadataEvent, ClusterImage> onPolicyChecked(
@@ -461,6 +519,7 @@ public final class ControllerActor
                 remaining = null;
                 commits.committed(write, after);
                 rest.whenDone().accept(after);
+                sendTurn();
               })
           .thenNoReply()
           .thenUnstashAll();

@@ -10,6 +10,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImageArrivals;
@@ -91,7 +92,8 @@ public final class ControllerProxy implements Controller {
 
   @Override
   public Controller onBehalfOfNode(BrokerId node) {
-    return new ControllerProxy(controller, system, arrivals, inFlight, null, "node " + node, null);
+    return new ControllerProxy(
+        controller, system, arrivals, inFlight, null, Ask.NODE_PREFIX + node, null);
   }
 
   @Override
@@ -165,7 +167,7 @@ public final class ControllerProxy implements Controller {
     Callbacks.onComplete(
         AskPattern.<Command, ControllerReply<R>>ask(
             controller,
-            replyTo -> new ControllerActor.Ask<>(request, replyTo, client, partitionsMax),
+            replyTo -> new Ask<>(request, replyTo, client, partitionsMax),
             timeout,
             system.scheduler()),
         (reply, failure) -> {

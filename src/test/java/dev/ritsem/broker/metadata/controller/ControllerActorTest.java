@@ -61,6 +61,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -217,6 +218,50 @@ class ControllerActorTest {
     for (int i = 0; i < 200; i++) {
       assertThat(answer(blocks.get(i))).isEqualTo(i * 1_000L);
     }
+  }
+
+  @Test
+  void aNodesRequestOvertakesTheWaitingOnesOfClients() throws Exception {
+    CompletableFuture<Integer> allSent = new CompletableFuture<>();
+    SubjectControl slow =
+        decisions ->
+            decisions.on(
+                Slow.class, (image, request) -> ControllerResult.unchanged(allSent.join()));
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), slow));
+    Controller controller =
+        new ControllerProxy(
+            spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
+            actors.system(),
+            publisher);
+    var unused = controller.ask(new Slow());
+    List<CompletionStage<Long>> ofClient =
+        Stream.generate(() -> controller.onBehalfOf("eve").ask(new ReserveProducerIds()))
+            .limit(50)
+            .toList();
+    CompletionStage<Long> own = controller.ask(new ReserveProducerIds());
+    CompletionStage<Long> report = controller.onBehalfOfNode(NODE).ask(new ReserveProducerIds());
+    allSent.complete(1);
+
+    assertThat(List.of(answer(own), answer(report))).allMatch(block -> block <= 3_000);
+    List<Long> blocks = new ArrayList<>();
+    for (CompletionStage<Long> block : ofClient) {
+      blocks.add(answer(block));
+    }
+    assertThat(blocks).isSorted();
+  }
+
+  /** A request whose decision keeps the controller busy. */
+  private record Slow() implements ControllerRequest<Integer> {}
+
+  @Test
+  void clientsAreServedAfterAFailureOfTheJournal() throws Exception {
+    Controller controller = controller(1_000);
+    registerNode(controller);
+
+    journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
+    var unused = create(controller.onBehalfOf("eve"), "b");
+
+    assertThat(answer(create(controller.onBehalfOf("bob"), "c"))).allMatch(TopicResult::succeeded);
   }
 
   @Test

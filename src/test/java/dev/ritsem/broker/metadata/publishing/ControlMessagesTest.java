@@ -76,7 +76,14 @@ class ControlMessagesTest {
 
   /** Messages that an actor sends to itself, which are never encoded. */
   private static final Set<String> LOCAL =
-      Set.of("Start", "ContinueWriting", "Due", "PolicyChecked", "WriterStopped");
+      Set.of(
+          "Start",
+          "ContinueWriting",
+          "ClientTurn",
+          "DropOverdue",
+          "Due",
+          "PolicyChecked",
+          "WriterStopped");
 
   @TestFactory
   Stream<DynamicTest> every_control_message_arrives_as_it_was_sent() {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -77,7 +78,7 @@ public record Responses<K, V>(Map<K, V> values, Map<K, Throwable> failures) {
       throw unchecked;
     }
     if (failure != null) {
-      throw new IllegalStateException(failure);
+      throw new CompletionException(failure);
     }
     return values;
   }

@@ -2,10 +2,12 @@ package dev.ritsem.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.routing.Responses;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,14 @@ class HttpFaultTest {
 
     assertThat(fault.status()).isEqualTo(503);
     assertThat(fault).hasMessageContaining("Try again");
+  }
+
+  @Test
+  void norIsASlowCoordinator() {
+    Responses<String, String> responses =
+        new Responses<>(Map.of(), Map.of("group", new TimeoutException("5 s")));
+
+    assertThat(HttpException.of(catchThrowable(responses::all)).status()).isEqualTo(503);
   }
 
   @Test

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A request as a path sees it, with what its user may do. */
 public final class HttpCall {
@@ -21,6 +24,7 @@ public final class HttpCall {
   private final boolean session;
   private final byte[] body;
   private final BooleanSupplier isConnected;
+  private final @Nullable UserLimit pending;
 
   /**
    * @param values of the variables in the {@link HttpRoute}
@@ -32,7 +36,7 @@ public final class HttpCall {
       HttpHeaders headers,
       RequestAccess access,
       boolean session) {
-    this(values, parameters, headers, access, session, new byte[0], () -> true);
+    this(values, parameters, headers, access, session, new byte[0], () -> true, null);
   }
 
   private HttpCall(
@@ -42,7 +46,9 @@ public final class HttpCall {
       RequestAccess access,
       boolean session,
       byte[] body,
-      BooleanSupplier isConnected) {
+      BooleanSupplier isConnected,
+      @Nullable UserLimit pending) {
+    this.pending = pending;
     this.isConnected = isConnected;
     this.values = values;
     this.parameters = parameters;
@@ -54,12 +60,23 @@ public final class HttpCall {
 
   /** The same request with its body. */
   HttpCall with(byte[] received) {
-    return new HttpCall(values, parameters, headers, access, session, received, isConnected);
+    return new HttpCall(
+        values, parameters, headers, access, session, received, isConnected, pending);
   }
 
   /** The same request, of a client whose connection is watched. */
   HttpCall watched(BooleanSupplier connection) {
-    return new HttpCall(values, parameters, headers, access, session, body, connection);
+    return new HttpCall(values, parameters, headers, access, session, body, connection, pending);
+  }
+
+  /** The same request, whose later work counts against a limit. */
+  HttpCall countedBy(UserLimit limit) {
+    return new HttpCall(values, parameters, headers, access, session, body, isConnected, limit);
+  }
+
+  /** Does work for a stream of events, which counts as a pending request until it ends. */
+  <T> CompletionStage<T> whilePending(Supplier<CompletionStage<T>> work) {
+    return pending == null ? work.get() : pending.during(owner(), work);
   }
 
   /** Whether the client has closed the connection. Known only for {@link HttpRoute#unsafeGet}. */

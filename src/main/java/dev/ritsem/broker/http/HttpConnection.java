@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,10 +64,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Pages of other nodes may find out whether this one responds. No page can read the response. */
   private static final String PROBES = "/health/";
 
+  /** Further parameters of a query are ignored. */
+  private static final int PARAMETERS_MAX = 200;
+
   /**
    * What the connections of a server share.
    *
-   * @param workers prepare responses
+   * @param workers prepare responses; users take turns
+   * @param pending counts requests from their login until they are answered
    * @param bodies the bytes of all bodies, by user
    */
   record Parts(
@@ -74,13 +79,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       HttpUsers users,
       SiteCheck sites,
       OpenConnections connections,
-      Executor workers,
+      FairExecutor workers,
+      UserLimit pending,
       SharedBudget<String> bodies,
       BodyTurns turns,
       @Nullable Authorizer authorizer) {
     /** The same with other paths. */
     Parts with(HttpRoutes others) {
-      return new Parts(others, users, sites, connections, workers, bodies, turns, authorizer);
+      return new Parts(
+          others, users, sites, connections, workers, pending, bodies, turns, authorizer);
     }
   }
 
@@ -108,7 +115,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private SharedBudget<String>.@Nullable Claim response;
 
   /** Whose memory that is: the user, or the address of a client without a login. */
-  private String owner = "";
+  private volatile String owner = "";
+
+  /** Whether the request counts among the pending ones of that owner. */
+  private boolean isPending;
 
   private int unwantedBytes;
 
@@ -213,7 +223,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     context.channel().config().setAutoRead(false);
     expectWithin(context, RESPONSE_MS_MAX);
     HttpResponder responder =
-        new HttpResponder(context, request, parts.workers(), stays -> end(context, stays));
+        new HttpResponder(context, request, workers(), stays -> end(context, stays));
     boolean shared = parts.sites().allows(request.headers().get(HttpHeaderNames.ORIGIN));
     if (shared) {
       responder.share(request.headers().get(HttpHeaderNames.ORIGIN));
@@ -294,7 +304,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private CompletionStage<? extends HttpReply> answer(
       ChannelHandlerContext context, HttpRequest request, HttpCredentials visitor) {
-    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+    QueryStringDecoder uri =
+        new QueryStringDecoder(
+            request.uri(), StandardCharsets.UTF_8, /* hasPath= */ true, PARAMETERS_MAX);
     HttpRoutes.Found found = parts.paths().find(request.method().name(), uri.rawPath());
     HttpRoute path = found.path();
     checkRead(request, path);
@@ -318,28 +330,40 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                   if (user != null) {
                     owner = user.equals(KafkaPrincipal.ANONYMOUS) ? owner : user.toString();
                     parts.connections().isOf(context.channel(), user);
+                    parts.pending().add(owner);
+                    isPending = true;
                   }
                 },
                 context.executor())
             .thenApplyAsync(
                 user ->
                     new HttpCall(
-                        found.values(),
-                        parameters,
-                        request.headers(),
-                        permitted(path, access(visitor, user)),
-                        parts.users().hasSession(visitor)),
+                            found.values(),
+                            parameters,
+                            request.headers(),
+                            permitted(path, access(visitor, user)),
+                            parts.users().hasSession(visitor))
+                        .countedBy(parts.pending()),
                 // Only authorizers take time.
                 parts.authorizer() == null || path.permission() == null
                     ? context.executor()
-                    : parts.workers());
+                    : workers());
     return beforeAnswer(context, request, path, call)
-        .thenApplyAsync(path.answer(), parts.workers())
+        .thenApplyAsync(path.answer(), workers())
         .thenCompose(answered -> answered)
         .whenCompleteAsync((reply, failure) -> endTurn(), context.executor());
   }
 
+  /** The owner is known only after the login. */
+  private Executor workers() {
+    return task -> parts.workers().place(owner).execute(task);
+  }
+
   private void endTurn() {
+    if (isPending) {
+      parts.pending().remove(owner);
+      isPending = false;
+    }
     if (turn != null) {
       turn.end();
       turn = null;
@@ -470,7 +494,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               context,
               responder,
               parted,
-              parts.workers(),
+              workers(),
               parts.bodies().claim(owner, 0, () -> close(context)));
       dialogue.begin();
     } else if (reply instanceof HttpReply.Events events) {
@@ -507,7 +531,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     context.channel().config().setAutoRead(true);
     new ChannelEventStream(
             context.channel(),
-            parts.workers(),
+            workers(),
             parts.bodies().claim(owner, 0, () -> close(context)),
             () -> parts.users().mayStay(visitor))
         .begin(events);

@@ -22,7 +22,6 @@ import io.netty.handler.codec.compression.StandardCompressionOptions;
 import io.netty.handler.codec.http.HttpContentCompressor;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -57,12 +56,13 @@ public final class HttpServer {
   /** Nodes of one machine have successive ports. */
   private static final int PORTS_TRIED = 100;
 
-  /** Requests that wait for a thread. */
+  /** Requests that wait for the check of a login that was right before. */
   private static final int QUEUED_MAX = 512;
 
-  private static final int REQUEST_LINE_BYTES_MAX = 8_192;
-  private static final int HEADER_BYTES_MAX = 16_384;
-  private static final int PART_BYTES_MAX = 65_536;
+  /** Requests that are being answered, even if their clients have left. */
+  private static final int PENDING_MAX = 1_024;
+
+  private static final int PENDING_OF_USER_MAX = 256;
 
   private static final int WORKERS = 2;
 
@@ -113,7 +113,7 @@ public final class HttpServer {
     this.loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("ritsem-http", true), ClosingIoHandler.factory());
-    this.workers = IdleThreads.of("ritsem-http-worker", WORKERS, QUEUED_MAX, 0);
+    this.workers = IdleThreads.of("ritsem-http-worker", WORKERS);
     Set<String> known = new HashSet<>();
     sites.names().forEach(name -> known.add(name.toLowerCase(Locale.ROOT)));
     known.add(address.host().toLowerCase(Locale.ROOT));
@@ -124,11 +124,12 @@ public final class HttpServer {
                 login,
                 new HttpSessions(random, clock),
                 new FairExecutor(IdleThreads.of("ritsem-http-login", 1), 1),
-                workers,
+                IdleThreads.of("ritsem-http-user", WORKERS, QUEUED_MAX, 0),
                 failureDelayMs),
             new SiteCheck(known, sites.origins(), login.isOpen() && !login.encrypts()),
             connections,
-            workers,
+            FairExecutor.inOrder(workers),
+            new UserLimit("pending requests", PENDING_MAX, PENDING_OF_USER_MAX),
             memory.transients(),
             new BodyTurns(memory.limit() / PART_FOR_BODIES),
             authorizer);
@@ -255,8 +256,8 @@ public final class HttpServer {
     if (login.encrypts()) {
       pipeline.addLast(new TlsOrRedirect(login));
     }
+    HttpDecoding.addTo(pipeline);
     pipeline
-        .addLast(new HttpServerCodec(REQUEST_LINE_BYTES_MAX, HEADER_BYTES_MAX, PART_BYTES_MAX))
         .addLast(new Compressor())
         .addLast(new FlowControlHandler())
         .addLast(new HttpConnection(served));

@@ -92,7 +92,7 @@ final class LiveState {
   // A view that throws must not end the updates: the next one may succeed.
   private CompletionStage<?> compute() {
     try {
-      return state.apply(call);
+      return call.whilePending(() -> state.apply(call));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -31,6 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -145,6 +148,55 @@ class HttpServerTest {
 
     assertThat(exchange(own, request)).startsWith("HTTP/1.1 500");
     assertThat(exchange(own, request)).endsWith("ok");
+  }
+
+  @Test
+  void manyLinesThatArriveTogetherAreAllServed() throws Exception {
+    String chunks = "1\r\n \r\n".repeat(900) + "a\r\n{\"size\":3}\r\n0\r\n\r\n";
+    String put =
+        "PUT /api/topics/a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
+            + chunks;
+
+    String responses = exchange(put.repeat(30) + "GET /page HTTP/1.1\r\nHost: localhost\r\n");
+
+    assertThat(responses.split("\\{\"a\":3}", -1)).hasSize(31);
+    assertThat(responses).endsWith("\"page\"");
+  }
+
+  @Test
+  void aRequestHasALimitedNumberOfHeaders() throws Exception {
+    String request = "GET /page HTTP/1.1\r\nHost: localhost\r\n";
+
+    assertThat(exchange(request + "a:\r\n".repeat(150))).startsWith("HTTP/1.1 200");
+    assertThat(exchange(request + "a:\r\n".repeat(300))).startsWith("HTTP/1.1 400");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"application/json", "text/event-stream"})
+  void requestsCountUntilTheyEndEvenIfTheirClientsHaveLeft(String type) throws Exception {
+    Semaphore begun = new Semaphore(0);
+    CompletableFuture<String> state = new CompletableFuture<>();
+    int own =
+        start(
+            new HttpAddress("localhost", 0),
+            HttpRoute.get("/slow", "A state.")
+                .live(
+                    call -> {
+                      begun.release();
+                      return state;
+                    }),
+            HttpRoute.get("/fast", "A text.").answer(call -> OK));
+    for (int i = 0; i < 256; i++) {
+      try (Socket socket = connect(own)) {
+        send(socket, "GET /slow HTTP/1.1\r\nHost: localhost\r\nAccept: " + type + "\r\n\r\n");
+        assertThat(begun.tryAcquire(LIMIT_MS, TimeUnit.MILLISECONDS)).isTrue();
+      }
+    }
+    String request = "GET /fast HTTP/1.1\r\nHost: localhost\r\n";
+
+    assertThat(exchange(own, request)).startsWith("HTTP/1.1 429");
+    state.complete("done");
+    awaitAsserted(() -> assertThat(exchange(own, request)).endsWith("ok"));
   }
 
   @Test

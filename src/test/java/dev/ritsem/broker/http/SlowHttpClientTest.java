@@ -69,7 +69,8 @@ class SlowHttpClientTest {
                         0),
                     new SiteCheck(Set.of("localhost"), Set.of(), true),
                     new OpenConnections(),
-                    Runnable::run,
+                    FairExecutor.inOrder(Runnable::run),
+                    new UserLimit("requests", 1, 1),
                     memory,
                     new BodyTurns(1),
                     null)));

@@ -21,6 +21,9 @@ final class RecentSamples {
   /** With all of their samples they need 1.5 MB. */
   static final int SERIES_MAX = 1_000;
 
+  /** Clients choose the names of groups, which stay here for hours after the groups are gone. */
+  private static final int NAME_CHARACTERS_MAX = 1_000;
+
   private final Clock clock;
 
   /** The minute of each place in the ring. Guarded by this. */
@@ -60,7 +63,8 @@ final class RecentSamples {
     series.values().removeIf(all -> !hasRecent(all, minute));
     values.forEach(
         (name, value) -> {
-          if (series.containsKey(name) || series.size() < SERIES_MAX) {
+          if (series.containsKey(name)
+              || (series.size() < SERIES_MAX && name.length() <= NAME_CHARACTERS_MAX)) {
             series.computeIfAbsent(name, added -> unknown())[place] = value.floatValue();
           }
         });

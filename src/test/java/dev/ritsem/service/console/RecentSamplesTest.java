@@ -69,4 +69,13 @@ class RecentSamplesTest {
 
     assertThat(samples.of("a")).containsOnly(Map.entry(995L, 2.0));
   }
+
+  @Test
+  void aSeriesWithAVeryLongNameIsNotKept() {
+    String name = "x".repeat(30_000);
+
+    samples.add(Map.of(name, 1.0));
+
+    assertThat(samples.of(name)).isEmpty();
+  }
 }

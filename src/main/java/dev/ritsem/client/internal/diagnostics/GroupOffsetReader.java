@@ -5,7 +5,6 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
 import dev.ritsem.wire.routing.ClusterClient;
-import dev.ritsem.wire.routing.ClusterQueries;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,15 +14,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.internals.CoordinatorKey;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +33,15 @@ final class GroupOffsetReader {
   /** Groups in one request, so that no event loop is busy for long. */
   static final int GROUPS_PER_REQUEST_MAX = 100;
 
+  /** The last version with the names of topics. */
+  private static final short OFFSETS_VERSION = 9;
+
   private final ClusterReader reader;
 
   private final long partitionsMax;
 
   /**
-   * @param partitionsMax no further groups are asked for after so many offsets
+   * @param partitionsMax of all groups together; beyond it, the widest ones are left out
    */
   GroupOffsetReader(ClusterReader reader, long partitionsMax) {
     this.partitionsMax = partitionsMax;
@@ -68,40 +71,47 @@ final class GroupOffsetReader {
         new GroupOffsets(
             Map.of(),
             "all groups together have too many partitions for this heap; run ritsem health with the name of the group");
+
+    /** The topics with an offset. The offsets of a deleted topic stay until they expire. */
+    List<ClusterState.Topic> topicsIn(ClusterState state) {
+      return known.keySet().stream()
+          .map(TopicPartition::topic)
+          .distinct()
+          .map(topic -> state.topics().get(topic))
+          .filter(Objects::nonNull)
+          .toList();
+    }
   }
 
-  CompletionStage<Map<String, GroupOffsets>> read(Collection<Listed> groups) {
-    List<CompletionStage<Map<String, GroupOffsets>>> found = new ArrayList<>();
+  CompletionStage<Map<String, GroupOffsets>> read(ClusterState state, Collection<Listed> groups) {
+    FittingOffsets found = new FittingOffsets(state, partitionsMax);
     Collection<List<Listed>> alike =
         groups.stream()
             .collect(Collectors.groupingBy(one -> List.of(one.coordinator(), one.isShare())))
             .values();
-    AtomicLong room = new AtomicLong(partitionsMax);
+    List<CompletableFuture<?>> readings = new ArrayList<>();
     for (List<Listed> own : alike) {
-      Map<String, GroupOffsets> ofCoordinator = new HashMap<>();
       CompletionStage<Optional<GroupOffsets>> rest =
           CompletableFuture.completedFuture(Optional.empty());
       for (List<Listed> some : ClusterClient.parts(own, GROUPS_PER_REQUEST_MAX)) {
-        rest = rest.thenCompose(known -> readInto(ofCoordinator, some, known, room));
+        rest = rest.thenCompose(known -> readInto(found, some, known));
       }
-      found.add(rest.thenApply(ended -> ofCoordinator));
+      readings.add(rest.toCompletableFuture());
     }
-    return ClusterReader.merged(found);
+    return CompletableFuture.allOf(readings.toArray(CompletableFuture[]::new))
+        .handle((done, failure) -> found.byGroup());
   }
 
   /**
    * One request to a coordinator at a time, so that few responses are in memory.
    *
-   * @param rest what holds for the coordinator's remaining groups, once it has failed or there is
-   *     no room left; the result is the same after these groups
+   * @param rest what holds for the coordinator's remaining groups, once it has failed; the result
+   *     is the same after these groups
    */
   private CompletionStage<Optional<GroupOffsets>> readInto(
-      Map<String, GroupOffsets> found,
-      List<Listed> groups,
-      Optional<GroupOffsets> rest,
-      AtomicLong room) {
+      FittingOffsets found, List<Listed> groups, Optional<GroupOffsets> rest) {
     if (rest.isPresent()) {
-      groups.forEach(one -> found.put(one.group(), rest.get()));
+      groups.forEach(one -> found.add(one.group(), rest.get()));
       return CompletableFuture.completedFuture(rest);
     }
     int coordinator = groups.get(0).coordinator();
@@ -111,11 +121,7 @@ final class GroupOffsetReader {
         .exceptionally(failure -> unknown(groups, coordinator, failure))
         .thenApply(
             some -> {
-              found.putAll(some);
-              long offsets = some.values().stream().mapToLong(one -> one.known().size()).sum();
-              if (room.addAndGet(-offsets) < 0) {
-                return Optional.of(GroupOffsets.LEFT_OUT);
-              }
+              some.forEach(found::add);
               return some.values().stream().allMatch(GroupOffsets::isUnreachable)
                   ? some.values().stream().findFirst()
                   : Optional.empty();
@@ -133,38 +139,46 @@ final class GroupOffsetReader {
         .thenApply(GroupOffsetReader::offsets);
   }
 
+  /** Kafka's handler would copy the response several times, with the metadata of each offset. */
   private CompletionStage<Map<String, GroupOffsets>> readCommitted(
       int coordinator, List<Listed> groups) {
-    List<String> ids = groups.stream().map(Listed::group).toList();
+    OffsetFetchRequestData request =
+        new OffsetFetchRequestData()
+            .setGroups(
+                groups.stream()
+                    .map(
+                        one ->
+                            new OffsetFetchRequestGroup().setGroupId(one.group()).setTopics(null))
+                    .toList());
     return reader
         .partQueries()
         .cluster()
-        .at(
-            new BrokerId(coordinator),
-            ids.stream().map(CoordinatorKey::byGroupId).toList(),
-            ClusterQueries.committedOffsets(ids))
+        .brokers()
+        .send(new BrokerId(coordinator), ApiKeys.OFFSET_FETCH, request, OFFSETS_VERSION)
         .thenApply(
-            responses -> {
-              Map<String, GroupOffsets> found = new HashMap<>();
-              responses
-                  .values()
-                  .forEach((group, offsets) -> found.put(group.idValue, known(offsets)));
-              responses
-                  .failures()
-                  .forEach(
-                      (group, failure) -> found.put(group.idValue, unknown(coordinator, failure)));
-              return found;
-            });
+            response ->
+                ((OffsetFetchResponseData) response)
+                    .groups().stream()
+                        .collect(
+                            Collectors.toMap(
+                                OffsetFetchResponseGroup::groupId,
+                                group -> committed(coordinator, group))));
   }
 
-  private static GroupOffsets known(Map<TopicPartition, OffsetAndMetadata> committed) {
+  private static GroupOffsets committed(int coordinator, OffsetFetchResponseGroup group) {
+    if (group.errorCode() != ErrorCode.NONE.code()) {
+      return unknown(coordinator, Errors.forCode(group.errorCode()).exception());
+    }
     Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
-    committed.forEach(
-        (partition, offset) -> {
-          if (offset != null) {
-            offsets.put(partition, new GroupOffset(offset.offset(), null));
-          }
-        });
+    for (var topic : group.topics()) {
+      for (var partition : topic.partitions()) {
+        if (partition.errorCode() == ErrorCode.NONE.code() && partition.committedOffset() >= 0) {
+          offsets.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              new GroupOffset(partition.committedOffset(), null));
+        }
+      }
+    }
     return new GroupOffsets(offsets, null);
   }
 

@@ -22,7 +22,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ public final class GroupReader {
   private static final long BYTES_PER_PARTITION = 375;
 
   private final ClusterReader reader;
-  private final long partitionsMax;
+
   private final ListedGroups listing;
   private final GroupOffsetReader offsetReader;
   private final Clock clock;
@@ -53,10 +52,10 @@ public final class GroupReader {
   }
 
   /**
-   * @param partitionsMax of all groups in one reading; the lag of further groups is unknown
+   * @param partitionsMax of all groups in one reading; beyond it, the widest have no lag
    */
   GroupReader(ClusterReader reader, Clock clock, long partitionsMax) {
-    this.partitionsMax = partitionsMax;
+
     this.reader = reader;
     this.listing = new ListedGroups(reader);
     this.offsetReader = new GroupOffsetReader(reader, partitionsMax);
@@ -67,8 +66,7 @@ public final class GroupReader {
 
   /** All groups, the one that is most behind first. */
   public CompletionStage<GroupLags> read(ClusterState state) {
-    return read(
-        state, any -> true, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+    return read(state, null, partitions -> reader.offsets(state, partitions, ClusterReader.END));
   }
 
   /**
@@ -77,29 +75,33 @@ public final class GroupReader {
    * @param ends the end offsets of all partitions
    */
   public CompletionStage<GroupLags> read(ClusterState state, Map<TopicPartition, Long> ends) {
-    return read(state, any -> true, partitions -> CompletableFuture.completedFuture(ends));
+    return read(state, null, partitions -> CompletableFuture.completedFuture(ends));
   }
 
   /** One group; none if it is not found, with the reasons why it may exist all the same. */
   public CompletionStage<GroupLags> read(ClusterState state, String group) {
-    return read(
-        state, group::equals, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+    return read(state, group, partitions -> reader.offsets(state, partitions, ClusterReader.END));
   }
 
+  /**
+   * @param wanted a group; null for all
+   */
   private CompletionStage<GroupLags> read(
       ClusterState state,
-      Predicate<String> wanted,
+      @Nullable String wanted,
       Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
     return listing
-        .read(state)
+        .read(state, wanted)
         .thenCompose(
             found -> {
               trends.keySet().retainAll(found.groups().keySet());
               List<Listed> groups =
-                  found.groups().values().stream().filter(one -> wanted.test(one.group())).toList();
+                  found.groups().values().stream()
+                      .filter(one -> wanted == null || wanted.equals(one.group()))
+                      .toList();
               return offsetReader
-                  .read(groups)
-                  .thenCompose(positions -> lags(state, groups, fitting(state, positions), ends))
+                  .read(state, groups)
+                  .thenCompose(positions -> lags(state, groups, positions, ends))
                   .thenCompose(lags -> withRecords(state, lags))
                   .thenApply(
                       lags ->
@@ -121,32 +123,8 @@ public final class GroupReader {
   /** The names of all groups. */
   public CompletionStage<Names> names(ClusterState state) {
     return listing
-        .read(state)
+        .read(state, null)
         .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
-  }
-
-  /** One offset brings in all partitions of its topic. The widest groups are left out first. */
-  private Map<String, GroupOffsets> fitting(ClusterState state, Map<String, GroupOffsets> offsets) {
-    Map<String, Long> widths = new HashMap<>();
-    offsets.forEach(
-        (group, own) ->
-            widths.put(
-                group,
-                topicsOf(state, own).stream().mapToLong(topic -> topic.partitions().size()).sum()));
-    Map<String, GroupOffsets> fitting = new HashMap<>(offsets);
-    long total = 0;
-    for (Map.Entry<String, Long> group :
-        widths.entrySet().stream()
-            .sorted(
-                Map.Entry.<String, Long>comparingByValue()
-                    .thenComparing(Map.Entry.comparingByKey()))
-            .toList()) {
-      if (total > 0 && total + group.getValue() > partitionsMax) {
-        fitting.put(group.getKey(), GroupOffsets.LEFT_OUT);
-      }
-      total += group.getValue();
-    }
-    return fitting;
   }
 
   private CompletionStage<List<GroupLag>> lags(
@@ -179,21 +157,9 @@ public final class GroupReader {
   /** The offsets that the leaders have named. */
   private record Bounds(Map<TopicPartition, Long> ends, Map<TopicPartition, Long> starts) {}
 
-  /**
-   * All partitions of the topics in which a group has an offset. The offsets of a deleted topic
-   * stay until they expire.
-   */
+  /** All partitions of the topics in which a group has an offset. */
   private static List<TopicPartition> partitionsOf(ClusterState state, GroupOffsets offsets) {
-    return ClusterState.partitionsOf(topicsOf(state, offsets));
-  }
-
-  private static List<ClusterState.Topic> topicsOf(ClusterState state, GroupOffsets offsets) {
-    return offsets.known().keySet().stream()
-        .map(TopicPartition::topic)
-        .distinct()
-        .map(topic -> state.topics().get(topic))
-        .filter(Objects::nonNull)
-        .toList();
+    return ClusterState.partitionsOf(offsets.topicsIn(state));
   }
 
   private static GroupLag lag(ClusterState state, Listed group, GroupOffsets own, Bounds bounds) {

@@ -5,18 +5,24 @@ import dev.ritsem.base.SystemTopics;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the groups of a cluster: each broker lists those that it coordinates. */
 final class ListedGroups {
   static final String SHARE = "share";
+
+  private static final int USUAL_ID_CHARACTERS_MAX = 255;
+
+  /** Of all longer IDs of one broker. A node keeps several readings, each with a copy of them. */
+  private static final int LONG_IDS_CHARACTERS_MAX = 250_000;
 
   private final ClusterReader reader;
 
@@ -33,7 +39,10 @@ final class ListedGroups {
   /** The groups of the brokers that respond, and why there may be more. */
   record Listing(Map<String, Listed> groups, List<String> missing) {}
 
-  CompletionStage<Listing> read(ClusterState state) {
+  /**
+   * @param needed a group that is listed however long its ID is; null for none
+   */
+  CompletionStage<Listing> read(ClusterState state, @Nullable String needed) {
     CompletionStage<Listing> all =
         CompletableFuture.completedFuture(
             new Listing(new HashMap<>(), new ArrayList<>(withoutCoordinator(state))));
@@ -43,7 +52,7 @@ final class ListedGroups {
             reader
                 .partQueries()
                 .groupsAt(new BrokerId(broker.id()), Set.of(), Set.of())
-                .thenApply(groups -> listing(broker.id(), groups))
+                .thenApply(groups -> listing(broker.id(), groups, needed))
                 .exceptionally(
                     failure ->
                         new Listing(
@@ -83,11 +92,29 @@ final class ListedGroups {
                 .formatted(HealthRules.list(partitions)));
   }
 
-  private static Listing listing(int broker, List<ListedGroup> groups) {
-    return new Listing(
+  /** The groups with the longest IDs are left out first. */
+  private static Listing listing(int broker, List<ListedGroup> groups, @Nullable String needed) {
+    Map<String, Listed> listed = new HashMap<>();
+    long characters = 0;
+    int leftOut = 0;
+    for (ListedGroup one :
         groups.stream()
-            .map(one -> new Listed(one.groupId(), one.groupState(), one.groupType(), broker))
-            .collect(Collectors.toMap(Listed::group, one -> one, (a, b) -> b)),
-        List.of());
+            .sorted(Comparator.comparingInt(group -> group.groupId().length()))
+            .toList()) {
+      String id = one.groupId();
+      characters += id.length() > USUAL_ID_CHARACTERS_MAX ? id.length() : 0;
+      if (characters <= LONG_IDS_CHARACTERS_MAX || id.equals(needed)) {
+        listed.put(id, new Listed(id, one.groupState(), one.groupType(), broker));
+      } else {
+        leftOut++;
+      }
+    }
+    return new Listing(
+        listed,
+        leftOut == 0
+            ? List.of()
+            : List.of(
+                "node %s: it has too many with very long IDs, of which %s left out"
+                    .formatted(broker, HealthRules.count(leftOut, "is", "are"))));
   }
 }

@@ -1,6 +1,5 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.Comparator;
@@ -10,17 +9,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.internals.AdminApiHandler;
-import org.apache.kafka.clients.admin.internals.CoordinatorKey;
-import org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler;
-import org.apache.kafka.clients.admin.internals.DescribeShareGroupsHandler;
-import org.apache.kafka.clients.admin.internals.DescribeStreamsGroupsHandler;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
-import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Counts the members of groups. */
@@ -29,6 +27,8 @@ public final class MemberCounts {
   private static final int GROUPS_PER_REQUEST = 20;
 
   private final ClusterReader reader;
+
+  private record Count(String group, short errorCode, int members) {}
 
   public MemberCounts(ClusterReader reader) {
     this.reader = reader;
@@ -71,60 +71,75 @@ public final class MemberCounts {
     return responds.thenApply(ended -> counts);
   }
 
+  /** Kafka's handlers would copy the descriptions, and parse what any member may have written. */
   private CompletionStage<Map<String, Integer>> members(List<GroupLag> groups) {
-    return switch (typeOf(groups.get(0))) {
-      case "classic" -> classicMembers(groups);
-      case "consumer" ->
-          members(
-              groups,
-              () -> new DescribeConsumerGroupsHandler(false, ClusterReader.LOG),
-              group -> group.members().size());
-      case ListedGroups.SHARE ->
-          members(
-              groups,
-              () -> new DescribeShareGroupsHandler(false, ClusterReader.LOG),
-              group -> group.members().size());
-      case "streams" ->
-          members(
-              groups,
-              () -> new DescribeStreamsGroupsHandler(false, false, ClusterReader.LOG),
-              group -> group.members().size());
-      default -> CompletableFuture.completedFuture(Map.of());
-    };
-  }
-
-  /** Kafka's handler would parse the assignments, which any member may have written. */
-  private CompletionStage<Map<String, Integer>> classicMembers(List<GroupLag> groups) {
-    return reader
-        .askOne(
-            groups.get(0).coordinator(),
-            ApiKeys.DESCRIBE_GROUPS,
-            new DescribeGroupsRequestData()
-                .setGroups(groups.stream().map(GroupLag::group).toList()),
-            DescribeGroupsResponseData.class)
+    int coordinator = groups.get(0).coordinator();
+    List<String> ids = groups.stream().map(GroupLag::group).toList();
+    CompletionStage<Stream<Count>> counts =
+        switch (typeOf(groups.get(0))) {
+          case "classic" ->
+              reader
+                  .askOne(
+                      coordinator,
+                      ApiKeys.DESCRIBE_GROUPS,
+                      new DescribeGroupsRequestData().setGroups(ids),
+                      DescribeGroupsResponseData.class)
+                  .thenApply(
+                      response ->
+                          response.groups().stream()
+                              .map(
+                                  one ->
+                                      new Count(
+                                          one.groupId(), one.errorCode(), one.members().size())));
+          case "consumer" ->
+              reader
+                  .askOne(
+                      coordinator,
+                      ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                      new ConsumerGroupDescribeRequestData().setGroupIds(ids),
+                      ConsumerGroupDescribeResponseData.class)
+                  .thenApply(
+                      response ->
+                          response.groups().stream()
+                              .map(
+                                  one ->
+                                      new Count(
+                                          one.groupId(), one.errorCode(), one.members().size())));
+          case ListedGroups.SHARE ->
+              reader
+                  .askOne(
+                      coordinator,
+                      ApiKeys.SHARE_GROUP_DESCRIBE,
+                      new ShareGroupDescribeRequestData().setGroupIds(ids),
+                      ShareGroupDescribeResponseData.class)
+                  .thenApply(
+                      response ->
+                          response.groups().stream()
+                              .map(
+                                  one ->
+                                      new Count(
+                                          one.groupId(), one.errorCode(), one.members().size())));
+          case "streams" ->
+              reader
+                  .askOne(
+                      coordinator,
+                      ApiKeys.STREAMS_GROUP_DESCRIBE,
+                      new StreamsGroupDescribeRequestData().setGroupIds(ids),
+                      StreamsGroupDescribeResponseData.class)
+                  .thenApply(
+                      response ->
+                          response.groups().stream()
+                              .map(
+                                  one ->
+                                      new Count(
+                                          one.groupId(), one.errorCode(), one.members().size())));
+          default -> CompletableFuture.completedFuture(Stream.empty());
+        };
+    return counts
         .thenApply(
-            response ->
-                response.groups().stream()
-                    .filter(group -> group.errorCode() == ErrorCode.NONE.code())
-                    .collect(
-                        Collectors.toMap(DescribedGroup::groupId, group -> group.members().size())))
+            all ->
+                all.filter(one -> one.errorCode() == ErrorCode.NONE.code())
+                    .collect(Collectors.toMap(Count::group, Count::members)))
         .exceptionally(unreachable -> Map.of());
-  }
-
-  private <D> CompletionStage<Map<String, Integer>> members(
-      List<GroupLag> groups,
-      Supplier<AdminApiHandler<CoordinatorKey, D>> operation,
-      ToIntFunction<D> count) {
-    List<CoordinatorKey> keys =
-        groups.stream().map(group -> CoordinatorKey.byGroupId(group.group())).toList();
-    return reader
-        .askEach(
-            Map.of(new BrokerId(groups.get(0).coordinator()), keys), GROUPS_PER_REQUEST, operation)
-        .thenApply(
-            found -> {
-              Map<String, Integer> members = new HashMap<>();
-              found.forEach((key, group) -> members.put(key.idValue, count.applyAsInt(group)));
-              return members;
-            });
   }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class NextRecordReader {
   /** Logs in one reading. */
   private static final int SEARCHES_MAX = 200;
+
+  /** No further search begins after this time: a batch can be slow to decompress. */
+  private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
   /** A record that was found may have expired or been deleted since. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -121,19 +125,42 @@ final class NextRecordReader {
             ClusterReader.START)
         .thenCompose(
             starts ->
-                ClusterReader.merged(
-                    positions.stream()
-                        .map(
-                            position -> {
-                              Known found = before.get(position);
-                              long from =
-                                  Math.max(
-                                      found == null ? position.offset() : found.unread().offset(),
-                                      starts.getOrDefault(position.partition(), 0L));
-                              return search(state, position, from, 0)
-                                  .thenApply(unread -> Map.of(position, unread));
-                            })
-                        .toList()));
+                inTurn(
+                    state,
+                    positions,
+                    position -> {
+                      Known found = before.get(position);
+                      long from =
+                          Math.max(
+                              found == null ? position.offset() : found.unread().offset(),
+                              starts.getOrDefault(position.partition(), 0L));
+                      return search(state, position, from, 0);
+                    }));
+  }
+
+  /** One search at a time at each leader, because a batch comes whole, however large it is. */
+  private CompletionStage<Map<Position, NextRecord>> inTurn(
+      ClusterState state,
+      Collection<Position> positions,
+      Function<Position, CompletionStage<NextRecord>> search) {
+    long begin = clock.nanoTime();
+    Map<Integer, CompletionStage<Map<Position, NextRecord>>> byLeader = new HashMap<>();
+    for (Position position : positions) {
+      int leader = state.leaderOf(position.partition());
+      byLeader.put(
+          leader,
+          byLeader
+              .getOrDefault(leader, CompletableFuture.completedFuture(new HashMap<>()))
+              .thenCompose(
+                  found ->
+                      clock.nanoTime() - begin > READING_NANOS_MAX
+                          ? CompletableFuture.completedFuture(found)
+                          : search
+                              .apply(position)
+                              .thenAccept(unread -> found.put(position, unread))
+                              .handle((done, failure) -> found)));
+    }
+    return ClusterReader.merged(byLeader.values());
   }
 
   private CompletionStage<NextRecord> search(

@@ -1,0 +1,230 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
+import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.testing.ManualClock;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
+
+/** Readings of the lag while one user has many, wide or otherwise costly groups. */
+class GroupReaderTest {
+  private static final int WIDE_PARTITIONS = 10;
+  private static final long END = 1_000;
+  private static final ClusterState STATE =
+      new ClusterState(
+          "c",
+          1,
+          new TreeMap<>(Map.of(1, new Broker(1, "node", 1, null, true))),
+          new TreeMap<>(
+              Map.of("wide", topic("wide", WIDE_PARTITIONS), "narrow", topic("narrow", 1))),
+          List.of(),
+          List.of());
+
+  /** By group: its offsets. */
+  private final Map<String, OffsetFetchResponseTopics> groups = new LinkedHashMap<>();
+
+  private final List<CompletableFuture<ApiMessage>> fetches = new ArrayList<>();
+  private final ManualClock clock = new ManualClock(0);
+  private final ClusterReader cluster =
+      new ClusterReader(
+          (broker, api, request, version) -> respond(api, request), new BrokerId(1), Runnable::run);
+  private String metadata = "";
+
+  @Test
+  void theWidestGroupsAreLeftOutHoweverManyComeFirst() {
+    IntStream.range(0, 1_000).forEach(i -> commit("wide-" + i, "wide", WIDE_PARTITIONS, END));
+    IntStream.range(0, 50).forEach(i -> commit("narrow-" + i, "narrow", 1, END));
+
+    List<GroupLag> lags = read(50 + 2 * WIDE_PARTITIONS).join().groups();
+
+    assertThat(lags).hasSize(1_050);
+    assertThat(lags.stream().filter(one -> one.lag() != null).map(GroupLag::group))
+        .hasSize(52)
+        .filteredOn(name -> name.startsWith("narrow"))
+        .hasSize(50);
+  }
+
+  @Test
+  void aSingleGroupIsReadHoweverWideItIs() {
+    commit("wide", "wide", WIDE_PARTITIONS, END);
+
+    assertThat(read(1).join().groups()).extracting(GroupLag::lag).containsExactly(0L);
+  }
+
+  @Test
+  void theMetadataOfOffsetsIsNotCopied() {
+    metadata = "x".repeat(30_000);
+    IntStream.range(0, 100).forEach(i -> commit("wide-" + i, "wide", WIDE_PARTITIONS, END));
+
+    assertThat(allocatedBy(() -> read(1_000).join())).isLessThan(10_000_000);
+  }
+
+  @Test
+  void theDescriptionsOfMembersAreNotCopied() {
+    metadata = "x".repeat(30_000);
+    List<GroupLag> one =
+        List.of(new GroupLag("g", "Stable", "consumer", 1, 0L, null, null, List.of(), null, null));
+    MemberCounts counts = new MemberCounts(cluster);
+
+    assertThat(
+            allocatedBy(
+                () -> assertThat(counts.count(one)).isCompletedWithValue(Map.of("g", 1_000))))
+        .isLessThan(10_000_000);
+  }
+
+  @Test
+  void fewGroupsWithVeryLongIdsAreKept() {
+    String stem = "x".repeat(30_000);
+    IntStream.range(0, 100).forEach(i -> commit(stem + i, "narrow", 1, END));
+    commit("billing", "narrow", 1, END);
+    commit("y".repeat(300), "narrow", 1, END);
+
+    GroupLags all = read(1_000).join();
+
+    assertThat(all.groups().stream().mapToInt(one -> one.group().length()).sum())
+        .isLessThan(1_000_000);
+    assertThat(all.groups()).extracting(GroupLag::group).contains("billing", "y".repeat(300));
+    assertThat(all.missing()).singleElement().asString().contains("very long IDs");
+    assertThat(
+            new GroupReader(cluster, clock)
+                .read(STATE, stem + 99)
+                .toCompletableFuture()
+                .join()
+                .groups())
+        .hasSize(1);
+  }
+
+  @Test
+  void aLeaderIsAskedForOneBatchAtATime() {
+    IntStream.range(0, 20).forEach(i -> commit("group-" + i, "narrow", 1, i));
+
+    CompletableFuture<GroupLags> reading = read(1_000);
+    for (int i = 0; i < 20; i++) {
+      assertThat(fetches.size()).isEqualTo(i + 1);
+      fetches.get(i).complete(new FetchResponseData());
+    }
+
+    assertThat(reading).isCompleted();
+  }
+
+  @Test
+  void aReadingEndsSoonIfBatchesAreSlowToSearch() {
+    IntStream.range(0, 20).forEach(i -> commit("group-" + i, "narrow", 1, i));
+
+    CompletableFuture<GroupLags> reading = read(1_000);
+    clock.advanceMs(10_000);
+    fetches.get(0).complete(new FetchResponseData());
+
+    assertThat(reading).isCompleted();
+  }
+
+  /** The first run loads classes. */
+  private static long allocatedBy(Runnable work) {
+    work.run();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    work.run();
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  private CompletableFuture<GroupLags> read(long partitionsMax) {
+    Map<TopicPartition, Long> ends =
+        STATE.allPartitions().stream().collect(Collectors.toMap(one -> one, one -> END));
+    return new GroupReader(cluster, clock, partitionsMax).read(STATE, ends).toCompletableFuture();
+  }
+
+  private static Topic topic(String name, int partitions) {
+    return new Topic(
+        name,
+        new Uuid(1, partitions),
+        false,
+        1,
+        IntStream.range(0, partitions)
+            .mapToObj(i -> new Partition(i, 1, List.of(1), List.of(1)))
+            .toList());
+  }
+
+  private void commit(String group, String topic, int partitions, long offset) {
+    groups.put(
+        group,
+        new OffsetFetchResponseTopics()
+            .setName(topic)
+            .setPartitions(
+                IntStream.range(0, partitions)
+                    .mapToObj(
+                        i ->
+                            new OffsetFetchResponsePartitions()
+                                .setPartitionIndex(i)
+                                .setCommittedOffset(offset)
+                                .setMetadata(metadata))
+                    .toList()));
+  }
+
+  private CompletableFuture<ApiMessage> respond(ApiKeys api, ApiMessage request) {
+    if (api == ApiKeys.FETCH) {
+      CompletableFuture<ApiMessage> fetched = new CompletableFuture<>();
+      fetches.add(fetched);
+      return fetched;
+    }
+    return CompletableFuture.completedFuture(
+        switch (api) {
+          case LIST_GROUPS ->
+              new ListGroupsResponseData()
+                  .setGroups(
+                      groups.keySet().stream()
+                          .map(id -> new ListedGroup().setGroupId(id).setGroupType("consumer"))
+                          .toList());
+          case OFFSET_FETCH ->
+              new OffsetFetchResponseData()
+                  .setGroups(
+                      ((OffsetFetchRequestData) request)
+                          .groups().stream()
+                              .map(
+                                  one ->
+                                      new OffsetFetchResponseGroup()
+                                          .setGroupId(one.groupId())
+                                          .setTopics(List.of(groups.get(one.groupId()))))
+                              .toList());
+          case CONSUMER_GROUP_DESCRIBE ->
+              new ConsumerGroupDescribeResponseData()
+                  .setGroups(
+                      List.of(
+                          new DescribedGroup()
+                              .setGroupId("g")
+                              .setMembers(
+                                  Collections.nCopies(1_000, new Member().setClientId(metadata)))));
+          case LIST_OFFSETS -> new ListOffsetsResponseData();
+          default -> throw new IllegalArgumentException("not expected: " + api);
+        });
+  }
+}

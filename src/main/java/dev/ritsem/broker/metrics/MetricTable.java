@@ -3,9 +3,11 @@ package dev.ritsem.broker.metrics;
 import dev.ritsem.broker.metrics.MetricsObserver.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 public final class MetricTable<R> {
   /** Names that clients choose get no rows if they are longer: each row has a copy. */
   public static final int LABEL_CHARACTERS_MAX = 255;
+
+  /** Of a table with a row for each group: their number is up to clients. */
+  private static final int GROUP_BEANS_MAX = 10_000;
+
+  private static final Set<String> GROUP_KEYS = Set.of("group", "consumergroup");
 
   private final List<String> keys;
   private final Rows<R> rows;
@@ -154,6 +161,23 @@ public final class MetricTable<R> {
 
   boolean hasBeans(R row) {
     return !idle.test(row);
+  }
+
+  /** How many rows may have beans. */
+  int rowsWithBeansMax() {
+    return Collections.disjoint(keys, GROUP_KEYS)
+        ? Integer.MAX_VALUE
+        : GROUP_BEANS_MAX / Math.max(1, beans().size());
+  }
+
+  /** Whether the row with this key is left out, because the ID of its group is too long. */
+  boolean isTooLong(List<String> key) {
+    for (int i = 0; i < key.size(); i++) {
+      if (key.get(i).length() > LABEL_CHARACTERS_MAX && GROUP_KEYS.contains(keys.get(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public List<String> keys() {

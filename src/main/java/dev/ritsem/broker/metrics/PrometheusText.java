@@ -78,19 +78,11 @@ public final class PrometheusText {
   public <R> PrometheusText add(MetricTable<R> table) {
     Collection<? extends R> all = table.rows().all();
     List<R> rows = new ArrayList<>(all.size());
-    List<String> labels = new ArrayList<>(all.size());
-    StringBuilder some = new StringBuilder();
     for (R row : all) {
-      some.setLength(0);
       List<String> key = table.rows().key(row);
-      if (!isShown(table.keys(), key)) {
-        continue;
+      if (!table.isTooLong(key) && isShown(table.keys(), key)) {
+        rows.add(row);
       }
-      for (int i = 0; i < key.size(); i++) {
-        PrometheusName.addLabel(some, table.keys().get(i), key.get(i));
-      }
-      rows.add(row);
-      labels.add(some.toString());
     }
     for (Column<R> column : table.columns()) {
       PrometheusName name = PrometheusName.of(column.name(), column.kind());
@@ -100,13 +92,23 @@ public final class PrometheusText {
         add(
             name,
             text -> {
-              for (int row = from; row < to; row++) {
-                write(text, name, labels.get(row), column.value().applyAsDouble(rows.get(row)));
+              for (R row : rows.subList(from, to)) {
+                write(text, name, labels(table, row), column.value().applyAsDouble(row));
               }
             });
       }
     }
     return this;
+  }
+
+  /** Made anew for each line: those of all rows together can be a hundred megabytes. */
+  private static <R> String labels(MetricTable<R> table, R row) {
+    StringBuilder labels = new StringBuilder();
+    List<String> key = table.rows().key(row);
+    for (int i = 0; i < key.size(); i++) {
+      PrometheusName.addLabel(labels, table.keys().get(i), key.get(i));
+    }
+    return labels.toString();
   }
 
   private boolean isShown(List<String> labels, List<String> values) {

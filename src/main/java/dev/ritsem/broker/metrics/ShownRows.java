@@ -44,7 +44,7 @@ final class ShownRows<T> {
               return gone;
             });
     for (MetricTable<?> table : present) {
-      update(table, rowsMax, show, hide);
+      update(table, Math.min(rowsMax, table.rowsWithBeansMax()), show, hide);
     }
   }
 
@@ -64,10 +64,13 @@ final class ShownRows<T> {
       if (!table.hasBeans(row)) {
         continue;
       }
+      List<String> key = table.rows().key(row);
+      if (table.isTooLong(key)) {
+        continue;
+      }
       if (rows++ >= rowsMax) {
         break;
       }
-      List<String> key = table.rows().key(row);
       gone.remove(key);
       if (!shown.rows.containsKey(key)) {
         shown.rows.put(key, show.show(table, key));

@@ -3,6 +3,10 @@ package dev.ritsem.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import javax.management.AttributeNotFoundException;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
@@ -98,5 +102,22 @@ class JmxMetricsTest {
     } catch (MalformedObjectNameException e) {
       throw new AssertionError(text, e);
     }
+  }
+
+  @Test
+  void theBeansOfGroupsAreLimitedInNumberAndLength() {
+    List<String> ids = new ArrayList<>(List.of("x".repeat(256)));
+    IntStream.range(0, 6_000).forEach(i -> ids.add("group-" + i));
+    MetricName bean = MetricName.of("d", "t", "");
+
+    jmx.sampled(
+        List.of(
+            new MetricTable<>(List.of("group"), MetricTable.Rows.searching(() -> ids, List::of))
+                .gauge(bean.tagged("name", "a"), id -> 1)
+                .gauge(bean.tagged("name", "b"), id -> 1)));
+
+    Set<ObjectName> names = server.queryNames(name("d:*"), null);
+    assertThat(names.size()).isEqualTo(10_000);
+    assertThat(names).noneMatch(one -> one.toString().contains("xxx"));
   }
 }

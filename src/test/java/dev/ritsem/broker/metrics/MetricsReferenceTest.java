@@ -70,6 +70,7 @@ class MetricsReferenceTest {
       - The active controller reports the controller's cluster-wide counts. Other nodes report 0.
       - A coordinator reports at most 10,000 groups and 10,000 partition lags per node. It omits groups whose ID is
         longer than 255 characters.
+      - The same length applies to share partitions, of which at most 2,500 per node have MBeans.
       - `metric.reporters` plugins and Micrometer receive each metric for at most 1,000 topics, partitions or groups.
       - If nodes share a JVM, an MBean whose name is already taken gets the additional key `node`.
 

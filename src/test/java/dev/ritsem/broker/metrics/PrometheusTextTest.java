@@ -2,7 +2,10 @@ package dev.ritsem.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -123,5 +126,32 @@ class PrometheusTextTest {
         .contains(
             "kafka_network_requestmetrics_totaltimems{quantile=\"0.50\",request=\"Fetch\"} 5\n")
         .endsWith("kafka_network_requestmetrics_totaltimems_count{request=\"Fetch\"} 1\n");
+  }
+
+  @Test
+  void aTextHoldsNoCopyOfTheLabelsOfItsRows() {
+    MetricTable<String> table = groups(Collections.nCopies(100_000, "x".repeat(255)));
+    PrometheusText text = new PrometheusText(PrometheusText.EVERYTHING);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    text.add(table);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000 * 255);
+  }
+
+  @Test
+  void groupsWithVeryLongIdsAreLeftOut() {
+    assertThat(
+            new PrometheusText(PrometheusText.EVERYTHING)
+                .add(groups(List.of("a", "x".repeat(256))))
+                .toString())
+        .contains("group=\"a\"")
+        .doesNotContain("xxx");
+  }
+
+  private static MetricTable<String> groups(List<String> ids) {
+    return new MetricTable<>(List.of("group"), MetricTable.Rows.searching(() -> ids, List::of))
+        .gauge(MetricName.of("d", "t", ""), id -> 1);
   }
 }

@@ -201,6 +201,14 @@ groups:
           summary: "{{ $labels.consumergroup }} is blocked by a transaction that has been open for {{ $value | humanizeDuration }}"
           action: "'ritsem health {{ $labels.consumergroup }}' shows the transaction and how to abort it if its producer is gone"
 
+      - alert: RitsemGroupLagUnknown
+        expr: max(kafka_consumergroup_unknown_lags) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The lag of some groups is unknown, so they raise no alerts
+          action: "'ritsem health' and the console's Groups page show why. If the groups are too many for the heap, delete unused ones"
+
       - alert: RitsemGroupLagging
         expr: |
           max by (consumergroup, topic) (kafka_consumergroup_lag_seconds) > 600

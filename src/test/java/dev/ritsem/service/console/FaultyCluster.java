@@ -99,7 +99,7 @@ public final class FaultyCluster implements BrokerClient {
   final Set<Integer> paused = new HashSet<>();
 
   /** Nodes that no other node can connect to. */
-  final Set<Integer> expired = new HashSet<>();
+  public final Set<Integer> expired = new HashSet<>();
 
   final Set<Integer> withFullDisk = new HashSet<>();
   final Set<Integer> withFailedDisk = new HashSet<>();

@@ -19,6 +19,7 @@ import dev.ritsem.client.internal.diagnostics.GroupReader;
 import dev.ritsem.client.internal.diagnostics.MemberCounts;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +56,11 @@ final class ClusterMetrics {
       ClusterState state,
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends,
-      List<GroupLag> lags,
+      GroupLags lags,
       Map<String, Integer> members) {
     /** All metrics with labels that may be shown. */
     PrometheusText text(BiPredicate<String, String> shown) {
-      List<TopicLag> topics = ClusterMetrics.topics(lags);
+      List<TopicLag> topics = ClusterMetrics.topics(lags.groups());
       return new PrometheusText(shown)
           .add(brokers(state))
           .add(addresses(state))
@@ -67,7 +68,8 @@ final class ClusterMetrics {
           .add(partitions(state, starts, ends))
           .add(ClusterMetrics.lags(state, topics))
           .add(sums(topics))
-          .add(groups(lags, members));
+          .add(groups(lags.groups(), members))
+          .add(unknown(lags));
     }
   }
 
@@ -116,13 +118,13 @@ final class ClusterMetrics {
     List<TopicPartition> all = state.allPartitions();
     CompletionStage<Map<TopicPartition, Long>> newest =
         reader.offsets(state, all, ClusterReader.END);
-    CompletionStage<List<GroupLag>> lags =
-        newest.thenCompose(ends -> groups.read(state, ends)).thenApply(GroupLags::groups);
-    CompletionStage<Map<String, Integer>> members = lags.thenCompose(this.members::count);
+    CompletionStage<GroupLags> lags = newest.thenCompose(ends -> groups.read(state, ends));
+    CompletionStage<Map<String, Integer>> members =
+        lags.thenCompose(read -> this.members.count(read.groups()));
     return reader
         .offsets(state, all, ClusterReader.START)
         .thenCombine(
-            newest, (starts, ends) -> new Reading(state, starts, ends, List.of(), Map.of()))
+            newest, (starts, ends) -> new Reading(state, starts, ends, GroupLags.NONE, Map.of()))
         .thenCombine(
             lags.thenCombine(members, Map::entry),
             (read, ofGroups) ->
@@ -208,7 +210,9 @@ final class ClusterMetrics {
   /** As kafka_exporter: all partitions of each topic in which the group has committed something. */
   private static MetricTable<LagRow> lags(ClusterState state, List<TopicLag> topics) {
     List<LagRow> rows = new ArrayList<>();
-    for (TopicLag read : topics) {
+    // If the rows are too many, the widest topics lose theirs.
+    for (TopicLag read :
+        topics.stream().sorted(Comparator.comparingInt(one -> one.partitions().size())).toList()) {
       Map<Integer, PartitionLag> known = new HashMap<>();
       read.partitions().stream()
           .filter(PartitionLag::hasOffset)
@@ -242,9 +246,7 @@ final class ClusterMetrics {
   private static List<TopicLag> topics(List<GroupLag> groups) {
     List<TopicLag> topics = new ArrayList<>();
     for (GroupLag group : groups) {
-      if (group.group().length() > MetricTable.LABEL_CHARACTERS_MAX) {
-        continue;
-      }
+
       group.partitions().stream()
           .collect(Collectors.groupingBy(PartitionLag::topic, TreeMap::new, Collectors.toList()))
           .forEach(
@@ -267,6 +269,17 @@ final class ClusterMetrics {
               return known == null ? Double.NaN : known;
             })
         .add(ofGroup("held_seconds"), Kind.GAUGE, ClusterMetrics::heldSeconds);
+  }
+
+  /** A missing series raises no alert, so this one says that some are missing. */
+  private static MetricTable<GroupLags> unknown(GroupLags lags) {
+    return MetricTable.ofOne(lags)
+        .add(
+            ofGroup("unknown_lags"),
+            Kind.GAUGE,
+            all ->
+                all.missing().size()
+                    + all.groups().stream().filter(one -> one.lag() == null).count());
   }
 
   /** How long the transaction is open that holds a group; 0 if there is none. */

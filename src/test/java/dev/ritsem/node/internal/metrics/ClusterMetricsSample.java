@@ -6,6 +6,7 @@ import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.service.console.FaultyCluster;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,11 @@ public final class ClusterMetricsSample {
     GroupLag group =
         new GroupLag("billing", "Stable", "consumer", 1, 1L, 1L, 1L, partitions, null, null);
     return new ClusterMetrics.Reading(
-            read.state(), read.starts(), read.ends(), List.of(group), Map.of("billing", 1))
+            read.state(),
+            read.starts(),
+            read.ends(),
+            new GroupLags(List.of(group), List.of()),
+            Map.of("billing", 1))
         .text(PrometheusText.EVERYTHING)
         .toString();
   }

@@ -41,6 +41,15 @@ class ClusterMetricsTest {
     assertThat(lines()).contains(STOPPED + 3);
   }
 
+  @Test
+  void groupsThatCannotBeReadAreCounted() {
+    assertThat(lines()).contains("kafka_consumergroup_unknown_lags 0");
+
+    cluster.expired.add(2);
+
+    assertThat(lines()).contains("kafka_consumergroup_unknown_lags 1");
+  }
+
   private List<String> lines() {
     StringBuilder text = new StringBuilder();
     new ClusterMetrics(

@@ -1,7 +1,6 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -58,7 +57,7 @@ public final class ConsoleRoutes {
     HealthPage health = new HealthPage(readings);
     TopicViews topics = new TopicViews(readings);
     GroupViews groups = new GroupViews(readings);
-    SharedBudget<String> searches = RecordStream.limit();
+    RecordStream.Searches searches = new RecordStream.Searches();
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),

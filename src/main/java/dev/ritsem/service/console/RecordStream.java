@@ -3,8 +3,10 @@ package dev.ritsem.service.console;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.http.EventStream;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -22,6 +24,7 @@ import dev.ritsem.wire.registryclient.SchemaDecoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -38,6 +41,10 @@ import org.jspecify.annotations.Nullable;
 final class RecordStream {
   private static final int SEARCHES_MAX = 32;
   private static final int SEARCHES_OF_USER_MAX = 8;
+
+  /** A step holds a whole batch, and goes on after its client has left. */
+  private static final int STEPS_OF_USER_MAX = 2;
+
   private static final int RECORDS_MAX = 1_000;
   private static final int RECORDS_DEFAULT = 50;
   private static final Duration INTERIM_INTERVAL = Duration.ofSeconds(1);
@@ -48,31 +55,35 @@ final class RecordStream {
   private final EventStream stream;
   private final Clock clock;
 
-  /** The searches of this node. */
-  private final SharedBudget<String> running;
+  private final Searches searches;
+  private final String owner;
 
   /** Whether nothing more may be sent. */
   private volatile boolean ended;
 
   private long sentNanos;
 
+  /** The searches of one node, and their steps in progress, by user. */
+  static final class Searches {
+    private final SharedBudget<String> running =
+        new SharedBudget<>(SEARCHES_MAX, SEARCHES_OF_USER_MAX);
+    private final Limiter<String> steps = new Limiter<>();
+  }
+
   private RecordStream(
       BooleanSupplier mayRead,
       CompletionStage<RecordPager> search,
       EventStream stream,
       Clock clock,
-      SharedBudget<String> running) {
+      Searches searches,
+      String owner) {
     this.mayRead = mayRead;
     this.search = search;
     this.stream = stream;
     this.clock = clock;
-    this.running = running;
+    this.searches = searches;
+    this.owner = owner;
     this.sentNanos = clock.nanoTime();
-  }
-
-  /** For the searches of one node. */
-  static SharedBudget<String> limit() {
-    return new SharedBudget<>(SEARCHES_MAX, SEARCHES_OF_USER_MAX);
   }
 
   /** The options of a search. */
@@ -97,7 +108,7 @@ final class RecordStream {
       Refreshed<ClusterState> cluster,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
-      SharedBudget<String> running) {
+      Searches searches) {
     String topic = call.part("topic");
     if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
       throw HttpException.missingPermission(
@@ -126,15 +137,22 @@ final class RecordStream {
                         .thenApply(
                             state ->
                                 records.pager(
-                                    state,
-                                    query,
-                                    schemas.apply(call.access()),
-                                    (delayMs, task) ->
-                                        stream.later(Duration.ofMillis(delayMs), task))),
+                                    state, query, schemas.apply(call.access()), timersOf(stream))),
                     stream,
                     clock,
-                    running)
-                .begin(call.owner()));
+                    searches,
+                    call.owner())
+                .begin());
+  }
+
+  /** A pause ends when the client leaves, or its step would never end. */
+  private static Timers timersOf(EventStream stream) {
+    return (delayMs, task) -> {
+      CompletableFuture<Void> over = new CompletableFuture<>();
+      Callbacks.onSuccess(over, task);
+      stream.later(Duration.ofMillis(delayMs), () -> over.complete(null));
+      stream.onClose(() -> over.complete(null));
+    };
   }
 
   private static List<Long> cursor(HttpCall call, String name) {
@@ -156,9 +174,9 @@ final class RecordStream {
         .orElseThrow(() -> HttpException.notFound("decoder " + wanted));
   }
 
-  private void begin(String owner) {
+  private void begin() {
     stream.onClose(
-        running.claim(
+        searches.running.claim(
                 owner,
                 1,
                 () ->
@@ -183,10 +201,15 @@ final class RecordStream {
       fail(RequestAccess.refusal(AclOperation.READ, ResourceType.TOPIC));
       return;
     }
+    if (!searches.steps.tryAcquire(owner, 1, SEARCHES_MAX, STEPS_OF_USER_MAX)) {
+      stream.later(POLL, this::step);
+      return;
+    }
     long begin = clock.nanoTime();
     Callbacks.onComplete(
         search.thenCompose(RecordPager::next),
         (page, failure) -> {
+          searches.steps.release(owner, 1);
           if (failure != null) {
             fail(failure);
           } else {

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
@@ -42,7 +43,12 @@ public final class ConsoleActions {
           .flatMap(List::stream)
           .toList();
 
+  private static final int READS_OF_USER_MAX = 2;
+  private static final int CHANGES_OF_USER_MAX = 4;
+
   private final Parts parts;
+  private final ActionTurns reads;
+  private final ActionTurns changes;
   private final ListedActions listed = new ListedActions();
 
   /**
@@ -63,6 +69,9 @@ public final class ConsoleActions {
 
   private ConsoleActions(Parts parts) {
     this.parts = parts;
+    Executor waited = IdleThreads.of("ritsem-console-turns", 1);
+    this.reads = new ActionTurns(READS_OF_USER_MAX, waited);
+    this.changes = new ActionTurns(CHANGES_OF_USER_MAX, waited);
   }
 
   /** The paths of all actions, and of what their pages have to know before. */
@@ -154,7 +163,8 @@ public final class ConsoleActions {
 
   private HttpRoute read(
       HttpRoute.Plan plan, BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading) {
-    return plan.live(call -> reading.apply(call, cluster(call.access())));
+    return plan.live(
+        call -> reads.run(plan, call, () -> reading.apply(call, cluster(call.access()))));
   }
 
   private UserCluster cluster(RequestAccess user) {
@@ -162,7 +172,9 @@ public final class ConsoleActions {
   }
 
   private HttpRoute path(ConsoleAction action) {
-    return action.path().answerLater(call -> run(action, call));
+    return action
+        .path()
+        .answerLater(call -> changes.run(action.path(), call, () -> run(action, call)));
   }
 
   private CompletionStage<HttpReply> run(ConsoleAction action, HttpCall call) {

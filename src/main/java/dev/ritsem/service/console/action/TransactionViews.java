@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -61,11 +61,14 @@ final class TransactionViews {
 
   /** Lists open transactions first. */
   static CompletionStage<?> list(HttpCall call, UserCluster cluster) {
-    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    ListTransactionsOptions options = new ListTransactionsOptions();
+    call.parameter("search")
+        .ifPresent(
+            text -> options.filterOnTransactionalIdPattern("(?is).*" + Pattern.quote(text) + ".*"));
     Admin admin = cluster.admin();
     Set<String> missing = new ConcurrentSkipListSet<>();
     return admin
-        .listTransactionsByBroker(new ListTransactionsOptions())
+        .listTransactionsByBroker(options)
         .thenCompose(byNode -> gather(byNode, "node ", missing))
         .thenApply(
             lists ->
@@ -76,7 +79,6 @@ final class TransactionViews {
                                 (TransactionListing one) -> one.state() != TransactionState.ONGOING)
                             .thenComparing(TransactionListing::transactionalId))
                     .map(TransactionListing::transactionalId)
-                    .filter(id -> id.toLowerCase(Locale.ROOT).contains(search))
                     .toList())
         .thenCompose(ids -> describe(admin, ids, missing));
   }

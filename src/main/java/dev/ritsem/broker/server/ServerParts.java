@@ -19,4 +19,5 @@ record ServerParts(
     RequestMetrics requests,
     BoundedLog log,
     Clock clock,
-    SlowClients slow) {}
+    SlowClients slow,
+    LongRounds rounds) {}

@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The accounts whose requests have just kept an event loop busy for long. Their next ones take
@@ -16,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class SlowClients {
   public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private static final long LONG_TURN_NANOS = 5 * TURN_NANOS;
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Clock clock;
@@ -39,21 +42,54 @@ public final class SlowClients {
   public void worked(String account, long sinceNanos) {
     long now = clock.nanoTime();
     if (now - sinceNanos > TURN_NANOS) {
-      slowUntil.put(account, now + REMEMBERED_NANOS);
+      add(account, now);
     }
   }
 
-  public CompletionStage<Void> nextTurn(Connection connection, String account) {
-    return CompletableFuture.runAsync(
-        () -> {}, turns.computeIfAbsent(connection.eventLoop(), SlowClients::turnsOn).of(account));
+  void add(String account, long nowNanos) {
+    slowUntil.put(account, nowNanos + REMEMBERED_NANOS);
   }
 
-  /** Unlike other tasks, a scheduled one runs only after the loop has read its sockets. */
-  private static FairExecutor turnsOn(ScheduledExecutorService loop) {
-    return FairExecutor.inOrder(
-        turn -> {
-          var unused = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);
-        },
-        1);
+  public CompletionStage<Void> nextTurn(Connection connection, String account) {
+    return CompletableFuture.runAsync(() -> {}, place(connection.eventLoop(), account));
+  }
+
+  /** A place for one turn, which can be given up. */
+  FairExecutor.Place place(ScheduledExecutorService loop, String account) {
+    return turns
+        .computeIfAbsent(loop, first -> FairExecutor.inOrder(new Turns(loop), 1))
+        .place(account);
+  }
+
+  /** Runs turns on one loop. After a long one, the other connections get about as much time. */
+  private final class Turns implements Executor {
+    private final ScheduledExecutorService loop;
+
+    /** When the pause after a long turn ends; null without one. Used on the loop. */
+    private @Nullable Long pausedUntil;
+
+    Turns(ScheduledExecutorService loop) {
+      this.loop = loop;
+    }
+
+    /** Unlike other tasks, a scheduled one runs only after the loop has read its sockets. */
+    @Override
+    public void execute(Runnable turn) {
+      var unused = loop.schedule(() -> run(turn), 0, TimeUnit.NANOSECONDS);
+    }
+
+    private void run(Runnable turn) {
+      long start = clock.nanoTime();
+      if (pausedUntil != null) {
+        var unused = loop.schedule(() -> run(turn), pausedUntil - start, TimeUnit.NANOSECONDS);
+        pausedUntil = null;
+        return;
+      }
+      turn.run();
+      long end = clock.nanoTime();
+      if (end - start > LONG_TURN_NANOS) {
+        pausedUntil = end + (end - start);
+      }
+    }
   }
 }

@@ -1,6 +1,8 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.SharedBudget;
@@ -34,7 +36,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
@@ -65,6 +69,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final SocketServerSettings settings;
   private final ServerParts parts;
   private final Evictions.OfLoop evictions;
+  private final LongRounds.Round round;
   private final RequestDispatcher dispatcher;
   private final Listener listener;
   private final List<ConnectionUpgrade> upgrades;
@@ -102,6 +107,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
    */
   private @Nullable Runnable waiting;
 
+  /** The newest frame, if it waits for its turn to be decoded. */
+  private @Nullable ByteBuf undecoded;
+
+  /** The newest place in a queue of slow clients. */
+  private FairExecutor.@Nullable Place turn;
+
   /** Whether another protocol has taken the connection over. */
   private boolean upgraded;
 
@@ -131,6 +142,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     this.settings = settings;
     this.parts = parts;
     this.evictions = evictions.of(channel.eventLoop());
+    this.round = parts.rounds().of(channel.eventLoop());
     this.dispatcher = dispatcher;
     this.listener = listener;
     this.upgrades = upgrades;
@@ -368,6 +380,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   public boolean wantsFrames() {
     return !closing
         && waiting == null
+        && undecoded == null
         && (throttle == null || !throttle.isActive())
         && (pending.isEmpty()
             || (!authentication.isPending() && !pending.newest().isAnsweredAlone()))
@@ -396,6 +409,57 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       changeProtocol(upgrade, holder.nioBuffer(start, length));
       return;
     }
+    if (authentication.isPending()) {
+      decode(holder, start, length);
+    } else if (parts.rounds().culprits().contain(account)) {
+      undecoded = holder.retainedSlice(start, length);
+      memory.reserve(length);
+      awaitTurn(parts.rounds().culprits(), this::decodeInTurn);
+    } else {
+      long since = parts.clock().nanoTime();
+      decode(holder, start, length);
+      round.worked(account, since);
+    }
+  }
+
+  private void awaitTurn(SlowClients among, Runnable work) {
+    turn = among.place(eventLoop(), account);
+    Callbacks.onComplete(
+        CompletableFuture.runAsync(work, turn),
+        (done, fault) -> {
+          if (fault != null) {
+            HeapExhaustion.report(CompletionCause.of(fault));
+            connection.close("the connection failed: " + CompletionCause.of(fault));
+          }
+        });
+    // Stops reading at once. The end of the stream would discard what has arrived before it.
+    connection.resumeReading();
+  }
+
+  private void decodeInTurn() {
+    takeUndecoded(
+        frame -> {
+          if (!closing) {
+            decode(frame, 0, frame.readableBytes());
+          }
+        });
+    connection.resumeReading();
+  }
+
+  private void takeUndecoded(Consumer<ByteBuf> use) {
+    ByteBuf frame = undecoded;
+    if (frame != null) {
+      undecoded = null;
+      memory.release(frame.readableBytes());
+      try {
+        use.accept(frame);
+      } finally {
+        frame.release();
+      }
+    }
+  }
+
+  private void decode(ByteBuf holder, int start, int length) {
     RequestFrame request;
     try {
       request = decoder.decode(holder.nioBuffer(start, length));
@@ -436,9 +500,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     waiting = () -> dispatch(context, request.body(), answer);
     if (isSlow) {
-      Callbacks.logFailure(parts.slow().nextTurn(this, account).thenRun(this::onPhase));
-      // Stops reading at once. The end of the stream would discard what has arrived before it.
-      connection.resumeReading();
+      awaitTurn(parts.slow(), this::onPhase);
     } else {
       onPhase();
     }
@@ -567,6 +629,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     closed = true;
     closing = true;
+    if (turn != null) {
+      boolean unused = turn.leave();
+    }
+    takeUndecoded(frame -> {});
     if (waiting != null) {
       waiting = null;
       pending.newest().sendNothing();

@@ -138,7 +138,8 @@ public final class SocketServer {
             new RequestMetrics(clock),
             new BoundedLog(log, clock),
             clock,
-            new SlowClients(clock));
+            new SlowClients(clock),
+            new LongRounds(clock));
     this.connectionCount = new ConnectionCount(settings.limits());
   }
 

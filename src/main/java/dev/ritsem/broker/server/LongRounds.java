@@ -1,0 +1,69 @@
+package dev.ritsem.broker.server;
+
+import dev.ritsem.base.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the accounts that keep an event loop from finishing its round of all connections: with many
+ * requests that are each short, or with some that are slow to decode. Their next requests take
+ * turns before they are decoded. Thread-safe.
+ */
+final class LongRounds {
+  /** So much work is not attributed, which spares most requests the effort. */
+  private static final long UNWATCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final long ACCOUNT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final Clock clock;
+  private final SlowClients culprits;
+  private final Map<ScheduledExecutorService, Round> rounds = new ConcurrentHashMap<>();
+
+  /** The present round of one event loop. Used on that loop. */
+  final class Round {
+    private final ScheduledExecutorService loop;
+    private final Map<String, Long> nanosByAccount = new HashMap<>();
+    private long nanos;
+
+    private Round(ScheduledExecutorService loop) {
+      this.loop = loop;
+    }
+
+    /** A request was decoded and dispatched. */
+    void worked(String account, long sinceNanos) {
+      long now = clock.nanoTime();
+      nanos += now - sinceNanos;
+      if (nanos < UNWATCHED_NANOS) {
+        return;
+      }
+      if (nanosByAccount.isEmpty()) {
+        // A scheduled task runs only after the loop has read its sockets.
+        var unused = loop.schedule(this::end, 0, TimeUnit.NANOSECONDS);
+      }
+      if (nanosByAccount.merge(account, now - sinceNanos, Long::sum) > ACCOUNT_NANOS_MAX) {
+        culprits.add(account, now);
+      }
+    }
+
+    private void end() {
+      nanos = 0;
+      nanosByAccount.clear();
+    }
+  }
+
+  LongRounds(Clock clock) {
+    this.clock = clock;
+    this.culprits = new SlowClients(clock);
+  }
+
+  Round of(ScheduledExecutorService loop) {
+    return rounds.computeIfAbsent(loop, Round::new);
+  }
+
+  SlowClients culprits() {
+    return culprits;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.ritsem.broker.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.protocol.RequestEncoder;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class LongRoundsTest {
+  private static final int REQUESTS = 50;
+
+  private final ManualClock clock = new ManualClock(0);
+  private final AtomicInteger handled = new AtomicInteger();
+  private final CompletableFuture<Integer> handledInFirstRound = new CompletableFuture<>();
+  private final CompletableFuture<ServerFixture> started = new CompletableFuture<>();
+
+  @Test
+  void manyRequestsThatAreEachShortLetTheLoopGoRound() throws IOException {
+    try (ServerFixture server =
+            new ServerFixture(clock, Map.of(), HeldHandler.answering(ApiKeys.PRODUCE, this::work));
+        RawClient client = server.connect()) {
+      started.complete(server);
+      ByteBuffer all = ByteBuffer.allocate(2_000);
+      for (int i = 0; i < REQUESTS; i++) {
+        all.put(
+            RequestEncoder.encode(ApiKeys.PRODUCE, (short) 9, i, null, new ProduceRequestData()));
+      }
+
+      client.sendBytes(all.flip());
+
+      for (int i = 0; i < REQUESTS; i++) {
+        assertThat(client.receive(ApiKeys.PRODUCE, 9).correlationId()).isEqualTo(i);
+      }
+      assertThat(handledInFirstRound.join()).isLessThan(REQUESTS / 2);
+    }
+  }
+
+  private void work(ProduceRequestData request, Reply reply) {
+    if (handled.incrementAndGet() == 1) {
+      EventLoop loop =
+          started.join().loops.executors().stream()
+              .filter(EventLoop::inEventLoop)
+              .findAny()
+              .orElseThrow();
+      var unused =
+          loop.schedule(() -> handledInFirstRound.complete(handled.get()), 0, TimeUnit.NANOSECONDS);
+    }
+    clock.advanceMs(40);
+    reply.send(new ProduceResponseData());
+  }
+}

@@ -23,6 +23,11 @@ public final class KeyCollisions {
   /** Steps of growing that are allowed, some 0.2 s. */
   private static final long STEPS_MAX = 300_000_000L;
 
+  /**
+   * Visits of the rest of a run, which each compute a hash: a second, for 11,000 consecutive keys.
+   */
+  private static final long VISITS_MAX = 60_000_000L;
+
   /** Maximum distance of all elements together from where their hashes place them. */
   private static final long DISTANCE_MAX = 100_000_000L;
 
@@ -119,6 +124,7 @@ public final class KeyCollisions {
       return true;
     }
     long steps = 0;
+    long visits = 0;
     for (int start = taken.nextSetBit(0); start >= 0; ) {
       int end = taken.nextClearBit(start);
       long distance = 0;
@@ -127,9 +133,10 @@ public final class KeyCollisions {
       }
       // Each element that leaves a run of taken slots visits the rest, and moves the displaced.
       long run = (long) end - start;
+      visits += run * run / 2;
       steps += run * run / 2 + run * distance;
       start = taken.nextSetBit(end);
     }
-    return steps > STEPS_MAX;
+    return steps > STEPS_MAX || visits > VISITS_MAX;
   }
 }

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * on the processor time of the thread counts, which is expensive to read.
  */
 final class ReadingTime {
-  static final long NANOS_MAX = 150_000_000L;
+  /**
+   * Enough for a node that has just started: Kafka's classes take 50 million steps for 10,000
+   * replica assignments.
+   */
+  static final long NANOS_MAX = 2_000_000_000L;
 
   private static final long BETWEEN_READINGS_NANOS = 10_000_000L;
 

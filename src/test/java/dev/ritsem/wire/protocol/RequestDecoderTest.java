@@ -3,6 +3,7 @@ package dev.ritsem.wire.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
@@ -14,6 +15,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,6 +31,44 @@ class RequestDecoderTest {
   private static final ApiVersionTable TABLE = ApiVersionTable.of(SERVED);
 
   private final RequestDecoder decoder = new RequestDecoder(TABLE, SystemClock.INSTANCE);
+
+  @Test
+  void aColdNodeReadsThousandsOfAssignmentsButNotForever() {
+    CreatableTopic topic = new CreatableTopic().setName("t");
+    for (int i = 0; i < 4_000; i++) {
+      topic
+          .assignments()
+          .add(new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(List.of(1)));
+    }
+    CreateTopicsRequestData request = new CreateTopicsRequestData();
+    request.topics().add(topic);
+    ByteBuffer frame =
+        RequestEncoder.encode(ApiKeys.CREATE_TOPICS, (short) 7, 1, null, request).position(4);
+
+    assertThat(slowDecoder(500_000).decode(frame.slice()).body()).isEqualTo(request);
+    assertThatThrownBy(() -> slowDecoder(5_000_000).decode(frame.slice()))
+        .hasMessageContaining("ms to read");
+  }
+
+  /** The frame above has 2,000 readings of the clock. */
+  private static RequestDecoder slowDecoder(long nanosPerReading) {
+    return new RequestDecoder(
+        ApiVersionTable.of(Set.of(ApiKeys.CREATE_TOPICS)),
+        new Clock() {
+          private long nanos;
+
+          @Override
+          public long nowMs() {
+            return 0;
+          }
+
+          @Override
+          public long nanoTime() {
+            nanos += nanosPerReading;
+            return nanos;
+          }
+        });
+  }
 
   @Test
   void recordsOfAProduceRequestAreViewsOfTheFrame() {

@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.kerberos.KerberosError;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,9 @@ public final class SaslExchange {
   /** A client that authenticates again more often than this gets an error, as from Kafka. */
   private static final long RENEWAL_INTERVAL_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
+  /** SCRAM keeps the first message until the last one, with a map entry for each extension. */
+  private static final long SCRAM_BYTES_PER_BYTE = 24;
+
   private final ListenerSecurity security;
   private final InetAddress client;
   private final Supplier<Optional<SSLSession>> tls;
@@ -53,6 +57,8 @@ public final class SaslExchange {
 
   /** Whether the mechanism's messages come without the headers of requests. */
   private boolean raw;
+
+  private int lastMessageBytes;
 
   /** Who the client was when it first authenticated: it must stay the same. */
   private @Nullable KafkaPrincipal principal;
@@ -165,6 +171,7 @@ public final class SaslExchange {
               ErrorCode.ILLEGAL_SASL_STATE,
               "SaslAuthenticate request received after successful authentication");
     }
+    lastMessageBytes = message.length;
     boolean withoutHeaders = raw;
     return () -> check(message, withoutHeaders, chosen, checking);
   }
@@ -238,6 +245,13 @@ public final class SaslExchange {
     }
     endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(sessionMs);
     return response.setSessionLifetimeMs(sessionMs);
+  }
+
+  /** What the mechanism keeps in memory while it waits for the client's next message. */
+  public long heldBytes() {
+    return isAuthenticating() && ScramMechanism.isScram(mechanism())
+        ? SCRAM_BYTES_PER_BYTE * lastMessageBytes
+        : 0;
   }
 
   /** Checks a message and takes the result, on one thread. */

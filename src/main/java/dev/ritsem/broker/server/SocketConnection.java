@@ -98,6 +98,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private final ClientAuthentication authentication = new ClientAuthentication();
 
+  /** What is charged for an unfinished SASL exchange. */
+  private long saslBytes;
+
   /** Holds the client to its quotas; null before it is authenticated, and if there are none. */
   private @Nullable ConnectionThrottle throttle;
 
@@ -228,7 +231,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   @Override
   public void onSaslProgress() {
     SaslExchange sasl = authentication.sasl();
-    if (sasl != null && sasl.isAuthenticated()) {
+    if (sasl == null) {
+      return;
+    }
+    boolean unused = memory.objects(sasl.heldBytes() - saslBytes);
+    saslBytes = sasl.heldBytes();
+    if (sasl.isAuthenticated()) {
       authenticated(sasl.principal());
       connection.allowFrames(settings.requestBytesMax());
     }

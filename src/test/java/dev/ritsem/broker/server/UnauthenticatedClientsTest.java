@@ -38,6 +38,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.scram.ScramCredential;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,7 @@ class UnauthenticatedClientsTest {
                 "listeners",
                 "SASL_PLAINTEXT://127.0.0.1:0",
                 "sasl.enabled.mechanisms",
-                "PLAIN",
+                "PLAIN,SCRAM-SHA-256",
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                     + " user_alice=\"secret\" user_bob=\"secret\";",
@@ -83,7 +84,9 @@ class UnauthenticatedClientsTest {
         new SocketServer(
             SocketServerSettings.of(settings), loops, new MemoryBudget(MEMORY_BYTES / 2), clock);
     started = server;
-    server.secure(settings, (user, mechanism) -> null);
+    server.secure(
+        settings,
+        (user, mechanism) -> new ScramCredential(new byte[32], new byte[32], new byte[32], 4_096));
     server.bind();
     server.serve(
         new RequestDispatcher(
@@ -162,6 +165,29 @@ class UnauthenticatedClientsTest {
 
   private static ByteBuffer part(int frameBytes, int sentBytes) {
     return ByteBuffer.allocate(sentBytes).putInt(frameBytes).rewind();
+  }
+
+  @Test
+  void whatScramKeepsOfAFirstMessageIsCharged() throws IOException {
+    start(SystemClock.INSTANCE);
+    RawClient modest = beginScram(30);
+    RawClient greedy = beginScram(200_000);
+
+    assertThat(modest.receive(ApiKeys.SASL_AUTHENTICATE, 1).body())
+        .isInstanceOfSatisfying(
+            SaslAuthenticateResponseData.class,
+            response -> assertThat(response.errorCode()).isZero());
+    assertThat(greedy.isClosedByServer()).isTrue();
+  }
+
+  private RawClient beginScram(int nonceBytes) throws IOException {
+    RawClient client = connect();
+    client.ask(
+        ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256"));
+    byte[] first = ("n,,n=anyone,r=" + "x".repeat(nonceBytes)).getBytes(StandardCharsets.UTF_8);
+    client.send(
+        ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(first));
+    return client;
   }
 
   @Test

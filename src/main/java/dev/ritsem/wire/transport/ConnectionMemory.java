@@ -23,6 +23,9 @@ public final class ConnectionMemory {
 
   private static final int OBJECT_SLACK_BYTES = 4 * OBJECT_STEP_BYTES;
 
+  /** What a connection may take at once beyond its share without a charge to the claim. */
+  private static final int FREE_EXCESS_BYTES = 2 << 20;
+
   /** Without a claim the connection is one that this node has made. */
   private SharedBudget<String>.@Nullable Claim claim;
 
@@ -39,6 +42,9 @@ public final class ConnectionMemory {
 
   /** The part of them that belongs to an incomplete frame. */
   private long incompleteBytes;
+
+  /** The part of them that is in the claim too, because a huge request has exceeded the share. */
+  private long excessBytes;
 
   private long unreadBytes;
   private long waitingBytes;
@@ -114,11 +120,22 @@ public final class ConnectionMemory {
   public void reserve(long more) {
     changeRequests(more);
     share.reserve(more);
+    if (more > FREE_EXCESS_BYTES && isShort()) {
+      changeExcess(more);
+    }
   }
 
   public void release(long less) {
     changeRequests(-less);
     share.release(less);
+    changeExcess(-Math.min(less, excessBytes));
+  }
+
+  private void changeExcess(long more) {
+    if (claim != null && more != 0) {
+      excessBytes += more;
+      claim.add(more);
+    }
   }
 
   void reserveIncomplete(long more) {
@@ -183,6 +200,10 @@ public final class ConnectionMemory {
 
   boolean mayRead(Paused connection, boolean midFrame) {
     return !waits || anonymous || share.mayRead(connection, midFrame);
+  }
+
+  void forget(Paused connection) {
+    share.forget(connection);
   }
 
   void frameEnded(Paused connection) {

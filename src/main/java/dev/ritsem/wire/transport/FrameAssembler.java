@@ -58,6 +58,9 @@ public final class FrameAssembler {
   /** What a connection's earlier frames can earn it as a first capacity. */
   private static final int PROVEN_BYTES_MAX = 1_048_576;
 
+  /** The least by which a buffer grows while memory is short. */
+  private static final int SHORT_STEP_BYTES_MIN = 8_192;
+
   private static final int READ_BYTES_MIN = 2_048;
   private static final int READ_BYTES_MAX = 32_768;
 
@@ -264,7 +267,12 @@ public final class FrameAssembler {
     if (frame.isWritable()) {
       return frame;
     }
-    int capacity = (int) Math.min(partialLength, 4L * frame.capacity());
+    // A connection that was not reading when memory became short gets here once more.
+    long more =
+        memory.isShort()
+            ? Math.max(SHORT_STEP_BYTES_MIN, frame.capacity() / 4)
+            : 3L * frame.capacity();
+    int capacity = (int) Math.min(partialLength, frame.capacity() + more);
     ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);
     memory.reserveIncomplete(capacity - frame.capacity());
     larger.writeBytes(frame);

@@ -475,6 +475,9 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
       return;
     }
     ended = true;
+    if (pausedForMemory) {
+      memory.forget(this);
+    }
     frames.close();
     memory.frameEnded(this);
     memory.end();

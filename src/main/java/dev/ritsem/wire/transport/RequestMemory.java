@@ -141,6 +141,11 @@ public final class RequestMemory {
       }
     }
 
+    /** A connection that waits is closed. */
+    void forget(Paused connection) {
+      paused.remove(connection);
+    }
+
     boolean belongsTo(Object one) {
       return owner.equals(one);
     }

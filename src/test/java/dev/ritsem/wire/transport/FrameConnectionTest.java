@@ -2,6 +2,7 @@ package dev.ritsem.wire.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.testing.ManualClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -19,6 +20,65 @@ class FrameConnectionTest {
 
   /** Whether the receiver takes frames; that of a throttled client does not for a while. */
   private boolean reading = true;
+
+  @Test
+  void framesThatWaitWithFullBuffersDoNotMultiplyWhenMemoryIsShort() {
+    RequestMemory requests = new RequestMemory(2 << 20);
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      channels.add(accepted(requests, new SharedBudget<>(Long.MAX_VALUE)));
+      channels.get(i).writeInbound(Unpooled.buffer().writeInt(1 << 20).writeZero(65_536));
+    }
+
+    channels.forEach(channel -> channel.writeInbound(Unpooled.buffer().writeByte(1)));
+
+    assertThat(requests.reservedBytes()).isLessThan(3 << 19);
+    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+  }
+
+  @Test
+  void aHugeFrameBeyondItsShareNeedsRoomInTheMemoryBudget() {
+    for (int budgetMb : new int[] {8, 64}) {
+      EmbeddedChannel channel =
+          accepted(new RequestMemory(2 << 20), new SharedBudget<>(budgetMb << 20));
+
+      channel.writeInbound(Unpooled.buffer().writeInt(32 << 20).writeZero(31 << 20));
+
+      assertThat(channel.isOpen()).isEqualTo(budgetMb > 32);
+      channel.finishAndReleaseAll();
+    }
+  }
+
+  @Test
+  void aClosedConnectionDoesNotWaitForMemory() {
+    RequestMemory requests = new RequestMemory(100);
+    RequestMemory.Share share = requests.join("user");
+    share.reserve(100);
+    EmbeddedChannel channel = accepted(requests, new SharedBudget<>(Long.MAX_VALUE));
+    channel.writeInbound(Unpooled.buffer().writeByte(0));
+    assertThat(channel.config().isAutoRead()).isFalse();
+    channel.finishAndReleaseAll();
+
+    share.release(100);
+
+    assertThat(channel.hasPendingTasks()).isFalse();
+  }
+
+  private EmbeddedChannel accepted(RequestMemory requests, SharedBudget<String> budget) {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    ConnectionMemory memory = new ConnectionMemory(requests, "user");
+    FrameConnection connection =
+        new FrameConnection(
+            channel.eventLoop(),
+            new ManualClock(1_000),
+            100 << 20,
+            memory,
+            new PausingReceiver(),
+            reason -> {});
+    connection.attach(channel, null);
+    memory.ofKnown("user", budget.claim("user", 1, () -> connection.drop("no memory")));
+    return channel;
+  }
 
   @Test
   void aFrameDoesNotStallWhileTheSocketIsNotRead() {

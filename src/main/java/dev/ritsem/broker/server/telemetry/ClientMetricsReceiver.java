@@ -22,6 +22,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.shaded.com.google.protobuf.DiscardUnknownFieldsParser;
+import org.apache.kafka.shaded.com.google.protobuf.Parser;
 import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
@@ -50,6 +52,10 @@ public final class ClientMetricsReceiver {
   private static final long SERIES_BYTES = 200;
 
   private static final long LABEL_BYTES = 150;
+
+  /** Unknown fields would take a hundred times their size. */
+  private static final Parser<MetricsData> PARSER =
+      DiscardUnknownFieldsParser.wrap(MetricsData.parser());
 
   private final Clock clock;
   private final int bytesMax;
@@ -185,7 +191,7 @@ public final class ClientMetricsReceiver {
         Compression.ofId(compression)
             .orElseThrow(() -> unreadable("unknown compression type " + compression));
     try (InputStream plain = codec.decompress(bytes.duplicate(), bytesMax)) {
-      return MetricsData.parseFrom(plain.readAllBytes());
+      return PARSER.parseFrom(plain.readAllBytes());
     } catch (IOException e) {
       throw unreadable(e.getMessage());
     }

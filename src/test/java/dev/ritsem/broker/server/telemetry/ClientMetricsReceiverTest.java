@@ -2,11 +2,13 @@ package dev.ritsem.broker.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -41,6 +43,20 @@ class ClientMetricsReceiverTest {
                 Uuid.randomUuid(), owner, CLIENT, type.id, ByteBuffer.wrap(bytes), 1_000))
         .toCompletableFuture()
         .join();
+  }
+
+  @Test
+  void unknownFieldsTakeNoMemory() {
+    // Groups with the field number 15, nested 50 times.
+    byte[] groups =
+        ("{".repeat(50) + "|".repeat(50)).repeat(10_000).getBytes(StandardCharsets.US_ASCII);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    ErrorCode error = push(receiver(1 << 20, 10_000_000), "alice", CompressionType.NONE, groups);
+
+    assertThat(error).isEqualTo(ErrorCode.NONE);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(30_000_000);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.quota;
 
+import dev.ritsem.base.limit.ClientNames;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -241,7 +242,10 @@ public final class ConnectionQuota {
     boolean isBroker =
         CLIENT_ID_OF_BROKERS.matcher(clientId).matches() && mayActAsBroker.getAsBoolean();
     QuotaUsage found = isBroker ? null : quota.find(client, clientId);
-    applied.put(type, new Applied(limits, clientId, found));
+    // A long id would outlive the charge of its request.
+    if (ClientNames.kept(clientId).equals(clientId)) {
+      applied.put(type, new Applied(limits, clientId, found));
+    }
     return found;
   }
 }

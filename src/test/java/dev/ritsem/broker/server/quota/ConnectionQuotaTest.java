@@ -13,6 +13,7 @@ import dev.ritsem.broker.metrics.MetricsObserver;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.protocol.ResponseEncoder;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,24 @@ class ConnectionQuotaTest {
   private final ClientQuotas quotas =
       new ClientQuotas(new QuotaSettings(11, 1), metrics, clock, null);
   private ClusterImage image = ClusterImage.EMPTY;
+
+  @Test
+  void aConnectionDoesNotKeepALongClientId() {
+    set("alice", "producer_byte_rate", 1_000);
+    ConnectionQuota alice = connection("alice");
+    WeakReference<String> clientId = produceWithALongClientId(alice);
+
+    System.gc();
+
+    assertThat(clientId.refersTo(null)).isTrue();
+    assertThat(produce(alice, 10_000)).as("it has counted").isEqualTo(10_000);
+  }
+
+  private static WeakReference<String> produceWithALongClientId(ConnectionQuota connection) {
+    String clientId = "x".repeat(32_000);
+    assertThat(connection.charge(ApiKeys.PRODUCE, (short) 12, clientId, 10_000, null)).isZero();
+    return new WeakReference<>(clientId);
+  }
 
   @Test
   void aProducerAboveItsQuotaIsThrottled() {

@@ -34,10 +34,11 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   /** The maximum number of transactions that wait for their coordinators; more are rejected. */
   private static final int WAITING_MAX = 10_000;
 
-  /** So a request has at most 200 transactions, and 100 KB of IDs. */
+  /** So a request has at most 200 transactions, 100 KB of IDs, and about 4,000 partitions. */
   private static final int WEIGHT_MIN = 5;
 
   private static final int CHARACTERS_PER_WEIGHT = 100;
+  private static final int PARTITIONS_PER_WEIGHT = 4;
 
   private final CoordinatorLocator coordinators;
   private final BrokerClient brokers;
@@ -59,7 +60,9 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       CompletableFuture<Map<TopicPartition, ErrorCode>> answer) {
     /** A request is a keyed collection, which takes quadratic time for equal IDs. */
     int weight() {
-      return WEIGHT_MIN + transaction.transactionalId().length() / CHARACTERS_PER_WEIGHT;
+      return WEIGHT_MIN
+          + transaction.transactionalId().length() / CHARACTERS_PER_WEIGHT
+          + partitions.size() / PARTITIONS_PER_WEIGHT;
     }
 
     void answer(ErrorCode error) {

@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -89,6 +91,21 @@ class AddPartitionsToTxnSenderTest {
     return sender
         .addOrVerify(transactionalId, 77, (short) 3, Set.of(ONE, OTHER), true)
         .toCompletableFuture();
+  }
+
+  @Test
+  void transactionsWithManyPartitionsDoNotShareARequest() {
+    Set<TopicPartition> many =
+        IntStream.range(0, 3_000)
+            .mapToObj(i -> new TopicPartition("t", i))
+            .collect(Collectors.toSet());
+    for (int i = 0; i < BrokerBatches.IN_FLIGHT_MAX + 10; i++) {
+      var unused = sender.addOrVerify("id-" + i, 77, (short) 3, many, true);
+    }
+
+    sent.get(0).answer(ErrorCode.NONE);
+
+    assertThat(sent.get(BrokerBatches.IN_FLIGHT_MAX).request().transactions().size()).isOne();
   }
 
   @Test

@@ -57,11 +57,6 @@ final class DelayedPartition {
 
   private static final long UNKNOWN = -1;
   private static final int WAITING_MAX = 100_000;
-
-  /** The records that a partition keeps in memory after it has lost its claim. */
-  private static final int WAITING_MIN = 256;
-
-  private static final long WAITING_BYTES = 80;
   private static final int LATE_MAX = 5_000;
   private static final int RECORDS_MAX = 500;
   private static final int READ_BYTES = 1 << 20;
@@ -83,7 +78,7 @@ final class DelayedPartition {
   private final Clock clock;
   private final Executor blocking;
   private final MemoryBudget budget;
-  private final SharedBudget<String>.Claim memory;
+  private final ScheduleMemory memory;
 
   /** Null between steps. */
   private SharedBudget<String>.@Nullable Claim stepMemory;
@@ -114,8 +109,7 @@ final class DelayedPartition {
       MemoryBudget budget,
       Clock clock,
       Executor blocking) {
-    // The next step notices the loss.
-    this.memory = budget.transients().claim(accountOf(target), 0, () -> {});
+    this.memory = new ScheduleMemory(budget.transients());
     this.budget = budget;
     this.source = source;
     this.target = target;
@@ -131,6 +125,9 @@ final class DelayedPartition {
 
   /** Returns after how many ms the next step is due, or {@link #ENDED}. */
   CompletionStage<Long> step() {
+    if (schedule != null) {
+      memory.charge(schedule);
+    }
     if (!mayHold(READ_BYTES)) {
       return CompletableFuture.completedFuture(POLL_MS);
     }
@@ -177,7 +174,6 @@ final class DelayedPartition {
           ? load(targetLog)
           : CompletableFuture.completedFuture(POLL_MS);
     }
-    charge(known);
     if (known.mustReadAgain()) {
       return source
           .records()
@@ -198,16 +194,6 @@ final class DelayedPartition {
     return deliver(known, 0L);
   }
 
-  private void charge(DeliverySchedule known) {
-    if (!memory.isLost()) {
-      memory.resize((known.size() - known.size() % WAITING_MIN) * WAITING_BYTES);
-    }
-    if (memory.isLost()) {
-      known.keepAtMost(WAITING_MIN);
-      memory.resize(known.size() * WAITING_BYTES);
-    }
-  }
-
   private CompletionStage<Long> onRead(DeliverySchedule known, CommittedRecords.Fetched read) {
     long next = read.next();
     for (LogRecord record : read.records()) {
@@ -219,7 +205,7 @@ final class DelayedPartition {
     }
     long before = known.next();
     known.readTo(next);
-    charge(known);
+    memory.charge(known);
     if (known.next() > before) {
       readsInRow++;
       return CompletableFuture.completedFuture(0L);

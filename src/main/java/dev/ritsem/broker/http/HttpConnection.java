@@ -64,7 +64,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Pages of other nodes may find out whether this one responds. No page can read the response. */
   private static final String PROBES = "/health/";
 
-  /** Further parameters of a query are ignored. */
   private static final int PARAMETERS_MAX = 200;
 
   /**
@@ -306,7 +305,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       ChannelHandlerContext context, HttpRequest request, HttpCredentials visitor) {
     QueryStringDecoder uri =
         new QueryStringDecoder(
-            request.uri(), StandardCharsets.UTF_8, /* hasPath= */ true, PARAMETERS_MAX);
+            request.uri(), StandardCharsets.UTF_8, /* hasPath= */ true, PARAMETERS_MAX + 1);
     HttpRoutes.Found found = parts.paths().find(request.method().name(), uri.rawPath());
     HttpRoute path = found.path();
     checkRead(request, path);
@@ -372,7 +371,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static Map<String, List<String>> parameters(QueryStringDecoder uri) {
     try {
-      return uri.parameters();
+      Map<String, List<String>> parameters = uri.parameters();
+      if (parameters.values().stream().mapToInt(List::size).sum() > PARAMETERS_MAX) {
+        throw HttpException.badRequest(
+            "The query has more than %s parameters".formatted(PARAMETERS_MAX));
+      }
+      return parameters;
     } catch (IllegalArgumentException e) {
       throw HttpException.badRequest(
           "%s is not a valid URL-encoded query".formatted(uri.rawQuery()));

@@ -164,6 +164,14 @@ class HttpServerTest {
   }
 
   @Test
+  void aQueryWithTooManyParametersIsRefused() throws Exception {
+    String request = "GET /page?%s HTTP/1.1\r\nHost: localhost\r\n";
+
+    assertThat(exchange(request.formatted("a=1&".repeat(200)))).startsWith("HTTP/1.1 200");
+    assertThat(exchange(request.formatted("a=1&".repeat(201)))).startsWith("HTTP/1.1 400");
+  }
+
+  @Test
   void aRequestHasALimitedNumberOfHeaders() throws Exception {
     String request = "GET /page HTTP/1.1\r\nHost: localhost\r\n";
 

@@ -69,8 +69,7 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
     this.parts = parts;
     this.timers = timers;
     // Starts empty, not from the saved image: without newer events the controller would not
-    // respond,
-    // and the node's start waits for a response.
+    // respond, and the node's start waits for a response.
     this.core = new ImageFollowerCore(ClusterImage.EMPTY);
     this.writtenVersion = parts.savedVersion();
     this.answers = context.messageAdapter(ImageTransferPart.class, Arrived::new);

@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  */
 public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData> {
   /**
-   * What only the leader of a partition or the coordinator of a group can answer. A broker answers
-   * everything else itself, so it passes on nothing else.
+   * What only one broker can answer: as a partition's leader, as a coordinator, or about its own
+   * configs. A broker answers everything else itself, so it passes on nothing else.
    */
   static final Set<ApiKeys> PASSED_ON =
       EnumSet.of(
@@ -42,7 +42,10 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
           ApiKeys.CONSUMER_GROUP_DESCRIBE,
           ApiKeys.CONSUMER_GROUP_HEARTBEAT,
           ApiKeys.DELETE_GROUPS,
-          ApiKeys.LEAVE_GROUP);
+          ApiKeys.LEAVE_GROUP,
+          ApiKeys.LIST_TRANSACTIONS,
+          ApiKeys.DESCRIBE_TRANSACTIONS,
+          ApiKeys.DESCRIBE_CONFIGS);
 
   /** Calls of the registry are JSON objects. No API of Kafka has a key that begins so. */
   private static final byte JSON = '{';

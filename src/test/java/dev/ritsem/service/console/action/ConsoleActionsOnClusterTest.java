@@ -24,7 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -121,6 +123,38 @@ class ConsoleActionsOnClusterTest {
 
   private static int records(int node, String topic) throws IOException, InterruptedException {
     return call(node, "GET", "/api/topics/" + topic + "/content", "").path("records").asInt();
+  }
+
+  @Test
+  void eachNodeListsTheTransactionsOfAllCoordinators() throws Exception {
+    List<String> ids = IntStream.range(0, 9).mapToObj(one -> "pay-" + one).toList();
+    for (String id : ids) {
+      try (KafkaProducer<String, String> producer =
+          new KafkaProducer<>(
+              Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", id),
+              new StringSerializer(),
+              new StringSerializer())) {
+        producer.initTransactions();
+      }
+    }
+
+    for (int node : CONSOLES.keySet()) {
+      JsonNode listed = call(node, "GET", "/api/transactions", "");
+      assertThat(listed.findValuesAsText("id")).isEqualTo(ids);
+      assertThat(listed.findValuesAsText("coordinator")).contains("" + nodeBeside(node));
+      assertThat(listed.path("missing")).isEmpty();
+    }
+  }
+
+  @Test
+  void eachNodeShowsTheSettingsOfAnother() throws Exception {
+    for (int node : CONSOLES.keySet()) {
+      int other = nodeBeside(node);
+      assertThat(call(node, "GET", "/api/nodes/" + other + "/settings", ""))
+          .filteredOn(row -> row.path("name").asText().equals("node.id"))
+          .map(row -> row.path("value").asInt())
+          .containsExactly(other);
+    }
   }
 
   @Test

@@ -4,7 +4,6 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.IndexCrcs;
-import dev.ritsem.broker.log.disk.CheckpointFile;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -82,11 +81,9 @@ final class ObjectScans {
       throws IOException, RemoteStorageException {
     return expected.equals(
         new IndexCrcs(
-            CheckpointFile.checksum(indexes.download(segment, IndexType.OFFSET)),
-            CheckpointFile.checksum(indexes.download(segment, IndexType.TIMESTAMP)),
-            segment.isTxnIdxEmpty()
-                ? 0
-                : CheckpointFile.checksum(indexes.download(segment, IndexType.TRANSACTION))));
+            indexes.checksum(segment, IndexType.OFFSET),
+            indexes.checksum(segment, IndexType.TIMESTAMP),
+            segment.isTxnIdxEmpty() ? 0 : indexes.checksum(segment, IndexType.TRANSACTION)));
   }
 
   /** Scans an object, and updates what is known about its damage. Blocks. */

@@ -1,5 +1,8 @@
 package dev.ritsem.broker.tier;
 
+import static dev.ritsem.broker.tier.ThinnedIndex.OFFSET_ENTRY_BYTES;
+import static dev.ritsem.broker.tier.ThinnedIndex.TIME_ENTRY_BYTES;
+
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.disk.CorruptFileException;
@@ -9,16 +12,20 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -36,15 +43,17 @@ import org.slf4j.LoggerFactory;
 final class RemoteIndexes {
   private static final Logger logger = LoggerFactory.getLogger(RemoteIndexes.class);
 
-  private static final int OFFSET_ENTRY_BYTES = 8;
-  private static final int TIME_ENTRY_BYTES = 12;
   private static final int TRANSACTION_ENTRY_BYTES = 34;
 
   /** Two million aborted transactions; half a million on a small heap. */
   private static final int BYTES_MAX =
       (int) Math.min(64 << 20, Math.max(16 << 20, OperationLimit.REMOTE_INDEX.bytes()));
 
-  private static final int USUAL_BYTES_MAX = 4 << 20;
+  /** Each thread of tiered storage may hold as much. */
+  private static final int USUAL_BYTES_MAX = 256 << 10;
+
+  /** What an index takes in the cache besides its entries. */
+  private static final int CACHED_BYTES = 250;
 
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
@@ -69,7 +78,15 @@ final class RemoteIndexes {
 
   private record Key(Uuid segment, IndexType type) {}
 
-  private record Cached(ByteBuffer index, long usedNanos) {}
+  private record Cached(ByteBuffer index, long usedNanos) {
+    long bytes() {
+      return CACHED_BYTES + (long) index.limit();
+    }
+  }
+
+  private interface IndexReader<T> {
+    T read(InputStream index) throws IOException;
+  }
 
   /**
    * @param bytesMax of the indexes that stay in memory, at the moment
@@ -193,23 +210,30 @@ final class RemoteIndexes {
     forget(segment);
     try {
       return segment.isTxnIdxEmpty()
-          || isSound(segment, IndexType.TRANSACTION, download(segment, IndexType.TRANSACTION));
+          || hasSoundTransactions(segment, download(segment, IndexType.TRANSACTION));
     } catch (DamagedIndexException e) {
       return false;
     }
   }
 
+  /** A view that decodes each entry when it is asked for. */
   private static List<AbortedTransaction> transactions(ByteBuffer index) {
-    List<AbortedTransaction> aborted = new ArrayList<>();
-    for (int at = 0; at + TRANSACTION_ENTRY_BYTES <= index.limit(); at += TRANSACTION_ENTRY_BYTES) {
-      aborted.add(
-          new AbortedTransaction(
-              index.getLong(at + 2),
-              index.getLong(at + 10),
-              index.getLong(at + 18),
-              index.getLong(at + 26)));
-    }
-    return aborted;
+    return new AbstractList<>() {
+      @Override
+      public AbortedTransaction get(int number) {
+        int at = number * TRANSACTION_ENTRY_BYTES;
+        return new AbortedTransaction(
+            index.getLong(at + 2),
+            index.getLong(at + 10),
+            index.getLong(at + 18),
+            index.getLong(at + 26));
+      }
+
+      @Override
+      public int size() {
+        return index.limit() / TRANSACTION_ENTRY_BYTES;
+      }
+    };
   }
 
   private ByteBuffer index(RemoteLogSegmentMetadata segment, IndexType type)
@@ -222,10 +246,9 @@ final class RemoteIndexes {
         return known.index();
       }
     }
-    ByteBuffer read = download(segment, type);
-    if (!isSound(segment, type, read)) {
-      throw new DamagedIndexException(segment, type, null);
-    }
+    ByteBuffer read =
+        fetch(segment, type, index -> Optional.ofNullable(forSearches(segment, type, index)))
+            .orElseThrow(() -> new DamagedIndexException(segment, type, null));
     keep(key, read);
     return read;
   }
@@ -233,43 +256,42 @@ final class RemoteIndexes {
   /** Reads an index from the storage, whose backend may verify its checksum. */
   ByteBuffer download(RemoteLogSegmentMetadata segment, IndexType type)
       throws IOException, RemoteStorageException {
-    return calls.run(BYTES_MAX, () -> read(segment, type));
+    return fetch(segment, type, index -> readWhole(segment, type, index));
+  }
+
+  /** The CRC-32C of an index, which is not held in memory for that. */
+  long checksum(RemoteLogSegmentMetadata segment, IndexType type)
+      throws IOException, RemoteStorageException {
+    return fetch(segment, type, RemoteIndexes::checksum);
+  }
+
+  private static long checksum(InputStream index) throws IOException {
+    CRC32C checksum = new CRC32C();
+    new CheckedInputStream(index, checksum).transferTo(OutputStream.nullOutputStream());
+    return checksum.getValue();
   }
 
   private void keep(Key key, ByteBuffer index) {
+    Cached added = new Cached(index, clock.nanoTime());
     synchronized (cached) {
-      if (cached.putIfAbsent(key, new Cached(index, clock.nanoTime())) == null) {
-        bytes += index.limit();
+      if (cached.putIfAbsent(key, added) == null) {
+        bytes += added.bytes();
       }
     }
     removeUnused(-1);
   }
 
-  /** Whether a search in the index ends within the segment. */
-  private static boolean isSound(
-      RemoteLogSegmentMetadata segment, IndexType type, ByteBuffer index) {
-    long offsetMax = segment.endOffset() - segment.startOffset();
+  /** Returns null if the index cannot be that of the segment. */
+  private @Nullable ByteBuffer forSearches(
+      RemoteLogSegmentMetadata segment, IndexType type, InputStream index) throws IOException {
     if (type == IndexType.OFFSET) {
-      int offset = 0;
-      int position = 0;
-      for (int at = 0; at + OFFSET_ENTRY_BYTES <= index.limit(); at += OFFSET_ENTRY_BYTES) {
-        if (index.getInt(at) < offset || index.getInt(at + Integer.BYTES) < position) {
-          return false;
-        }
-        offset = index.getInt(at);
-        position = index.getInt(at + Integer.BYTES);
-      }
-      return offset <= offsetMax && position < segment.segmentSizeInBytes();
+      return ThinnedIndex.ofOffsets(segment, index);
     }
     if (type == IndexType.TIMESTAMP) {
-      for (int at = 0; at + TIME_ENTRY_BYTES <= index.limit(); at += TIME_ENTRY_BYTES) {
-        int offset = index.getInt(at + Long.BYTES);
-        if (offset < 0 || offset > offsetMax) {
-          return false;
-        }
-      }
+      return ThinnedIndex.ofTimes(segment, index);
     }
-    return type != IndexType.TRANSACTION || hasSoundTransactions(segment, index);
+    ByteBuffer whole = readWhole(segment, type, index);
+    return hasSoundTransactions(segment, whole) ? whole : null;
   }
 
   private static boolean hasSoundTransactions(RemoteLogSegmentMetadata segment, ByteBuffer index) {
@@ -291,7 +313,7 @@ final class RemoteIndexes {
     synchronized (cached) {
       for (IndexType type : IndexType.values()) {
         Cached known = cached.remove(new Key(segment.remoteLogSegmentId().id(), type));
-        bytes -= known == null ? 0 : known.index().limit();
+        bytes -= known == null ? 0 : known.bytes();
       }
     }
   }
@@ -312,7 +334,7 @@ final class RemoteIndexes {
         if (!unused && bytes <= bytesMax.getAsLong()) {
           return;
         }
-        bytes -= next.index().limit();
+        bytes -= next.bytes();
         oldest.remove();
       }
     }
@@ -350,12 +372,25 @@ final class RemoteIndexes {
     }
   }
 
-  private ByteBuffer read(RemoteLogSegmentMetadata segment, IndexType type)
+  private ByteBuffer readWhole(RemoteLogSegmentMetadata segment, IndexType type, InputStream index)
+      throws IOException {
+    byte[] content = index.readNBytes(USUAL_BYTES_MAX);
+    return ByteBuffer.wrap(
+        content.length < USUAL_BYTES_MAX ? content : readLarge(segment, type, content, index));
+  }
+
+  private <T> T fetch(RemoteLogSegmentMetadata segment, IndexType type, IndexReader<T> reader)
+      throws IOException, RemoteStorageException {
+    return calls.run(BYTES_MAX, () -> read(segment, type, reader));
+  }
+
+  private <T> T read(RemoteLogSegmentMetadata segment, IndexType type, IndexReader<T> reader)
       throws IOException, RemoteStorageException {
     try (InputStream index = storage.fetchIndex(segment, type)) {
-      byte[] content = index.readNBytes(USUAL_BYTES_MAX);
-      return ByteBuffer.wrap(
-          content.length < USUAL_BYTES_MAX ? content : readLarge(segment, type, content, index));
+      // An entry is smaller than its batch.
+      long limit = Math.max(BYTES_MAX, segment.segmentSizeInBytes());
+      String name = "the %s index of %s".formatted(type, segment.remoteLogSegmentId());
+      return reader.read(new BoundedIndexStream(index, name, limit));
     } catch (EOFException | CorruptFileException e) {
       throw new DamagedIndexException(segment, type, e);
     } catch (RemoteResourceNotFoundException e) {
@@ -363,8 +398,8 @@ final class RemoteIndexes {
         throw new DamagedIndexException(segment, type, e);
       }
       // Backends respond like this to a segment without aborted transactions, and to a lost one.
-      ByteBuffer unused = read(segment, IndexType.OFFSET);
-      return ByteBuffer.allocate(0);
+      long unused = read(segment, IndexType.OFFSET, RemoteIndexes::checksum);
+      return reader.read(InputStream.nullInputStream());
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +30,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  */
 final class RemoteTimeSearches {
 
+  private final Semaphore decodings;
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
   private final FairExecutor queue;
@@ -37,16 +39,19 @@ final class RemoteTimeSearches {
   private final BlockingWaits waits;
 
   /**
+   * @param decodings how many searches may copy and decompress records at once
    * @param threads refuses a search if too many wait
    * @param limitMs for searches without a time limit
    */
   RemoteTimeSearches(
+      Semaphore decodings,
       RemoteReader reader,
       RemoteIndexes indexes,
       Executor threads,
       ScheduledExecutorService timer,
       LongSupplier limitMs,
       BlockingWaits waits) {
+    this.decodings = decodings;
     this.reader = reader;
     this.indexes = indexes;
     this.queue = FairExecutor.inOrder(threads);
@@ -128,17 +133,20 @@ final class RemoteTimeSearches {
             reader.fetch(segments, segment, offset),
             StorageCalls.limit(segment.segmentSizeInBytes()),
             "the download failed");
-        LogRead read = reader.borrow(segment, offset, end);
-        if (read == null) {
-          throw new IOException("other readers are using the memory for remote records");
+        decodings.acquire();
+        try {
+          // The part may have been evicted while this search waited; then it is fetched again.
+          LogRead read = search.isDone() ? null : reader.borrow(segment, offset, end);
+          if (read != null) {
+            Optional<TimestampAndOffset> found = firstIn(read.takeBytes(), timestampMs, fromOffset);
+            if (found.isPresent()) {
+              return found;
+            }
+            offset = read.upToOffset();
+          }
+        } finally {
+          decodings.release();
         }
-        ByteBuffer batches = read.records().toByteBuffer();
-        read.records().release();
-        Optional<TimestampAndOffset> found = firstIn(batches, timestampMs, fromOffset);
-        if (found.isPresent()) {
-          return found;
-        }
-        offset = read.upToOffset();
       }
     }
     return Optional.empty();

@@ -8,6 +8,7 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.time.ClockAndRandomness;
+import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -140,6 +142,7 @@ public final class TieredStorage {
             metrics);
     this.searches =
         new RemoteTimeSearches(
+            new Semaphore(LogView.TIME_LOOKUPS_MAX, /* fair= */ true),
             reader,
             indexes,
             threads.searches(),

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,7 +131,13 @@ class ReadAheadTest extends TieredPartitionInMemory {
     List<Runnable> waiting = new ArrayList<>();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            reader, indexes, waiting::add, timer, () -> 1, BlockingWaits.BLOCKING);
+            new Semaphore(1),
+            reader,
+            indexes,
+            waiting::add,
+            timer,
+            () -> 1,
+            BlockingWaits.BLOCKING);
 
     assertThat(searches.firstAtOrAfter(segments, 1, 0, 1).toCompletableFuture())
         .failsWithin(Duration.ofSeconds(30));

@@ -9,7 +9,11 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.manifest.OpenState;
 import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +48,31 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
             WireException.class,
             refused -> assertThat(refused.error()).isEqualTo(ErrorCode.REPLICA_NOT_AVAILABLE));
     log.abandon();
+  }
+
+  /** Each one holds a copy of a batch, and the memory to decompress it. */
+  @Test
+  void aSearchWaitsForItsTurnToReadRecords(@TempDir Path directory) throws Exception {
+    Log log = fill(directory);
+    TieredPartition leader = lead(log, 1);
+    work(leader);
+    RemoteSegments segments = leader.log().loaded();
+    Semaphore decodings = new Semaphore(0);
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    RemoteTimeSearches searches =
+        new RemoteTimeSearches(
+            decodings, reader, indexes, thread, timer, () -> 60_000, BlockingWaits.BLOCKING);
+    try {
+      assertThatThrownBy(searches.firstAtOrAfter(segments, 1, 0, 300).toCompletableFuture()::join)
+          .hasMessageContaining("timed out");
+
+      decodings.release();
+      assertThat(searches.firstAtOrAfter(segments, 1, 0, 0).toCompletableFuture().join())
+          .isPresent();
+    } finally {
+      thread.shutdownNow();
+      log.abandon();
+    }
   }
 
   private static long offsetFor(Log log, long timestampMs) {

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicIdPartition;
@@ -156,7 +157,13 @@ class TierLimitsTest {
     RemoteReader reader = reader(remote, indexes);
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            reader, indexes, neverRun -> {}, timer, () -> 60_000, BlockingWaits.BLOCKING);
+            new Semaphore(1),
+            reader,
+            indexes,
+            neverRun -> {},
+            timer,
+            () -> 60_000,
+            BlockingWaits.BLOCKING);
     CompletableFuture<Optional<TimestampAndOffset>> search =
         searches.firstAtOrAfter(RemoteSegments.NONE, 1, 0, 10).toCompletableFuture();
 

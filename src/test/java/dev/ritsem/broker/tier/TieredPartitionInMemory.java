@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.junit.jupiter.api.AfterEach;
 
@@ -145,7 +146,13 @@ abstract class TieredPartitionInMemory {
             replica,
             reader,
             new RemoteTimeSearches(
-                reader, indexes, Runnable::run, timer, () -> 1_000, BlockingWaits.BLOCKING),
+                new Semaphore(1),
+                reader,
+                indexes,
+                Runnable::run,
+                timer,
+                () -> 1_000,
+                BlockingWaits.BLOCKING),
             new DeletionCheck.Services(
                 scans,
                 Runnable::run,

@@ -128,6 +128,7 @@ final class RemoteReplay {
         position += batch.sizeInBytes();
         offset = batch.nextOffset();
         producers.highWatermarkMoved(offset);
+        producers.trimReplayed();
       }
     }
     return aborted;

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -49,8 +50,14 @@ public final class ProducerStates {
 
   static final int CROWDED_WITHOUT_RECORDS_MAX = 16;
 
+  /** How many more producers than a running log a replay holds before it removes some. */
+  private static final int REPLAYED_SURPLUS_MAX = PRODUCERS_MAX / 5;
+
+  /** How many ended transactions a replay tells apart. */
+  private static final int REPLAYED_ENDED_MAX = 1_000;
+
   private final TopicPartition partition;
-  private final Map<Long, ProducerState> producers = new HashMap<>();
+  private Map<Long, ProducerState> producers = new HashMap<>();
 
   /** The producers of which the log has only markers, the oldest first. */
   private final Set<Long> withoutRecords = new LinkedHashSet<>();
@@ -343,6 +350,33 @@ public final class ProducerStates {
     return new AbortedTransaction(state.producerId(), firstOffset, lastOffset, lastStableOffset);
   }
 
+  /**
+   * For a replay, after each batch: drops what the running log had dropped long before, because a
+   * segment can have millions of producers and transactions.
+   */
+  public void trimReplayed() {
+    if (endedAboveHighWatermark.size() > REPLAYED_ENDED_MAX) {
+      // Joined, they hold the last stable offset back until the later one is committed.
+      Ended first = endedAboveHighWatermark.removeFirst();
+      Ended second = endedAboveHighWatermark.removeFirst();
+      endedAboveHighWatermark.addFirst(
+          new Ended(Math.min(first.firstOffset(), second.firstOffset()), second.lastOffset()));
+    }
+    int surplus = producers.size() - openTransactions.size() - PRODUCERS_MAX - WITHOUT_RECORDS_MAX;
+    if (surplus >= REPLAYED_SURPLUS_MAX) {
+      // A leader accepts no more, so at least as many had expired.
+      producers.values().stream()
+          .filter(producer -> !producer.hasOpenTransaction())
+          .sorted(
+              Comparator.comparingLong(ProducerState::lastTimestamp)
+                  .thenComparingLong(ProducerState::lastOffset))
+          .limit(surplus)
+          .toList()
+          .forEach(producer -> producers.remove(producer.producerId()));
+      withoutRecords.retainAll(producers.keySet());
+    }
+  }
+
   /** Ends a producer's open transaction whose batches and marker compaction has removed. */
   public void forgetTransaction(long producerId) {
     ProducerState state = Objects.requireNonNull(producers.get(producerId));
@@ -405,6 +439,10 @@ public final class ProducerStates {
                     && nowMs - producer.lastTimestamp()
                         >= (producer.lastOffset() <= silentUpTo ? shortMs : idleMsMax));
     withoutRecords.retainAll(producers.keySet());
+    if (producers.size() < before / 2) {
+      // A map never gives up its table.
+      producers = new HashMap<>(producers);
+    }
     return before - producers.size();
   }
 

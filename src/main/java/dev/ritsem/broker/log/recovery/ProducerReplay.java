@@ -237,6 +237,7 @@ public final class ProducerReplay {
       EndTransactionMarker marker =
           batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
       AbortedTransaction aborted = producers.update(batch, marker);
+      producers.trimReplayed();
       if (aborted != null && segment.baseOffset() >= indexTransactionsFrom) {
         index.add(segment, aborted);
       }

@@ -82,7 +82,16 @@ final class LogMemory {
     return Objects.requireNonNullElse(request.account(), MemoryBudget.NODE);
   }
 
-  /** The log was opened, or has replicated records. */
+  /** The log was opened. Its files also have producers that had expired for lack of memory. */
+  void opened(Log log) {
+    replayed(log);
+    if (budget.isShort()) {
+      log.expireProducers(/* isCrowded= */ true);
+      follow(log);
+    }
+  }
+
+  /** The log has replicated records. */
   void replayed(Log log) {
     lastWriter = MemoryBudget.NODE;
     follow(log);

@@ -160,7 +160,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       fail("cannot open the log", opened.fault());
     } else {
       partition.opened(log);
-      memory.replayed(log);
+      memory.opened(log);
       log.reconfigure(partition.status().config());
       ActorRef<LogOwnerCommand> self = getContext().getSelf();
       log.integrity().onChange(() -> self.tell(LogOwnerCommand.IntegrityChanged.MESSAGE));

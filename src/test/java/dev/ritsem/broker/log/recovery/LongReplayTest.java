@@ -1,0 +1,65 @@
+package dev.ritsem.broker.log.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.broker.log.LogFixture;
+import dev.ritsem.broker.log.TestBatches;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.producer.ProducerStates;
+import dev.ritsem.wire.record.ControlRecordType;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** A replay meets all that a segment has ever had, which the running log never held at once. */
+class LongReplayTest extends LogFixture {
+  private static final int HOUR_MS = 3_600_000;
+
+  private void reopenWithOneSegment() {
+    config = LogConfig.defaults();
+    closeAndReopen();
+  }
+
+  @Test
+  void expiredProducersDoNotPileUp() throws IOException {
+    reopenWithOneSegment();
+    int producers = 0;
+    for (int round = 0; round < 3; round++) {
+      clock.advanceMs(HOUR_MS);
+      log.expireProducers(/* isCrowded= */ false);
+      for (int i = 0; i < 60_000; i++) {
+        log.appendAsLeader(TestBatches.idempotent(producers++, 0, 0, clock.nowMs(), 1), 0);
+      }
+    }
+
+    ProducerStates replayed = replay();
+
+    assertThat(replayed.size()).isLessThan(130_000);
+    assertThat(replayed.listing().containsAll(log.producers().subList(0, 100))).isTrue();
+  }
+
+  @Test
+  void endedTransactionsDoNotPileUp() throws IOException {
+    reopenWithOneSegment();
+    for (int i = 0; i < 10_000; i++) {
+      log.appendAsLeader(TestBatches.transactional(1, 0, i, NOW_MS, 1), 0);
+      log.appendAsLeader(TestBatches.marker(1, ControlRecordType.COMMIT, NOW_MS), 0);
+      log.advanceHighWatermark(Long.MAX_VALUE);
+    }
+
+    ProducerStates replayed = replay();
+
+    assertThat(HeapSize.of(replayed)).isLessThan(100_000);
+    assertThat(replayed.lastStableOffset(0, 5_001)).isLessThanOrEqualTo(5_000);
+    replayed.highWatermarkMoved(19_001);
+    assertThat(replayed.lastStableOffset(0, 19_001)).isEqualTo(19_000);
+  }
+
+  private ProducerStates replay() throws IOException {
+    ProducerStates replayed = new ProducerStates(ID.topicPartition());
+    ProducerSnapshots snapshots = new ProducerSnapshots(disk, DIRECTORY, ID);
+    new ProducerReplay(snapshots, replayed, log.published().history(), config, 0, Long.MAX_VALUE)
+        .upTo(log.view().logEndOffset(), snapshots.offsets());
+    return replayed;
+  }
+}

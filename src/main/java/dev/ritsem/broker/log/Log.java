@@ -606,7 +606,7 @@ public final class Log implements Checkpointed {
    */
   public boolean wouldRollEarly(ValidatedBatches batches) {
     return isEarlyToRoll()
-        && (chain.active().sizeInBytes() == 0
+        && (appender.activeLacksRecords()
             || RollRule.beforeAppend(
                 chain.active(),
                 config,
@@ -614,6 +614,11 @@ public final class Log implements Checkpointed {
                 logEndOffset + batches.recordCount() - 1,
                 batches.maxTimestamp(),
                 clock.nowMs()));
+  }
+
+  /** Whether a roll would add a segment that nobody was asked for: markers are never refused. */
+  boolean wouldRollOnlyMarkers() {
+    return isEarlyToRoll() && appender.activeLacksRecords();
   }
 
   boolean isEarlyToRoll() {

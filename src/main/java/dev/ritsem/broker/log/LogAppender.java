@@ -33,6 +33,9 @@ final class LogAppender {
   private final LogFlusher flusher;
   private final long openedMs;
 
+  /** The base offset of a segment that has got nothing but markers; -1 if none is known. */
+  private long markersOnlyBase = -1;
+
   LogAppender(
       Log log,
       SegmentChain chain,
@@ -76,9 +79,17 @@ final class LogAppender {
 
   /** Markers are never refused, so they must not be a way to fill the memory with segments. */
   private boolean mayOverfill(ByteBuffer batches, long lastOffset) {
-    if (!log.isEarlyToRoll() || !chain.active().fits(batches.remaining(), lastOffset)) {
-      return false;
-    }
+    return log.isEarlyToRoll()
+        && chain.active().fits(batches.remaining(), lastOffset)
+        && areMarkers(batches);
+  }
+
+  /** Whether the active segment is empty, or is known to have nothing but markers. */
+  boolean activeLacksRecords() {
+    return chain.active().sizeInBytes() == 0 || chain.active().baseOffset() == markersOnlyBase;
+  }
+
+  private static boolean areMarkers(ByteBuffer batches) {
     for (RecordBatch batch : BatchIterator.over(batches.duplicate())) {
       if (!batch.isControl()) {
         return false;
@@ -148,6 +159,7 @@ final class LogAppender {
     if (hasGaps) {
       markGaps(active);
     }
+    markersOnlyBase = activeLacksRecords() && areMarkers(buffer) ? active.baseOffset() : -1;
     int position = active.sizeInBytes();
     DiskFile file = openActiveFile(active);
     try {

@@ -33,8 +33,9 @@ final class LogRetention {
   int apply() throws IOException {
     long nowMs = clock.nowMs();
     LogConfig config = log.config();
-    boolean allExpired = rules(nowMs).hasAllExpired(chain.active());
-    if (allExpired || RollRule.byAge(chain.active(), config, nowMs)) {
+    boolean mayRoll = !log.wouldRollOnlyMarkers();
+    boolean allExpired = mayRoll && rules(nowMs).hasAllExpired(chain.active());
+    if (allExpired || (mayRoll && RollRule.byAge(chain.active(), config, nowMs))) {
       log.roll();
     }
     expiredAwaitFlush =

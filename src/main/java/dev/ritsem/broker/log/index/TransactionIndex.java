@@ -55,7 +55,7 @@ public final class TransactionIndex {
     return present;
   }
 
-  /** How many transactions were added since the log was opened. For the log's writer. */
+  /** How many transactions there were after the last append; 0 before. For the log's writer. */
   public int appended() {
     return appended;
   }
@@ -66,8 +66,9 @@ public final class TransactionIndex {
 
   /** Writes at once, so that a flush of the segment includes the entry. */
   public void append(AbortedTransaction aborted) throws IOException {
-    appended++;
     add(aborted);
+    IndexEntries entries = file.latest();
+    appended = entries == null ? appended + 1 : entries.count();
     file.write();
   }
 

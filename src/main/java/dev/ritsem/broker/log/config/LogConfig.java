@@ -24,6 +24,9 @@ public final class LogConfig {
           TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS,
           TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS);
 
+  /** A fetch reads the headers between two entries of an index on an event loop. */
+  private static final int INDEX_INTERVAL_BYTES_MAX = 64 << 10;
+
   private static final LogConfig DEFAULTS = of(Map.of(), Settings.defaults());
 
   private final Map<TopicSetting<?>, Object> values;
@@ -95,6 +98,10 @@ public final class LogConfig {
     values.put(
         TopicSettings.CLEANUP_POLICY,
         TopicSettings.CLEANUP_POLICY.inForce(topic, broker).stream().distinct().toList());
+    values.put(
+        TopicSettings.INDEX_INTERVAL_BYTES,
+        Math.min(
+            INDEX_INTERVAL_BYTES_MAX, TopicSettings.INDEX_INTERVAL_BYTES.inForce(topic, broker)));
     TopicSetting<Integer> internal = TopicSettings.INTERNAL_SEGMENT_BYTES;
     values.put(internal, internal.inForce(topic, broker));
     return new LogConfig(

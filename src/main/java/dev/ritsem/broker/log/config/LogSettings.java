@@ -210,7 +210,7 @@ public final class LogSettings {
       Setting.ofInt("log.index.interval.bytes", 4096)
           .dynamic()
           .atLeast(0)
-          .documentation("Bytes of records between two entries of an index.")
+          .documentation("Bytes of records between two entries of an index. Capped at 64 KB.")
           .addTo(DECLARED);
 
   static final Setting<Long> FLUSH_INTERVAL_MESSAGES =

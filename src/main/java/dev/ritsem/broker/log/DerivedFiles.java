@@ -307,7 +307,7 @@ public final class DerivedFiles {
   }
 
   private boolean isIntact(PublishedView view, long snapshotOffset) throws IOException {
-    return snapshots().readOriginal(snapshotOffset, view.history()) != null;
+    return snapshots().hasOriginal(snapshotOffset, view.history());
   }
 
   /** The directory has another name once the log is deleted. */

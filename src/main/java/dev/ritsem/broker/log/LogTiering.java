@@ -17,8 +17,9 @@ import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -40,18 +41,25 @@ public final class LogTiering {
    * The closed segments that have records from an offset on and can be copied: their records are
    * committed, decided about and flushed.
    *
-   * @throws LogIoException if a file cannot be read
+   * @return a view that reads the files of a segment each time it is asked for, and throws {@link
+   *     LogIoException} if it cannot
    */
   public List<ClosedSegment> closedSegments(long fromOffset) {
     PublishedView view = log.published();
     long bound = Math.min(view.lastStableOffset(), uploadableUpTo(view));
-    List<ClosedSegment> closed = new ArrayList<>();
-    for (int i = 0; i < view.segments().size() - 1 && view.endOffsetOf(i) <= bound; i++) {
-      if (view.endOffsetOf(i) > fromOffset) {
-        closed.add(closed(view, i));
+    int first = view.floor(fromOffset);
+    int count = Math.max(0, view.floor(bound) - first);
+    return new AbstractList<>() {
+      @Override
+      public ClosedSegment get(int index) {
+        return closed(view, first + Objects.checkIndex(index, count));
       }
-    }
-    return closed;
+
+      @Override
+      public int size() {
+        return count;
+      }
+    };
   }
 
   /**

@@ -52,7 +52,8 @@ class OutdatedWorkTest extends CompactedLogFixture {
     Path snapshot = LogFileNames.file(DIRECTORY, 1, LogFileNames.PRODUCER_SNAPSHOT);
     disk.lose(snapshot);
 
-    assertThatThrownBy(() -> old.tiering().closedSegments(0)).isInstanceOf(LogIoException.class);
+    assertThatThrownBy(() -> old.tiering().closedSegments(0).get(0))
+        .isInstanceOf(LogIoException.class);
     assertThat(disk.exists(snapshot)).isFalse();
   }
 

@@ -1,6 +1,8 @@
 package dev.ritsem.broker.log.producer;
 
 import dev.ritsem.broker.log.disk.CorruptFileException;
+import dev.ritsem.broker.log.disk.DiskFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ public final class ProducerSnapshotFile {
   private static final int BATCH_BYTES = 28;
 
   private static final int ORIGIN_BYTES = 16;
+  private static final int PIECE_BYTES = 16 << 10;
 
   /**
    * The records that a snapshot describes. Offsets are used again after a truncation, but only in a
@@ -127,29 +130,9 @@ public final class ProducerSnapshotFile {
       throw new CorruptFileException(file, "unknown version or checksum mismatch");
     }
     int count = content.getInt(CHECKED_FROM);
-    long batchesAt = PRODUCERS_AT + (long) count * PRODUCER_BYTES;
-    if (count >= 0
-        && content.limit() > batchesAt
-        && (content.limit() - batchesAt) % BATCH_BYTES == ORIGIN_BYTES) {
-      int offsetAt = content.limit() - Long.BYTES;
-      if (content.getLong(offsetAt) != offset) {
-        throw new CorruptFileException(
-            file, "it is the snapshot of offset " + content.getLong(offsetAt));
-      }
-      int originAt = content.limit() - ORIGIN_BYTES;
-      if (!isExpected.test(
-          new Origin(content.getInt(originAt), content.getInt(originAt + Integer.BYTES)))) {
-        throw new CorruptFileException(
-            file, "it describes truncated records, or another partition");
-      }
-      content.limit(originAt);
-    }
-    if (count < 0
-        || content.limit() < batchesAt
-        || (content.limit() - batchesAt) % BATCH_BYTES != 0) {
-      throw new CorruptFileException(
-          file, "its size does not match the producer count of " + count);
-    }
+    int size = content.limit();
+    ByteBuffer end = content.slice(Math.max(0, size - ORIGIN_BYTES), Math.min(size, ORIGIN_BYTES));
+    content.limit((int) endOfBatches(count, size, end, file, offset, isExpected));
     content.position(PRODUCERS_AT);
     List<ProducerState> producers = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -167,6 +150,52 @@ public final class ProducerSnapshotFile {
           .restoreEarlier(content.getInt(), content.getLong(), content.getInt(), content.getLong());
     }
     return producers;
+  }
+
+  /**
+   * Checks a snapshot like {@link #read(ByteBuffer, Path, long, Origin)}, piece by piece and
+   * without decoding its producers. Blocks.
+   */
+  public static void verify(DiskFile open, Path file, long offset, Origin expected)
+      throws IOException {
+    long size = open.size();
+    ByteBuffer start = ByteBuffer.allocate(PRODUCERS_AT);
+    if (open.read(start, 0) < PRODUCERS_AT
+        || start.getShort(0) != VERSION
+        || start.getInt(CHECKSUM_AT) != checksum(open)) {
+      throw new CorruptFileException(file, "unknown version or checksum mismatch");
+    }
+    ByteBuffer end = ByteBuffer.allocate(ORIGIN_BYTES);
+    open.read(end, Math.max(0, size - ORIGIN_BYTES));
+    long unused =
+        endOfBatches(start.getInt(CHECKED_FROM), size, end, file, offset, expected::admits);
+  }
+
+  /**
+   * Checks the size and the origin of a snapshot.
+   *
+   * @param end its last bytes
+   */
+  private static long endOfBatches(
+      int count, long size, ByteBuffer end, Path file, long offset, Predicate<Origin> isExpected)
+      throws CorruptFileException {
+    long rest = size - PRODUCERS_AT - (long) count * PRODUCER_BYTES;
+    boolean hasOrigin = rest % BATCH_BYTES == ORIGIN_BYTES;
+    if (count < 0 || rest < 0 || (!hasOrigin && rest % BATCH_BYTES != 0)) {
+      throw new CorruptFileException(
+          file, "its size does not match the producer count of " + count);
+    }
+    if (!hasOrigin) {
+      return size;
+    }
+    long storedOffset = end.getLong(ORIGIN_BYTES - Long.BYTES);
+    if (storedOffset != offset) {
+      throw new CorruptFileException(file, "it is the snapshot of offset " + storedOffset);
+    }
+    if (!isExpected.test(new Origin(end.getInt(0), end.getInt(Integer.BYTES)))) {
+      throw new CorruptFileException(file, "it describes truncated records, or another partition");
+    }
+    return size - ORIGIN_BYTES;
   }
 
   /** Whether the content of a file is complete and unchanged. */
@@ -199,6 +228,15 @@ public final class ProducerSnapshotFile {
   private static int checksum(ByteBuffer content) {
     CRC32C checksum = new CRC32C();
     checksum.update(content.slice(CHECKED_FROM, content.limit() - CHECKED_FROM));
+    return (int) checksum.getValue();
+  }
+
+  private static int checksum(DiskFile open) throws IOException {
+    CRC32C checksum = new CRC32C();
+    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    for (long at = CHECKED_FROM; open.read(piece.clear(), at) > 0; at += piece.limit()) {
+      checksum.update(piece.flip());
+    }
     return (int) checksum.getValue();
   }
 

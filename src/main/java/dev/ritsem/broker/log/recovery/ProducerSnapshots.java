@@ -4,6 +4,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.CorruptFileException;
 import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.Removal;
 import dev.ritsem.broker.log.producer.ProducerSnapshotFile;
@@ -63,6 +64,22 @@ public final class ProducerSnapshots {
   public @Nullable List<ProducerState> readOriginal(long offset, LogHistory history)
       throws IOException {
     return read(at(offset), offset, history);
+  }
+
+  /** Whether {@link #readOriginal} would succeed. Needs little memory. */
+  public boolean hasOriginal(long offset, LogHistory history) throws IOException {
+    Path file = at(offset);
+    try (DiskFile open = disk.openForReading(file)) {
+      Origin expected = origin(offset, history);
+      try {
+        ProducerSnapshotFile.verify(open, file, offset, expected);
+        return true;
+      } catch (IOException e) {
+        throw CorruptFileException.unlessPassing(file, e);
+      }
+    } catch (NoSuchFileException | CorruptFileException unusable) {
+      return false;
+    }
   }
 
   public @Nullable List<ProducerState> readCopy(long offset, LogHistory history)

@@ -180,7 +180,7 @@ class LogTieringTest extends LogFixture {
     clock.advanceMs(10_000);
     assertThat(log.applyRetention()).as("nothing is copied").isZero();
 
-    List<ClosedSegment> closed = log.tiering().closedSegments(0);
+    List<ClosedSegment> closed = List.copyOf(log.tiering().closedSegments(0));
     remote.endOffset = closed.get(1).endOffset();
     assertThat(log.applyRetention()).isEqualTo(2);
 

@@ -116,7 +116,7 @@ class ProducerReplayTest extends LogFixture {
     Path snapshot = LogFileNames.file(DIRECTORY, THIRD_BASE, LogFileNames.PRODUCER_SNAPSHOT);
     disk.delete(snapshot);
 
-    assertThat(log.tiering().closedSegments(0)).hasSize(2);
+    assertThat(List.copyOf(log.tiering().closedSegments(0))).hasSize(2);
 
     assertThat(ProducerSnapshotFile.read(AtomicFile.read(disk, snapshot), snapshot, THIRD_BASE))
         .noneMatch(ProducerState::hasOpenTransaction);

@@ -19,6 +19,7 @@ final class KeyScan {
   private final OffsetMap newest;
   private final boolean erases;
   private final ByteBuffer buffer;
+  private final long batchBytesMax;
   private final MarkerScan markers;
   private final CleanedTransactions transactions = new CleanedTransactions();
 
@@ -40,6 +41,7 @@ final class KeyScan {
     this.target = target;
     this.newest = newest;
     this.buffer = buffers.read();
+    this.batchBytesMax = buffers.batchBytesMax();
     this.markers = new MarkerScan(view, target.firstDirtyOffset(), buffers.readAhead());
     this.index = view.floor(target.firstDirtyOffset());
   }
@@ -87,7 +89,7 @@ final class KeyScan {
       reading = SegmentReading.from(view, index, target.firstDirtyOffset(), buffer);
       transactions.expect(markers.takeAborted(view.endOffsetOf(index)));
     }
-    RecordBatch batch = reading.next();
+    RecordBatch batch = reading.next(batchBytesMax);
     if (batch != null) {
       return note(batch);
     }

@@ -187,7 +187,8 @@ public final class LogCompaction implements LogWork {
         new SegmentCopy.Buffers(
             ByteBuffer.allocate(limits.bufferBytes()),
             ByteBuffer.allocate(limits.bufferBytes()),
-            ByteBuffer.allocate(limits.bufferBytes()));
+            ByteBuffer.allocate(limits.bufferBytes()),
+            limits.batchBytesMax());
     KeyScan begun = new KeyScan(view, target, map, config.erases(), all);
     newest = map;
     buffers = all;

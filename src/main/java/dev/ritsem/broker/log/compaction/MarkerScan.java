@@ -103,7 +103,7 @@ final class MarkerScan {
       if (reading == null) {
         reading = SegmentReading.from(view, index, fromOffset, buffer);
       }
-      RecordBatch batch = reading.next();
+      RecordBatch batch = reading.nextHeader();
       if (batch == null) {
         close();
         nextOffset = view.endOffsetOf(index++);

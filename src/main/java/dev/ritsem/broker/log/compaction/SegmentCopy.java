@@ -22,6 +22,7 @@ final class SegmentCopy {
   private final MarkerScan markers;
   private final ByteBuffer readBuffer;
   private final ByteBuffer writeBuffer;
+  private final long batchBytesMax;
   private final int indexIntervalBytes;
   private final Segment target;
   private final DiskFile file;
@@ -46,14 +47,19 @@ final class SegmentCopy {
     this.markers = markers;
     this.readBuffer = buffers.read();
     this.writeBuffer = buffers.write().clear();
+    this.batchBytesMax = buffers.batchBytesMax();
     this.indexIntervalBytes = indexIntervalBytes;
     this.target = target;
     this.file = target.openForAppends();
     this.changed = sources.size() > 1;
   }
 
-  /** The buffers of a compaction; one is for its {@link MarkerScan}. */
-  record Buffers(ByteBuffer read, ByteBuffer readAhead, ByteBuffer write) {}
+  /**
+   * The buffers of a compaction; one is for its {@link MarkerScan}.
+   *
+   * @param batchBytesMax of the buffer that a larger batch gets for itself
+   */
+  record Buffers(ByteBuffer read, ByteBuffer readAhead, ByteBuffer write, long batchBytesMax) {}
 
   static SegmentCopy begin(
       PublishedView view,
@@ -102,7 +108,7 @@ final class SegmentCopy {
       if (reading == null) {
         bytes += beginSource(bytesMax - bytes);
       } else {
-        RecordBatch batch = reading.next();
+        RecordBatch batch = reading.next(batchBytesMax);
         if (batch == null) {
           endSource();
         } else {

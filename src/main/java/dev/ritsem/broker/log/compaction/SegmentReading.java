@@ -74,15 +74,56 @@ public final class SegmentReading implements AutoCloseable {
    * @throws WireException CORRUPT_MESSAGE if it is damaged
    */
   public @Nullable RecordBatch next() throws IOException {
-    if (!batches.next()) {
-      if (!batches.isAtEnd()
-          || (checksum != 0 && segment.contradicts(checksum, batches.endPosition()))) {
-        throw damaged("after position " + batches.endPosition());
-      }
+    return next(Integer.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #next()}.
+   *
+   * @throws WireException MESSAGE_TOO_LARGE if the batch has more bytes
+   */
+  @Nullable RecordBatch next(long bytesMax) throws IOException {
+    if (!advance()) {
       return null;
     }
+    if (batches.batch().sizeInBytes() > bytesMax) {
+      RecordBatch header = checkedHeader();
+      throw new WireException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "The batch at offset %s of %s has %s bytes, too many to compact with this heap. Increase it"
+              .formatted(header.baseOffset(), segment, header.sizeInBytes()));
+    }
     RecordBatch batch = batches.inMemory();
-    if (!batch.hasValidCrc() || batch.baseOffset() < nextOffset || batch.nextOffset() > endOffset) {
+    return checked(batch, batch.hasValidCrc());
+  }
+
+  /** Like {@link #next()}, but only a control batch is sure to have more than its header. */
+  @Nullable RecordBatch nextHeader() throws IOException {
+    if (!advance()) {
+      return null;
+    }
+    RecordBatch header = checkedHeader();
+    return header.isControl() ? batches.inMemory() : header;
+  }
+
+  private boolean advance() throws IOException {
+    if (batches.next()) {
+      return true;
+    }
+    if (!batches.isAtEnd()
+        || (checksum != 0 && segment.contradicts(checksum, batches.endPosition()))) {
+      throw damaged("after position " + batches.endPosition());
+    }
+    return false;
+  }
+
+  private RecordBatch checkedHeader() throws IOException {
+    boolean hasValidCrc = batches.hasValidChecksum();
+    return checked(batches.batch(), hasValidCrc);
+  }
+
+  private RecordBatch checked(RecordBatch batch, boolean hasValidCrc) {
+    if (!hasValidCrc || batch.baseOffset() < nextOffset || batch.nextOffset() > endOffset) {
       throw damaged("at offset " + batch.baseOffset());
     }
     nextOffset = batch.nextOffset();

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class DigestReading implements LogWork {
   private static final int STEP_BYTES = 4 << 20;
 
-  /** They take 32 MB. */
-  private static final int KEYS_MAX = (1 << 20) - 1;
+  private static final int KEYS_MAX = 1 << 20;
+
+  /** Two slots of two numbers. */
+  private static final int BYTES_PER_KEY = 32;
 
   private static final int NOT_LOCATED = -1;
 
@@ -42,13 +44,15 @@ public final class DigestReading implements LogWork {
 
   private boolean ended;
 
-  DigestReading(Log log, DigestScope scope, boolean readsAllKeys) {
+  DigestReading(Log log, DigestScope scope, boolean readsAllKeys, long memoryBytes) {
     this.hasCompactionMarks = log.cleaning().hasLeftMarks();
     this.log = log;
     this.view = log.published();
     this.interruptions = log.cleaning().interruptions();
     this.scope = scope;
-    this.calculation = new DigestCalculation(scope, KEYS_MAX, readsAllKeys);
+    // The table of keys grows in powers of two.
+    long keys = Long.highestOneBit(Math.max(2, Math.min(KEYS_MAX, memoryBytes / BYTES_PER_KEY)));
+    this.calculation = new DigestCalculation(scope, (int) keys - 1, readsAllKeys);
     beginPass();
   }
 

@@ -45,16 +45,17 @@ public final class LogDigests {
    * Begins to compute a digest. For the writer's thread; does not block.
    *
    * @param readsAllKeys false to cover only the keys that fit into memory at once
+   * @param memoryBytes for the keys
    * @return empty if the log is suspect, lacks some of the offsets, or was compacted beyond them
    */
-  public Optional<DigestReading> begin(DigestScope scope, boolean readsAllKeys) {
+  public Optional<DigestReading> begin(DigestScope scope, boolean readsAllKeys, long memoryBytes) {
     if (log.integrity().isSuspect()
         || scope.offsets().to() > log.published().logEndOffset()
         || hasMovedPast(scope)) {
       return Optional.empty();
     }
     readings.incrementAndGet();
-    return Optional.of(new DigestReading(log, scope, readsAllKeys));
+    return Optional.of(new DigestReading(log, scope, readsAllKeys, memoryBytes));
   }
 
   /** Whether retention or compaction has removed what a scope covers. Any thread. */

@@ -56,6 +56,23 @@ class LogDigestsTest {
   }
 
   @Test
+  void aDigestHoldsOnlyTheKeysThatFitItsMemory() {
+    LogDigest whole = digest(log, state(RECORDS));
+
+    assertThat(withLittleMemory(/* readsAllKeys= */ false).keysEnd()).isLessThan(whole.keysEnd());
+    assertThat(withLittleMemory(/* readsAllKeys= */ true)).isEqualTo(whole);
+  }
+
+  private LogDigest withLittleMemory(boolean readsAllKeys) {
+    DigestReading reading = log.digests().begin(state(RECORDS), readsAllKeys, 64).orElseThrow();
+    LogWork.Step step = reading.step();
+    while (step instanceof LogWork.More) {
+      step = reading.step();
+    }
+    return reading.result();
+  }
+
+  @Test
   void noSegmentIsReplacedWhileItIsRead() {
     DigestReading reading = begin(log, state(RECORDS)).orElseThrow();
     assertThat(compact(log)).isEqualTo(LogWork.End.OVERTAKEN);
@@ -163,7 +180,7 @@ class LogDigestsTest {
   }
 
   private static Optional<DigestReading> begin(Log of, DigestScope scope) {
-    return of.digests().begin(scope, /* readsAllKeys= */ true);
+    return of.digests().begin(scope, /* readsAllKeys= */ true, 32 << 20);
   }
 
   private static DigestScope state(long end) {

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Receive;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.broker.log.DigestReading;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogSettings;
@@ -23,6 +24,7 @@ import dev.ritsem.broker.replication.replica.LogWorkers;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaStatus;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Map;
@@ -50,6 +52,10 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
 
   /** What a follower and its leader read before the follower joins the ISR. */
   static final long REJOIN_BYTES = 8 << 20;
+
+  /** The digests that can run at once. Together they take as much memory as a compaction. */
+  private static final int RUNNING_MAX =
+      Arrays.stream(Occasion.values()).mapToInt(Occasion::runningMax).sum();
 
   private static final DigestRequest REJOIN_OFFER =
       new DigestRequest(Occasion.REJOIN, DigestScope.NOTHING);
@@ -162,11 +168,13 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     return this;
   }
 
-  private static CompletionStage<Optional<DigestReading>> begin(
-      Compute job, ReplicaHandle replica) {
+  private CompletionStage<Optional<DigestReading>> begin(Compute job, ReplicaHandle replica) {
     boolean readsAllKeys = job.request().occasion() != Occasion.SCRUB;
+    long memoryBytes = MemoryArea.COMPACTION.bytes(parts.settings().get()) / RUNNING_MAX;
     return replica
-        .runOnLog("a digest", log -> log.digests().begin(job.request().scope(), readsAllKeys))
+        .runOnLog(
+            "a digest",
+            log -> log.digests().begin(job.request().scope(), readsAllKeys, memoryBytes))
         .thenApply(begun -> begun.flatMap(reading -> reading));
   }
 

@@ -143,14 +143,17 @@ public enum NioDisk implements Disk {
 
   /** A file of the machine's file system. */
   private record NioFile(FileChannel channel) implements DiskFile {
+    private static final int HEAP_PIECE_BYTES = 1 << 20;
+
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
       long at = position;
       while (source.hasRemaining()) {
-        int written = channel.write(source, at);
+        int written = channel.write(pieceOf(source), at);
         if (written <= 0) {
           throw new EOFException("no bytes were written at position " + at);
         }
+        source.position(source.position() + written);
         at += written;
       }
     }
@@ -159,13 +162,21 @@ public enum NioDisk implements Disk {
     public int read(ByteBuffer target, long position) throws IOException {
       long at = position;
       while (target.hasRemaining()) {
-        int read = channel.read(target, at);
+        int read = channel.read(pieceOf(target), at);
         if (read < 0) {
           break;
         }
+        target.position(target.position() + read);
         at += read;
       }
       return (int) (at - position);
+    }
+
+    /** The JDK passes heap bytes through a direct buffer of their size, which the thread keeps. */
+    private static ByteBuffer pieceOf(ByteBuffer bytes) {
+      int count =
+          bytes.isDirect() ? bytes.remaining() : Math.min(HEAP_PIECE_BYTES, bytes.remaining());
+      return bytes.slice(bytes.position(), count);
     }
 
     @Override

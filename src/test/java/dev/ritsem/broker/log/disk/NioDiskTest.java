@@ -16,6 +16,8 @@ import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.testing.ManualClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,30 @@ class NioDiskTest {
     }
     assertThat(Files.readString(path)).isEqualTo("hello");
     assertThat(disk.map(path)).isEqualTo(text("hello"));
+  }
+
+  /** The JDK passes heap bytes through a direct buffer of their size, which the thread keeps. */
+  @Test
+  void largeHeapBuffersLeaveNoDirectMemoryBehind() throws IOException {
+    byte[] bytes = new byte[(64 << 20) + 5];
+    bytes[bytes.length - 1] = 7;
+    ByteBuffer read = ByteBuffer.allocate(bytes.length + 1);
+    long before = directBytes();
+
+    try (DiskFile file = disk.open(directory.resolve("file"))) {
+      file.write(ByteBuffer.wrap(bytes), 1);
+      assertThat(file.read(read, 1)).isEqualTo(bytes.length);
+    }
+
+    assertThat(directBytes() - before).isLessThan(bytes.length / 2);
+    assertThat(read.flip().mismatch(ByteBuffer.wrap(bytes))).isEqualTo(-1);
+  }
+
+  private static long directBytes() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(pool -> pool.getName().equals("direct"))
+        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+        .sum();
   }
 
   @Test

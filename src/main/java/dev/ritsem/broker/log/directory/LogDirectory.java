@@ -22,10 +22,8 @@ import dev.ritsem.broker.log.recovery.PartitionFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +83,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   /** Bytes that must fit on the disk for the directory to be usable. */
   private static final int PROBE_BYTES = 1 << 20;
 
+  /** They take up to 10 MB. */
+  private static final int PENDING_DELETIONS_MAX = 20_000;
+
   private final Disk disk;
   private final Path path;
   private final Clock clock;
@@ -96,9 +97,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private final boolean hadPartitions;
   private final Checkpoints checkpoints;
 
-  /** Deleted directories that still exist, with the time of their deletion. Guarded by the map. */
-  private final Deque<PendingDeletion> pendingDeletions = new ArrayDeque<>();
-
+  private final PendingDeletions pendingDeletions = new PendingDeletions(PENDING_DELETIONS_MAX);
   private final StrayPartitions strays;
   private final AbandonedCopies abandonedCopies;
   private final ClosedLogs closedLogs;
@@ -106,8 +105,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   // Guarded by this.
   private AutoCloseable lock;
   private int restorations;
-
-  private record PendingDeletion(Path directory, long dueMs) {}
 
   LogDirectory(Disk disk, Path path, Clock clock, MetaProperties meta, AutoCloseable lock)
       throws IOException {
@@ -277,10 +274,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   }
 
   private void forget(TopicPartition partition, Path renamed, long fileDeleteDelayMs) {
-    synchronized (pendingDeletions) {
-      pendingDeletions.add(
-          new PendingDeletion(renamed, Clock.later(clock.nowMs(), fileDeleteDelayMs)));
-    }
+    pendingDeletions.add(renamed, Clock.later(clock.nowMs(), fileDeleteDelayMs));
     checkpoints.forget(partition);
   }
 
@@ -387,13 +381,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   public int removeDeleted() {
     int removed = 0;
     IndependentOperations removals = new IndependentOperations();
-    for (PendingDeletion due : takeDue()) {
-      if (removals.attempt(() -> PartitionFiles.removeAll(disk, due.directory()))) {
+    for (Path due : pendingDeletions.takeDue(clock.nowMs())) {
+      if (removals.attempt(() -> PartitionFiles.removeAll(disk, due))) {
         removed++;
       } else {
-        synchronized (pendingDeletions) {
-          pendingDeletions.add(due);
-        }
+        pendingDeletions.add(due, clock.nowMs());
       }
     }
     removals.reportFailure();
@@ -432,9 +424,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   @Override
   public void removeLater(Path directory) {
-    synchronized (pendingDeletions) {
-      pendingDeletions.add(new PendingDeletion(directory, clock.nowMs()));
-    }
+    pendingDeletions.add(directory, clock.nowMs());
   }
 
   @Override
@@ -483,7 +473,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
           DELETED.matcher(entry.name()).matches()
               && !ForeignPartitions.isForeign(disk, entry.path());
       if (entry.directory() && deleted) {
-        pendingDeletions.add(new PendingDeletion(entry.path(), clock.nowMs()));
+        pendingDeletions.add(entry.path(), clock.nowMs());
       }
     }
   }
@@ -497,15 +487,5 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       }
     }
     return present;
-  }
-
-  private List<PendingDeletion> takeDue() {
-    synchronized (pendingDeletions) {
-      long nowMs = clock.nowMs();
-      List<PendingDeletion> due =
-          pendingDeletions.stream().filter(one -> one.dueMs() <= nowMs).toList();
-      pendingDeletions.removeAll(due);
-      return due;
-    }
   }
 }

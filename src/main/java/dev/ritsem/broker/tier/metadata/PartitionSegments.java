@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -40,7 +41,7 @@ final class PartitionSegments {
   private final Map<Integer, EpochSegments> epochs = new HashMap<>();
 
   /** The last deleted segments, whose first records may be repeated. */
-  private final Set<RemoteLogSegmentId> deleted = new LinkedHashSet<>();
+  private final Set<Uuid> deleted = new LinkedHashSet<>();
 
   private long deletedUpTo;
 
@@ -63,7 +64,7 @@ final class PartitionSegments {
     RemoteLogSegmentId id = started.remoteLogSegmentId();
     if (started.state() != RemoteLogSegmentState.COPY_SEGMENT_STARTED
         || segments.containsKey(id)
-        || deleted.contains(id)) {
+        || deleted.contains(id.id())) {
       return false;
     }
     segments.put(id, started);
@@ -113,7 +114,7 @@ final class PartitionSegments {
 
   private void forget(RemoteLogSegmentId id) {
     segments.remove(id);
-    deleted.add(id);
+    deleted.add(id.id());
     if (deleted.size() > DELETED_MAX) {
       deleted.remove(deleted.iterator().next());
     }

@@ -55,22 +55,23 @@ public final class ConditionalBatch {
    * Reads the conditions. A transaction marker has none: a client can add any partition to its
    * transaction, and the coordinator must be able to end it.
    *
+   * @param heldBytesMax the most that the heap allows for a stored batch or a decompressed record
    * @throws BatchRejected if a record could not be checked, or not be read by its key
    */
-  public static ConditionalBatch of(ValidatedBatches batches) {
+  public static ConditionalBatch of(ValidatedBatches batches, long heldBytesMax) {
     if (batches.recordCount() > KeySequences.BATCH_RECORDS_MAX) {
       throw tooLarge("%s records".formatted(KeySequences.BATCH_RECORDS_MAX));
     }
     ConditionalBatch conditions = new ConditionalBatch();
     for (RecordBatch batch : BatchIterator.over(batches.buffer())) {
       if (!batch.isControl()) {
-        conditions.add(batch);
+        conditions.add(batch, heldBytesMax);
       }
     }
     return conditions;
   }
 
-  private void add(RecordBatch batch) {
+  private void add(RecordBatch batch, long heldBytesMax) {
     if (batch.isTransactional()) {
       throw new BatchRejected(
           ErrorCode.INVALID_RECORD,
@@ -90,6 +91,11 @@ public final class ConditionalBatch {
           throw tooLarge(
               "%s MB, or %s MB per record, after decompression"
                   .formatted(BATCH_BYTES_MAX >> 20, RECORD_BYTES_MAX >> 20));
+        }
+        if (Math.max(recordBytes, batch.sizeInBytes()) > heldBytesMax) {
+          throw tooLarge(
+              "%s bytes, or as many per record after decompression, unless the node gets more heap"
+                  .formatted(heldBytesMax));
         }
         if (recordBytes > HEADER_NAME_CHARS_MAX
             && record.headers().stream().mapToInt(header -> header.key().length()).sum()

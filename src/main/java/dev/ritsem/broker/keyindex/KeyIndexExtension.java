@@ -1,5 +1,6 @@
 package dev.ritsem.broker.keyindex;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.replication.Partition;
@@ -7,11 +8,17 @@ import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.wire.calls.KeyRead;
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /** Attaches a {@link KeyIndex} to the replicas of topics that have one. */
 public final class KeyIndexExtension implements ReplicaExtension {
   private final KeyIndexMemory memory;
+
+  /** The indexes' share of the node's threads, in which topics take turns. */
+  private final Map<Executor, FairExecutor> threads = new ConcurrentHashMap<>();
 
   /**
    * @param heapBytes what all indexes together may take
@@ -37,6 +44,9 @@ public final class KeyIndexExtension implements ReplicaExtension {
 
   @Override
   public RoleExtension begin(Context context) {
-    return new KeyIndexRole(context, memory);
+    FairExecutor shared =
+        threads.computeIfAbsent(
+            context.blockingIo(), all -> FairExecutor.inOrder(all, memory.threadsMax()));
+    return new KeyIndexRole(context, memory, shared.of(context.log().id().topicId()));
   }
 }

@@ -11,6 +11,7 @@ import dev.ritsem.wire.calls.KeyRead;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,21 +23,20 @@ final class KeyIndexRole implements RoleExtension {
   private static final Duration TIMEOUT_CHECK = Duration.ofMillis(100);
 
   private final ReplicaExtension.Context context;
+  private final KeyIndexMemory memory;
   private final KeyIndexTasks tasks;
 
   /** Null at a follower. */
   private final @Nullable KeyedLeader leader;
 
-  KeyIndexRole(ReplicaExtension.Context context, KeyIndexMemory memory) {
+  KeyIndexRole(ReplicaExtension.Context context, KeyIndexMemory memory, Executor threads) {
     Log log = context.log();
     LeaderRole leading = context.leader();
     this.context = context;
+    this.memory = memory;
+    memory.addReplicas(1);
     this.tasks =
-        new KeyIndexTasks(
-            KeyIndex.of(log),
-            memory.forTail(log.id().topicId()),
-            context.blockingIo(),
-            context.wake());
+        new KeyIndexTasks(KeyIndex.of(log), log.id().topicId(), memory, threads, context.wake());
     this.leader =
         leading == null ? null : new KeyedLeader(log, leading, tasks, memory, context.clock());
   }
@@ -96,5 +96,6 @@ final class KeyIndexRole implements RoleExtension {
       leader.close(reason, message);
     }
     tasks.close();
+    memory.addReplicas(-1);
   }
 }

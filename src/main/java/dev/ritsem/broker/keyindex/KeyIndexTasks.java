@@ -1,5 +1,6 @@
 package dev.ritsem.broker.keyindex;
 
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
@@ -19,7 +20,11 @@ final class KeyIndexTasks {
 
   static final int PENDING_MAX = 1_000;
 
+  /** So many tasks may be pending however many the other indexes have. */
+  private static final int PENDING_GUARANTEED = 2;
+
   private final KeyIndex index;
+  private final KeyIndexMemory memory;
 
   /** Used only by the running task. */
   private final KeyIndexMemory.Reservation tailMemory;
@@ -34,20 +39,22 @@ final class KeyIndexTasks {
    * @param wake notifies the log's owner, on any thread, after each task
    */
   KeyIndexTasks(
-      KeyIndex index, KeyIndexMemory.Reservation tailMemory, Executor blockingIo, Runnable wake) {
+      KeyIndex index, TopicId topic, KeyIndexMemory memory, Executor blockingIo, Runnable wake) {
     this.index = index;
-    this.tailMemory = tailMemory;
+    this.memory = memory;
+    this.tailMemory = memory.forTail(topic);
     this.blockingIo = blockingIo;
     this.wake = wake;
   }
 
   /** Whether reads must be refused. Appends and maintenance have one task each at most. */
   boolean isFull() {
-    return pending.get() >= PENDING_MAX;
+    return pending.get() >= (memory.hasManyTasks() ? PENDING_GUARANTEED : PENDING_MAX);
   }
 
   <T> CompletableFuture<T> submit(Function<KeyIndex, T> task) {
     pending.incrementAndGet();
+    memory.addTasks(1);
     CompletableFuture<T> result =
         last.handleAsync((value, failure) -> runWithinMemory(task), blockingIo);
     last =
@@ -57,6 +64,7 @@ final class KeyIndexTasks {
                 logger.error("A task of a key index failed", failure);
               }
               pending.decrementAndGet();
+              memory.addTasks(-1);
               wake.run();
               return null;
             });

@@ -47,6 +47,7 @@ final class KeyedLeader {
   private final LeaderRole leader;
   private final KeyIndexTasks tasks;
   private final Clock clock;
+  private final long batchBytesMax;
   private final KeyIndexMemory.Reservation cacheMemory;
 
   /** Covers a record from its arrival until it is committed or refused. */
@@ -83,6 +84,7 @@ final class KeyedLeader {
     this.leader = leader;
     this.tasks = tasks;
     this.clock = clock;
+    this.batchBytesMax = memory.batchBytesMax();
     this.cacheMemory = memory.forCache(log.id().topicId());
     this.appendMemory = memory.forAppends(log.id().topicId());
   }
@@ -121,7 +123,7 @@ final class KeyedLeader {
             "A topic with %s=true requires acks=all".formatted(KeySequences.TOPIC_CONFIG));
       }
       leader.checkCanCommit();
-      ConditionalBatch conditions = ConditionalBatch.of(append.request().batches());
+      ConditionalBatch conditions = ConditionalBatch.of(append.request().batches(), batchBytesMax);
       if (conditions.erases() && !log.config().erases()) {
         throw new BatchRejected(
             ErrorCode.INVALID_RECORD,

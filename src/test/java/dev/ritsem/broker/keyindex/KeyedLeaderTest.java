@@ -18,6 +18,7 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.replica.LogOwnerCommand;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.TestHome;
@@ -43,6 +44,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +85,7 @@ class KeyedLeaderTest {
             CONFIG,
             Leaders.node(SELF, clock),
             new RecordingOwner());
-    tasks = new KeyIndexTasks(index, memory.forTail(ID.topicId()), blockingIo::add, () -> {});
+    tasks = new KeyIndexTasks(index, ID.topicId(), memory, blockingIo::add, () -> {});
     keyed = new KeyedLeader(log, leader, tasks, memory, clock);
   }
 
@@ -276,6 +278,78 @@ class KeyedLeaderTest {
 
     assertThat(List.of(answers.next().error(), answers.next().error()))
         .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
+  }
+
+  @Test
+  void aSmallHeapTakesOnlyBatchesThatItsThreadsCanHold() {
+    useSmallestHeap();
+    String megabyte = "x".repeat(1 << 20);
+    append(
+        new Numbered("a", 1, megabyte),
+        new Numbered("a", 2, megabyte),
+        new Numbered("a", 3, megabyte));
+    add(
+        KeyedBatches.of(
+            new BatchBuilder(Compression.GZIP),
+            0,
+            List.of(new Numbered("b", 1, megabyte.repeat(3)))));
+    append(new Numbered("c", 1, megabyte));
+    replicate();
+
+    assertThat(List.of(answers.next().error(), answers.next().error()))
+        .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
+    assertThat(answers.next().isStored()).isTrue();
+  }
+
+  @Test
+  void theIndexesOfANodeTakeFewThreads() {
+    assertThat(roles(50)).noneMatch(role -> role.find(READ).toCompletableFuture().isDone());
+
+    assertThat(blockingIo).hasSize(2);
+  }
+
+  @Test
+  void theReadsThatWaitOnANodeAreBoundedButEachPartitionGetsItsTurn() {
+    List<KeyIndexRole> roles = roles(10);
+    List<Long> accepted = roles.stream().map(KeyedLeaderTest::acceptedReads).toList();
+    assertThat(accepted).allMatch(reads -> reads > 0);
+    assertThat(accepted.stream().mapToLong(Long::longValue).sum()).isLessThan(2_100);
+
+    settle();
+    assertThat(acceptedReads(roles.get(9))).isEqualTo(KeyIndexTasks.PENDING_MAX);
+  }
+
+  @Test
+  void manyReplicasShareTheGuaranteedEntries() {
+    useSmallestHeap();
+    List<KeyIndexRole> roles =
+        IntStream.range(0, 2_048)
+            .mapToObj(i -> new KeyIndexRole(context(blockingIo::add), memory, blockingIo::add))
+            .toList();
+    assertThat(memory.forCache(ID.topicId()).capacity()).isEqualTo(16);
+
+    roles.forEach(role -> role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "deposed"));
+    assertThat(memory.forCache(ID.topicId()).capacity())
+        .isEqualTo(KeyIndexMemory.GUARANTEED_ENTRIES);
+  }
+
+  private static long acceptedReads(KeyIndexRole role) {
+    return IntStream.range(0, KeyIndexTasks.PENDING_MAX)
+        .filter(i -> !role.find(READ).toCompletableFuture().isDone())
+        .count();
+  }
+
+  /** The leaders of so many partitions on a node with the smallest heap. */
+  private List<KeyIndexRole> roles(int count) {
+    KeyIndexExtension extension = new KeyIndexExtension(0);
+    Executor threads = blockingIo::add;
+    return IntStream.range(0, count)
+        .mapToObj(i -> (KeyIndexRole) extension.begin(context(threads)))
+        .toList();
+  }
+
+  private ReplicaExtension.Context context(Executor threads) {
+    return new ReplicaExtension.Context(log, leader, clock, threads, () -> {}, delay -> {});
   }
 
   private void useSmallestHeap() {

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +62,9 @@ public final class ReplicaHandle implements Partition {
   /** Refusals are charged in steps, so that a few of them take no lock. */
   private static final int REFUSALS_PER_STEP = 32;
 
+  /** Leaves room in the owner's mailbox for as many as wait for other replicas. */
+  private static final int DELETIONS_MAX = 2 * LeaderRole.WAITING_DELETIONS_MAX;
+
   private final TopicIdPartition id;
   private final MemoryBudget memory;
   private final SharedBudget<String>.Claim refusalMemory;
@@ -71,6 +75,7 @@ public final class ReplicaHandle implements Partition {
   private final RefusedBatches refusedBatches;
   private final BrokerTopicMetrics metrics;
   private final LongAdder readBytes = new LongAdder();
+  private final AtomicInteger deletions = new AtomicInteger();
   private final RejoinGate rejoinGate = new RejoinGate();
   private final ReplicaComparer comparer;
   private final @Nullable ReplicaExtension extension;
@@ -411,8 +416,14 @@ public final class ReplicaHandle implements Partition {
   @Override
   public CompletionStage<DeleteRecordsResult> deleteRecords(long beforeOffset) {
     CompletableFuture<DeleteRecordsResult> reply = new CompletableFuture<>();
-    askOwner(new LogOwnerCommand.DeleteRecords(beforeOffset, reply, this));
-    return reply;
+    if (deletions.incrementAndGet() > DELETIONS_MAX) {
+      reply.complete(
+          DeleteRecordsResult.failed(
+              ErrorCode.REQUEST_TIMED_OUT, "Too many deletions are pending"));
+    } else {
+      askOwner(new LogOwnerCommand.DeleteRecords(beforeOffset, reply, this));
+    }
+    return reply.whenComplete((result, fault) -> deletions.decrementAndGet());
   }
 
   @Override

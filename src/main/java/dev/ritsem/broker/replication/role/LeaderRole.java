@@ -43,6 +43,9 @@ public final class LeaderRole implements ReplicaRole {
   /** A look at the file for each batch would cost a busy partition several percent of its CPU. */
   static final long CONFIRMATION_INTERVAL_MS = 5;
 
+  /** Deletions wait without a deadline, also after their clients have given up. */
+  public static final int WAITING_DELETIONS_MAX = 16;
+
   private final Log log;
   private final RefusedBatches refused;
   private final Node node;
@@ -53,7 +56,7 @@ public final class LeaderRole implements ReplicaRole {
 
   /** Deletions that wait for the journal and for the followers, by their log start offset. */
   private final WaitingAppends<Consumer<ErrorCode>> deletions =
-      new WaitingAppends<>(LeaderCore.WAITING_MAX);
+      new WaitingAppends<>(WAITING_DELETIONS_MAX);
 
   private LogConfig config;
 
@@ -387,15 +390,14 @@ public final class LeaderRole implements ReplicaRole {
   /**
    * Waits until all replicas that can be elected have journaled a log start offset (KIP-107).
    *
-   * @param listener runs once: with NONE, with REQUEST_TIMED_OUT if too many wait, or with the
-   *     reason why the role has ended
+   * @param listener runs once: with NONE, with REQUEST_TIMED_OUT if too many later ones wait, or
+   *     with the reason why the role has ended
    */
   public void awaitDeletion(long logStartOffset, Consumer<ErrorCode> listener) {
     if (deletions.isFull()) {
-      listener.accept(ErrorCode.REQUEST_TIMED_OUT);
-    } else {
-      deletions.add(logStartOffset, WaitingAppends.NO_DEADLINE, listener);
+      deletions.removeOldest().accept(ErrorCode.REQUEST_TIMED_OUT);
     }
+    deletions.add(logStartOffset, WaitingAppends.NO_DEADLINE, listener);
     afterChange();
   }
 

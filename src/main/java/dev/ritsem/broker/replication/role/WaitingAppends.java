@@ -83,6 +83,11 @@ final class WaitingAppends<T> {
     return expired;
   }
 
+  /** Removes and returns the oldest append, which must exist. */
+  T removeOldest() {
+    return entries.removeFirst().waiting();
+  }
+
   /** Removes and returns everything, oldest first. */
   List<T> drain() {
     List<T> all = entries.stream().map(Entry::waiting).toList();

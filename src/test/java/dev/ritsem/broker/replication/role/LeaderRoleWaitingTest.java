@@ -209,14 +209,14 @@ class LeaderRoleWaitingTest extends LeaderFixture {
   void waitingDeletionsAreLimitedAndEndWithTheRole() {
     LeaderRole leading = withTwoCommittedRecords();
     leading.deleteRecordsBefore(1);
-    for (int i = 0; i <= LeaderCore.WAITING_MAX; i++) {
+    for (int i = 0; i <= LeaderRole.WAITING_DELETIONS_MAX; i++) {
       leading.awaitDeletion(1, deletions::add);
     }
     assertThat(deletions).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
 
     leading.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "another broker leads");
 
-    assertThat(deletions).hasSize(LeaderCore.WAITING_MAX + 1);
+    assertThat(deletions).hasSize(LeaderRole.WAITING_DELETIONS_MAX + 1);
     assertThat(deletions).endsWith(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     assertThat(owner.watchesFollowers()).isFalse();
   }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.hosting;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.Callbacks;
@@ -19,6 +20,7 @@ import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaState.Assignment;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -30,6 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   private static final Logger logger = LoggerFactory.getLogger(ReplicaAssigner.class);
+
+  /**
+   * Deleted replicas are outside of the memory budget. While more are still closing their logs, no
+   * new log is begun. When as many have ended, the journal forgets them.
+   */
+  private static final int DELETED_MAX = 1_000;
 
   private final ReplicaSupervisor.Parts parts;
   private final ReplicaEntities replicas;
@@ -53,6 +61,12 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   /** Whether the journal may have entries of deleted topics. */
   private boolean hasDeletions = true;
+
+  /** How many deleted replicas have stopped since the journal last forgot any. */
+  private int endedDeletions;
+
+  /** New replicas that start when fewer are being deleted. */
+  private final Set<TopicIdPartition> awaitingDeletions = new LinkedHashSet<>();
 
   ReplicaAssigner(
       ReplicaSupervisor.Parts parts,
@@ -124,18 +138,38 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   /**
    * Whether replicas were deleted since this last returned true, and the image is up to date. Not
-   * while one is being deleted or a log directory is offline: a log that is still there would miss
-   * its journal entries.
+   * while a log directory is offline: a log that is still there would miss its journal entries.
    */
   boolean takeDeletions() {
     boolean isDue =
         hasDeletions
             && straysSetAside
             && parts.placement().isOf(image)
-            && !replicas.isDeletingAny()
             && !parts.placement().isAnyOffline();
-    hasDeletions &= !isDue;
+    if (isDue) {
+      hasDeletions = false;
+      endedDeletions = 0;
+    }
     return isDue;
+  }
+
+  /**
+   * Whether the journal should forget deleted replicas now. That takes longer with more replicas.
+   */
+  boolean hasManyDeletions() {
+    return endedDeletions >= DELETED_MAX + replicas.size();
+  }
+
+  /** A deleted replica has stopped: starts those that have waited for it. */
+  void deletionEnded(TopicPartition partition) {
+    hasDeletions = true;
+    endedDeletions++;
+    followAgain(partition);
+    if (replicas.deletingCount() <= DELETED_MAX) {
+      List<TopicIdPartition> due = List.copyOf(awaitingDeletions);
+      awaitingDeletions.clear();
+      due.forEach(changes::repeat);
+    }
   }
 
   private static void setAside(ReplicaDirectory directory, PartitionDirectory stray) {
@@ -206,6 +240,13 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (running == null && staysIdle(id, registration, config)) {
       return;
     }
+    if (running != null && settling.holdsBack(running.partition())) {
+      return;
+    }
+    if (running == null && mustAwaitDeletions(id)) {
+      awaitingDeletions.add(id);
+      return;
+    }
     boolean hasNoRole = registration.leader() == null && running == null;
     ReplicaEntityRef replica = running == null ? start(id, registration, config) : running;
     if (hasNoRole || (registration.isLedBy(parts.self()) && !isCurrentRegistration())) {
@@ -217,6 +258,12 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       replica.partition().assignedToLead(new LeaderEpoch(registration.leaderEpoch()));
     }
     replica.tell(new ReplicaEntity.Assign(Assignment.of(registration), config));
+  }
+
+  private boolean mustAwaitDeletions(TopicIdPartition id) {
+    return replicas.deletingCount() > DELETED_MAX
+        && !SystemTopics.isManagedByBrokers(id.topic())
+        && !parts.placement().place(id).holds(id);
   }
 
   /** Whether the replica needs no actor yet: see {@link IdleReplicas}. */
@@ -287,6 +334,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       return;
     }
     hasDeletions = true;
+    if (awaitingDeletions.remove(id) && !idle.contains(id)) {
+      parts.placement().forget(id);
+    }
     offline.remove(id);
     // As Kafka: only a replica that was moved away leads clients to the new leader.
     ErrorCode reason =

@@ -6,6 +6,7 @@ import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,8 +109,19 @@ final class ReplicaEntities {
     return assigned.get(id);
   }
 
-  boolean isDeletingAny() {
-    return !deleting.isEmpty();
+  int deletingCount() {
+    return deleting.size();
+  }
+
+  /** The topics of the replicas that are being deleted. */
+  Set<TopicId> deletingTopics() {
+    return deleting.values().stream()
+        .map(replica -> replica.partition().id().topicId())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  int size() {
+    return assigned.size() + deleting.size();
   }
 
   boolean isDeleting(TopicPartition partition) {

@@ -17,6 +17,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.config.Settings;
@@ -325,7 +326,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private Behavior<Command> onReplicaSettled(ReplicaSettled settled) {
     removeStrayReplicasOnce();
-    settling.settled(settled.partition());
+    if (settling.settled(settled.partition()) && shutdown == null) {
+      assigner.followAgain(settled.partition().id());
+    }
     if (!settled.partition().isOpening()) {
       offline.settled(settled.partition().id());
     }
@@ -486,7 +489,10 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       directory.forget(partition.id());
     }
     if (shutdown == null) {
-      assigner.followAgain(partition.id().topicPartition());
+      assigner.deletionEnded(partition.id().topicPartition());
+      if (assigner.hasManyDeletions()) {
+        dropDeletedTopics();
+      }
     }
   }
 
@@ -574,15 +580,24 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     if (due.task() == LogOwnerCommand.Maintenance.RETENTION) {
       idle.startExpired();
       idle.closeUnused(replicas.assigned().stream());
-      if (assigner.takeDeletions()) {
-        // A topic that is deleted before the journal acts still has its replicas.
-        TopicsImage assigned = topics();
-        ReplicaEntity.dropDeletedTopics(
-            getContext().getSystem(),
-            topic -> assigned.find(topic) != null || topics().find(topic) != null);
-      }
+      dropDeletedTopics();
     }
     return this;
+  }
+
+  private void dropDeletedTopics() {
+    if (assigner.takeDeletions()) {
+      // A topic that is deleted before the journal acts still has its replicas.
+      TopicsImage assigned = topics();
+      Set<TopicId> withLogs = new HashSet<>(replicas.deletingTopics());
+      parts.registry().all().forEach(replica -> withLogs.add(replica.id().topicId()));
+      ReplicaEntity.dropDeletedTopics(
+          getContext().getSystem(),
+          topic ->
+              withLogs.contains(topic)
+                  || assigned.find(topic) != null
+                  || topics().find(topic) != null);
+    }
   }
 
   /** Any thread. */

@@ -1,0 +1,157 @@
+package dev.ritsem.broker.replication.hosting;
+
+import static dev.ritsem.broker.replication.hosting.ReplicationTestNode.SELF;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.replication.role.Leaders;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Patience;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Metadata that change faster than the replicas can follow. */
+class MetadataChurnTest {
+  private static final Path HOME = Path.of("/node");
+  private static final TopicId STAYING = new TopicId(1, 1);
+  private static final TopicId FIRST = new TopicId(2, 2);
+  private static final TopicId SECOND = new TopicId(3, 3);
+  private static final int MANY = 1_100;
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+  private final AtomicInteger stalledCalls = new AtomicInteger();
+
+  /** Operations on paths that contain this text wait. */
+  private volatile String stalled = "nothing";
+
+  private ReplicationTestNode node;
+
+  @BeforeEach
+  void start() {
+    node =
+        ReplicationTestNode.start(
+            Leaders.cluster(ReplicationTestNode.CLUSTER_ID, SELF)
+                .apply(created(STAYING, "staying", 1)),
+            stallingDisk(),
+            HOME,
+            new ManualClock(1_700_000_000_000L));
+    node.awaitReady();
+  }
+
+  @AfterEach
+  void stop() {
+    resumed.complete(null);
+    node.close();
+  }
+
+  @Test
+  void aReplicaThatIsBehindSkipsToTheNewestRole() {
+    stalled = "journal-checkpoint";
+    for (int epoch = 1; epoch <= 80; epoch++) {
+      publish(ledIn(STAYING, epoch));
+    }
+    resumed.complete(null);
+    node.awaitPublished();
+
+    assertThat(node.leader("staying", 0).view().leaderEpoch()).isEqualTo(80);
+    assertThat(stalledCalls).as("writes to the journal").hasValueBetween(1, 30);
+  }
+
+  @Test
+  void newReplicasWaitWhileManyAreBeingDeleted() {
+    stalled = "first-";
+    publish(created(FIRST, "first", MANY));
+    publish(new TopicDeleted(FIRST));
+    publish(created(SECOND, "second", 1));
+    assertThat(node.replicas().find(new TopicPartition("second", 0))).isNull();
+
+    resumed.complete(null);
+    node.leader("second", 0);
+  }
+
+  @Test
+  void theJournalForgetsManyDeletedReplicasWithoutWaitingForTheRetentionCheck() {
+    publish(created(FIRST, "first", 1));
+    for (int epoch = 1; !hasSnapshot(); epoch++) {
+      publish(ledIn(FIRST, epoch));
+      node.awaitPublished();
+    }
+    publish(new TopicDeleted(FIRST));
+
+    publish(created(SECOND, "second", MANY));
+    publish(new TopicDeleted(SECOND));
+
+    Patience.await("the snapshot is removed", () -> !hasSnapshot());
+  }
+
+  /** Returns when the supervisor has seen the image. */
+  private void publish(MetadataEvent event) {
+    node.publish(event);
+    node.replicas().move(new TopicPartition("none", 0), HOME).toCompletableFuture().join();
+  }
+
+  /** A compacted replica is never idle. */
+  private static TopicCreated created(TopicId id, String name, int partitions) {
+    List<BrokerId> self = List.of(SELF);
+    return new TopicCreated(
+        new TopicImage(
+            name,
+            id,
+            Collections.nCopies(partitions, PartitionRegistration.initial(self, self)),
+            Map.of("cleanup.policy", "compact")));
+  }
+
+  private static PartitionsChanged ledIn(TopicId topic, int epoch) {
+    List<BrokerId> self = List.of(SELF);
+    return new PartitionsChanged(
+        List.of(
+            new PartitionChange(
+                topic, 0, new PartitionRegistration(self, self, SELF, epoch, epoch))));
+  }
+
+  private boolean hasSnapshot() {
+    return disk.files().stream()
+        .anyMatch(
+            file ->
+                file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")));
+  }
+
+  private Disk stallingDisk() {
+    return (Disk)
+        Proxy.newProxyInstance(
+            Disk.class.getClassLoader(),
+            new Class<?>[] {Disk.class},
+            (self, method, arguments) -> {
+              if (arguments != null && String.valueOf(arguments[0]).contains(stalled)) {
+                stalledCalls.incrementAndGet();
+                resumed.join();
+              }
+              try {
+                return method.invoke(disk, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+}

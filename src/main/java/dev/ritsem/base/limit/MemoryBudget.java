@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Followers cannot refuse what they replicate, and may follow many leaders. So they say when
  * they are {@linkplain #isShort short}, and their leaders then admit it only for small accounts.
+ * The same holds once a leader's logs have grown by a tenth of the room while a follower was away.
  *
  * <p>Thread-safe.
  */
@@ -42,6 +43,9 @@ public final class MemoryBudget {
   /** An account below this part of the durable limit is small. */
   private static final int SMALL_PART = 50;
 
+  /** A follower that is not short has a fifth of its room left, for two leaders at least. */
+  private static final int AWAY_PART = 10;
+
   /** The transient limit follows durable state in this many steps, which spares its lock. */
   private static final int STEPS = 256;
 
@@ -54,6 +58,11 @@ public final class MemoryBudget {
 
   private final Account total = new Account();
   private final Set<BrokerId> shortFollowers = new HashSet<>();
+  private final Set<BrokerId> presentFollowers = new HashSet<>();
+
+  /** What the logs held when state was first admitted without a follower that is still away. */
+  private final Map<BrokerId, Long> logBytesAtAbsence = new HashMap<>();
+
   private int replicationFactor = 1;
   private boolean heapIsNearlyFull;
   private long transientLimit;
@@ -67,8 +76,9 @@ public final class MemoryBudget {
    * Durable state that was not admitted.
    *
    * @param follower the node that lacks the memory; null for this one
+   * @param isAway whether that is only assumed, because the follower is not connected
    */
-  public record Refusal(String owner, MemoryUse use, @Nullable BrokerId follower) {
+  public record Refusal(String owner, MemoryUse use, @Nullable BrokerId follower, boolean isAway) {
     /** Whose state it is, in words. */
     public String subject() {
       return owner.equals(NODE) ? "any user" : owner;
@@ -76,6 +86,10 @@ public final class MemoryBudget {
 
     /** For the client. */
     public String message() {
+      if (isAway) {
+        return "Node %s is away, and may have no memory for more %s of %s: start it, or move its replicas"
+            .formatted(follower, use.text(), subject());
+      }
       return "%s has no memory for more %s of %s: delete unused ones, or increase its heap"
           .formatted(
               follower == null ? "The node" : "Node " + follower.value(), use.text(), subject());
@@ -175,25 +189,42 @@ public final class MemoryBudget {
 
   private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {
     refusals++;
-    lastRefusal = new Refusal(owner, use, follower);
+    lastRefusal =
+        new Refusal(owner, use, follower, follower != null && !shortFollowers.contains(follower));
     return lastRefusal;
   }
 
-  /** The same for state that these replicas will have too. */
+  /** The same for state that these followers will have too. */
   public synchronized Optional<Refusal> admit(
-      String owner, MemoryUse use, long bytes, List<BrokerId> replicas) {
-    if (shortFollowers.isEmpty() || isSmall(afterFailover(owner) + bytes)) {
+      String owner, MemoryUse use, long bytes, List<BrokerId> followers) {
+    if (isSmall(afterFailover(owner) + bytes)) {
       return admit(owner, use, bytes);
     }
-    return replicas.stream()
-        .filter(shortFollowers::contains)
+    return followers.stream()
+        .filter(follower -> shortFollowers.contains(follower) || hasMissedMuch(follower))
         .findFirst()
         .map(follower -> refuse(owner, use, follower))
         .or(() -> admit(owner, use, bytes));
   }
 
-  /** A follower has said whether it {@link #isShort}. */
+  private boolean hasMissedMuch(BrokerId follower) {
+    if (presentFollowers.contains(follower)) {
+      return false;
+    }
+    long logBytes = total.of(MemoryUse.PRODUCERS) + total.of(MemoryUse.SEGMENTS);
+    return logBytes - logBytesAtAbsence.computeIfAbsent(follower, first -> logBytes)
+        > durableLimit / AWAY_PART;
+  }
+
+  /** A follower's connection has ended. If it was short, it will be so again when it is back. */
+  public synchronized void followerIsAway(BrokerId follower) {
+    presentFollowers.remove(follower);
+  }
+
+  /** A connected follower has said whether it {@link #isShort}. */
   public synchronized void followerIsShort(BrokerId follower, boolean isShortNow) {
+    presentFollowers.add(follower);
+    logBytesAtAbsence.remove(follower);
     if (isShortNow) {
       shortFollowers.add(follower);
     } else {

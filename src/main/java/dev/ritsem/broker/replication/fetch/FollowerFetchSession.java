@@ -73,6 +73,7 @@ public final class FollowerFetchSession {
   private final Runnable waitForMoreProgress = this::waitForMoreProgress;
   private final Runnable checkConnection = this::checkConnection;
   private @Nullable Waiter keepaliveTimer;
+  private boolean isShortOfMemory;
   private boolean closed;
 
   /**
@@ -115,7 +116,8 @@ public final class FollowerFetchSession {
     } else if (message instanceof PeerFrame.Forget forget) {
       onForget(forget);
     } else if (message instanceof PeerFrame.MemoryReport report) {
-      source.memoryReported(follower.id(), report.isShort());
+      isShortOfMemory = report.isShort();
+      source.memoryReported(follower.id(), isShortOfMemory);
     }
   }
 
@@ -135,7 +137,7 @@ public final class FollowerFetchSession {
       return;
     }
     closed = true;
-    source.memoryReported(follower.id(), false);
+    source.disconnected(follower.id());
     ready.clear();
     fetches.values().forEach(this::giveUp);
     fetches.clear();
@@ -397,6 +399,8 @@ public final class FollowerFetchSession {
       outbound.close("nothing received from the follower for " + keepalive.deadAfterMs() + " ms");
       return;
     }
+    // Repeated, because a follower with enough memory says nothing, and may have other connections.
+    source.memoryReported(follower.id(), isShortOfMemory);
     if (keepalive.isPingDue() && outbound.isWritable()) {
       // A connection that takes nothing has enough to carry without pings.
       outbound.sendPing();

@@ -10,6 +10,9 @@ public interface FollowerFetchTargets {
   /** The partition's replica on this broker, or null if there is none. */
   @Nullable FollowerFetchTarget find(TopicId topicId, int partition);
 
-  /** A follower says whether it is short of memory. Rare, so this one may take a lock. */
+  /** Whether a connected follower is short of memory. Once a second, so it may take a lock. */
   default void memoryReported(BrokerId follower, boolean isShort) {}
+
+  /** A connection of a follower has ended. May take a lock too. */
+  default void disconnected(BrokerId follower) {}
 }

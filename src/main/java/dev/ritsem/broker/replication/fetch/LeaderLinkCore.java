@@ -352,7 +352,7 @@ public final class LeaderLinkCore implements LeaderLink {
           "nothing received from the leader for " + keepalive.deadAfterMs() + " ms");
       return;
     }
-    // Repeated, because the leader forgets a shortage when any connection of this broker ends.
+    // Repeated, because leaders of earlier versions forget a shortage when any connection ends.
     reportMemory(/* repeats= */ true);
     if (keepalive.isPingDue()) {
       keepalive.sent();

@@ -266,6 +266,11 @@ public final class LocalReplicas implements Replicas {
       public void memoryReported(BrokerId follower, boolean isShort) {
         memory.followerIsShort(follower, isShort);
       }
+
+      @Override
+      public void disconnected(BrokerId follower) {
+        memory.followerIsAway(follower);
+      }
     };
   }
 

@@ -27,7 +27,7 @@ final class LogMemory {
   private static final long RECORD_BYTES_PER_INDEX_BYTE = 3;
 
   private final MemoryBudget budget;
-  private final Supplier<List<BrokerId>> replicas;
+  private final Supplier<List<BrokerId>> followers;
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
@@ -49,7 +49,7 @@ final class LogMemory {
     }
 
     Optional<MemoryBudget.Refusal> admit(boolean addsOne, String account) {
-      return addsOne ? budget.admit(account, use, bytesEach, replicas.get()) : Optional.empty();
+      return addsOne ? budget.admit(account, use, bytesEach, followers.get()) : Optional.empty();
     }
 
     void follow(int count, String account) {
@@ -65,8 +65,8 @@ final class LogMemory {
     }
   }
 
-  LogMemory(MemoryBudget budget, Supplier<List<BrokerId>> replicas) {
-    this.replicas = replicas;
+  LogMemory(MemoryBudget budget, Supplier<List<BrokerId>> followers) {
+    this.followers = followers;
     this.budget = budget;
   }
 

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.StashBuffer;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
@@ -16,13 +17,18 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.repair.LogRepair;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
+import dev.ritsem.broker.replication.extension.PendingAppend;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.replica.LogOwnerCommand.Maintenance;
 import dev.ritsem.broker.replication.replica.LogTasks.Task;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.supervision.Supervised;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +99,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     this.partition = parts.partition();
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
     this.manifests = new ManifestReports(parts.parent());
-    this.memory = new LogMemory(partition.memory(), () -> partition.status().replicas());
+    this.memory = new LogMemory(partition.memory(), this::followers);
     this.admission = new AppendAdmission(partition, memory);
     this.role = new RoleSwitcher(this, parts, context.getSelf(), timers, tasks);
   }
@@ -146,6 +152,12 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         .onMessage(LogOwnerCommand.Delete.class, this::onDelete)
         .onSignal(PostStop.class, signal -> stopped())
         .build();
+  }
+
+  private List<BrokerId> followers() {
+    return partition.status().replicas().stream()
+        .filter(id -> !id.equals(parts.node().self()))
+        .toList();
   }
 
   /** The log, if it is open and has not failed. */
@@ -234,25 +246,51 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private Behavior<LogOwnerCommand> onAppend(LogOwnerCommand.Append append) {
     LeaderRole leader = role.leader();
     if (leader != null && log != null) {
-      AppendAdmission.Refusal refusal = admission.refusalOf(append.request(), log);
-      if (refusal != null) {
-        log.refusedEarly(append.request().firstBatch());
-        leader.refuse(
-            append.request().firstBatch(), append.listener(), refusal.error(), refusal.message());
-      } else if (!role.extension().takes(append)) {
-        append.applyTo(leader, log);
+      PendingAppend pending = new Unadmitted(append);
+      if (!role.extension().takes(pending)) {
+        pending.applyTo(leader, log);
       }
+      partition.chargeRefusals();
     } else if (waitsForRole()) {
       stash.stash(append);
     } else {
       partition.refuse(append.request(), append.listener());
     }
-    if (leader != null && log != null) {
-      manifests.sendIfOutdated(log);
-      memory.appended(append.request(), log);
-      partition.chargeRefusals();
-    }
     return this;
+  }
+
+  /** Is admitted and charged when it is stored, because many may wait in the extension at once. */
+  private final class Unadmitted implements PendingAppend {
+    private final LogOwnerCommand.Append append;
+
+    Unadmitted(LogOwnerCommand.Append append) {
+      this.append = append;
+    }
+
+    @Override
+    public AppendRequest request() {
+      return append.request();
+    }
+
+    @Override
+    public Consumer<AppendResult> listener() {
+      return append.listener();
+    }
+
+    @Override
+    public void applyTo(LeaderRole leader, Log open) {
+      AppendAdmission.Refusal refusal = admission.refusalOf(request(), open);
+      if (refusal == null) {
+        append.applyTo(leader, open);
+      } else {
+        open.refusedEarly(request().firstBatch());
+        leader.refuse(request().firstBatch(), listener(), refusal.error(), refusal.message());
+      }
+      if (log != null) {
+        manifests.sendIfOutdated(log);
+        memory.appended(request(), log);
+      }
+    }
   }
 
   private void applyRetention(Log open) {
@@ -287,6 +325,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       case PROGRESS -> role.extension().proceed();
       case TIMER -> role.extension().timeReached();
     }
+    partition.chargeRefusals();
     return this;
   }
 

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -368,6 +369,41 @@ class FollowerFetchSessionTest {
     settle();
 
     assertThat(out.answers).containsExactly("2: 0 bytes, hw 0, start 0");
+  }
+
+  @Test
+  void theLeaderLearnsThatAFollowerIsThereAndWhenItIsGone() {
+    List<String> reports = new ArrayList<>();
+    FollowerFetchSession reporting =
+        new FollowerFetchSession(
+            new FollowerId(new BrokerId(3), 9),
+            new FollowerFetchTargets() {
+              @Override
+              public @Nullable FollowerFetchTarget find(TopicId topicId, int partition) {
+                return null;
+              }
+
+              @Override
+              public void memoryReported(BrokerId follower, boolean isShort) {
+                reports.add(isShort ? "short" : "there");
+              }
+
+              @Override
+              public void disconnected(BrokerId follower) {
+                reports.add("gone");
+              }
+            },
+            out,
+            ReplicationThrottle.NONE,
+            loop);
+
+    reporting.onOpened();
+    loop.advanceMs(Keepalive.PING_AFTER_MS);
+    reporting.onFrame(ByteBuffer.wrap(new byte[] {PeerFrame.MEMORY, 1}));
+    loop.advanceMs(Keepalive.PING_AFTER_MS);
+    reporting.onClosed();
+
+    assertThat(reports).containsExactly("there", "short", "short", "gone");
   }
 
   @Test

@@ -1,0 +1,124 @@
+package dev.ritsem.broker.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogAttachment;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.extension.PendingAppend;
+import dev.ritsem.broker.replication.extension.ReplicaExtension;
+import dev.ritsem.broker.replication.extension.RoleExtension;
+import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.Batches;
+import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a leader takes from its clients when memory is limited. */
+class AppendAdmissionTest extends LogOwnerFixture {
+  private static final int PRODUCERS = 500;
+
+  private final MemoryBudget memory = new MemoryBudget(100_000);
+  private @Nullable ReplicaExtension extension;
+
+  /** Keeps all appends until the last producer's has come, like a key index on a slow disk. */
+  private static final class Delaying implements ReplicaExtension {
+    @Override
+    public boolean appliesTo(LogConfig config) {
+      return true;
+    }
+
+    @Override
+    public LogAttachment open(Log log) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public RoleExtension begin(Context context) {
+      List<PendingAppend> waiting = new ArrayList<>();
+      return new RoleExtension() {
+        @Override
+        public boolean takes(PendingAppend append) {
+          waiting.add(append);
+          if (waiting.size() == PRODUCERS) {
+            context.wake().run();
+          }
+          return true;
+        }
+
+        @Override
+        public void proceed() {
+          waiting.forEach(
+              append -> append.applyTo(Objects.requireNonNull(context.leader()), context.log()));
+        }
+      };
+    }
+  }
+
+  @Override
+  ReplicaHandle partition(LogConfig config) {
+    return new ReplicaHandle(
+        ID,
+        config,
+        new TestHome(opening),
+        LeadershipLease.ALWAYS,
+        BrokerTopicMetrics.ofAllTopics(),
+        memory,
+        ReplicaComparer.NONE,
+        extension);
+  }
+
+  @Test
+  void aBatchThatFollowersCouldNotHoldIsRefused() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    ValidatedBatches batches = Batches.of("a");
+    ByteBuffer header = batches.buffer();
+    // Only the length is read, so the test need not fill an eighth of its heap.
+    header.putInt(header.position() + Long.BYTES, Integer.MAX_VALUE - 100);
+
+    partition.append(request(batches), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+    assertThat(partition.view().leaderLog(-1).logEndOffset()).isZero();
+  }
+
+  @Test
+  void appendsThatWaitInAnExtensionAreAdmittedAndChargedOneByOne() {
+    memory.followerIsShort(OTHER, false);
+    extension = new Delaying();
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+
+    assertThat(storedOfNewProducers(partition, 0)).isBetween(100L, 200L);
+    assertThat(memory.used(MemoryUse.PRODUCERS)).isBetween(60_000L, memory.accountLimit());
+  }
+
+  @Test
+  void littleIsAddedForAReplicaThatIsAway() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    assertThat(storedOfNewProducers(partition, 0)).isBetween(10L, 30L);
+
+    memory.followerIsShort(OTHER, false);
+    assertThat(storedOfNewProducers(partition, PRODUCERS)).isGreaterThan(100);
+  }
+
+  private long storedOfNewProducers(ReplicaHandle partition, int firstId) {
+    for (int i = 0; i < PRODUCERS; i++) {
+      partition.append(request(Batches.of(firstId + i, 0, "a")), answers);
+    }
+    return IntStream.range(0, PRODUCERS).filter(i -> answers.next().isStored()).count();
+  }
+
+  private static AppendRequest request(ValidatedBatches batches) {
+    return AppendRequest.ofClient(batches, (short) 1, 30_000, null, "mallory");
+  }
+}

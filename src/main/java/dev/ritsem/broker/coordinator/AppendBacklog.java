@@ -3,8 +3,9 @@ package dev.ritsem.broker.coordinator;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes that wait to be appended in all partitions of a coordinators' topic on this node. One
- * partition may take them all, but cannot keep another from appending a little. Thread-safe.
+ * The bytes that wait for the log or the replicas in all partitions of a coordinators' topic on
+ * this node. One partition may take them all, but cannot keep another from appending a little.
+ * Thread-safe.
  */
 final class AppendBacklog {
   private static final long ALWAYS_ALLOWED_BYTES = 64 * 1024;
@@ -27,6 +28,11 @@ final class AppendBacklog {
     /** Whether further requests must be refused. */
     boolean isFull() {
       return bytes > ALWAYS_ALLOWED_BYTES && total.get() > limit;
+    }
+
+    /** Whether a write may be added. Otherwise each partition could hold a large one. */
+    boolean hasRoomFor(long more) {
+      return more <= ALWAYS_ALLOWED_BYTES || total.get() <= limit;
     }
   }
 

@@ -47,6 +47,7 @@ final class AppendQueue {
   private final Deque<Item> waiting = new ArrayDeque<>();
 
   private long waitingBytes;
+  private long inFlightBytes;
   private int waitingMarkers;
   private long lastNumber;
 
@@ -62,6 +63,8 @@ final class AppendQueue {
     boolean fitsBehind(Item first) {
       return write != null
           && first.write != null
+          && !write.isRefused()
+          && !first.write.isRefused()
           && write.producerId() == first.write.producerId()
           && write.producerEpoch() == first.write.producerEpoch()
           && Objects.equals(write.guard(), first.write.guard());
@@ -82,6 +85,10 @@ final class AppendQueue {
    * @param error NONE, or why the items cannot be appended; there are no batches then
    */
   record Batch(long number, List<Item> items, @Nullable ValidatedBatches batches, ErrorCode error) {
+    private long sizeInBytes() {
+      return batches == null ? 0 : batches.sizeInBytes();
+    }
+
     /** All items of a batch have the same guard. */
     @Nullable VerificationGuard guard() {
       PendingWrite write = items.get(0).write();
@@ -137,6 +144,11 @@ final class AppendQueue {
     return waitingBytes;
   }
 
+  /** The same with the batches in flight. */
+  long heldBytes() {
+    return waitingBytes() + inFlightBytes;
+  }
+
   /** Whether the result of a batch is still unknown. */
   boolean awaitsAnswers() {
     return inFlight.stream().anyMatch(one -> one.error == null);
@@ -167,10 +179,15 @@ final class AppendQueue {
             ? writes(first, batchBytesMax, nowMs)
             : marker(first.marker().end(), nowMs);
     inFlight.add(new InFlight(next));
+    inFlightBytes += next.sizeInBytes();
     return next;
   }
 
   private Batch writes(Item first, int batchBytesMax, long nowMs) {
+    PendingWrite oldest = first.write();
+    if (oldest != null && oldest.isRefused()) {
+      return new Batch(++lastNumber, List.of(waiting.remove()), null, oldest.refusal());
+    }
     List<Item> items = new ArrayList<>();
     long bytes = ROOM_FOR_HEADER_BYTES;
     for (Item item = first; item != null && item.fitsBehind(first); item = waiting.peek()) {
@@ -269,6 +286,7 @@ final class AppendQueue {
       return null;
     }
     inFlight.remove();
+    inFlightBytes -= oldest.batch.sizeInBytes();
     AppendOutcome outcome = AppendOutcome.of(error);
     if (outcome == AppendOutcome.REFUSED) {
       voidAfter(oldest.batch);
@@ -296,6 +314,7 @@ final class AppendQueue {
     if (newest.batch.number() != batch.number()) {
       throw new IllegalStateException("a batch was appended after a rejected batch");
     }
+    inFlightBytes -= batch.sizeInBytes();
     for (int i = batch.items().size() - 1; i >= 0; i--) {
       Item item = batch.items().get(i);
       waiting.addFirst(item);

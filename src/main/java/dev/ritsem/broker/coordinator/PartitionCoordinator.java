@@ -20,6 +20,7 @@ import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.time.Duration;
 import java.util.Iterator;
@@ -210,8 +211,7 @@ final class PartitionCoordinator<
     this.timers = timers;
     this.appends = new AppendQueue(shared.settings().codec());
     this.backlog = shared.backlog().new Part();
-    this.machines =
-        new RunningStateMachines<>(shared, factory, leadership.image(), this::appendSoon);
+    this.machines = new RunningStateMachines<>(shared, factory, leadership.image(), new Writes());
   }
 
   @Override
@@ -297,7 +297,7 @@ final class PartitionCoordinator<
   }
 
   private boolean hasFullBacklog() {
-    backlog.resize(appends.waitingBytes());
+    backlog.resize(appends.heldBytes());
     return backlog.isFull();
   }
 
@@ -364,7 +364,7 @@ final class PartitionCoordinator<
 
   /** After each call of state machines: sets their timer, or stops if one cannot go on. */
   private Behavior<Command> proceed() {
-    backlog.resize(appends.waitingBytes());
+    backlog.resize(appends.heldBytes());
     Failure failure = machines.failure();
     if (failure != null) {
       logger.error(
@@ -386,9 +386,24 @@ final class PartitionCoordinator<
 
   // Appending.
 
-  private void appendSoon(PendingWrite write) {
-    appends.offer(write);
-    appendSoon();
+  private final class Writes implements WriteQueue {
+    @Override
+    public void offer(PendingWrite write) {
+      appends.offer(write);
+      appendSoon();
+    }
+
+    @Override
+    public long writeBytesMax() {
+      return shared.settings().codec() == Compression.NONE
+          ? partition.view().config().batchRules().maxMessageBytes()
+          : Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean hasRoomFor(long bytes) {
+      return backlog.hasRoomFor(bytes);
+    }
   }
 
   private Behavior<Command> onEndTransaction(EndTransaction request) {

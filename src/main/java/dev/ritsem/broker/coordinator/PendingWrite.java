@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param number counts the writes of an entity, from 1
  * @param producerId of the records' transaction, or {@link CoordinatorStateMachine#NO_PRODUCER}
  * @param guard proves that the transaction was verified for this partition; null without one
+ * @param refusal NONE, or why it fails when its turn comes; it has no entries then
  */
 record PendingWrite(
     String entityId,
@@ -17,7 +19,8 @@ record PendingWrite(
     long producerId,
     short producerEpoch,
     @Nullable VerificationGuard guard,
-    List<Entry> entries) {
+    List<Entry> entries,
+    ErrorCode refusal) {
   /**
    * A record.
    *
@@ -32,9 +35,13 @@ record PendingWrite(
 
   PendingWrite {
     entries = List.copyOf(entries);
-    if (entries.isEmpty()) {
-      throw new IllegalArgumentException("a write must have at least one entry");
+    if (entries.isEmpty() == (refusal == ErrorCode.NONE)) {
+      throw new IllegalArgumentException("a write must have either entries or a refusal");
     }
+  }
+
+  boolean isRefused() {
+    return refusal != ErrorCode.NONE;
   }
 
   boolean isTransactional() {

@@ -35,7 +35,7 @@ final class RunningStateMachines<
 
   private final CoordinatorParts<E, Q, M> shared;
   private final StateMachineFactory<M> factory;
-  private final Consumer<PendingWrite> writes;
+  private final WriteQueue writes;
   private final Map<String, StateMachineCore<E, Q, M>> running = new HashMap<>();
   private final EntityDeadlines deadlines = new EntityDeadlines();
 
@@ -56,7 +56,7 @@ final class RunningStateMachines<
       CoordinatorParts<E, Q, M> shared,
       StateMachineFactory<M> factory,
       ClusterImage image,
-      Consumer<PendingWrite> writes) {
+      WriteQueue writes) {
     this.shared = shared;
     this.factory = factory;
     this.image = image;

@@ -50,7 +50,7 @@ final class StateMachineCore<
   private final CoordinatorEventFormat<E> format;
   private final Clock clock;
   private final LeadershipLease lease;
-  private final Consumer<PendingWrite> writes;
+  private final WriteQueue writes;
   private final StateMachineTimers timers = new StateMachineTimers();
 
   /** Unsettled writes, oldest first; their events are already replayed. */
@@ -76,7 +76,7 @@ final class StateMachineCore<
       Clock clock,
       LeadershipLease lease,
       EntityMemory memory,
-      Consumer<PendingWrite> writes) {
+      WriteQueue writes) {
     this.memory = memory;
     this.entityId = entityId;
     this.machine = machine;
@@ -363,6 +363,9 @@ final class StateMachineCore<
     private @Nullable Object savepoint;
     private long bytes;
 
+    /** Beyond this size the entries are dropped, and the write is refused. */
+    private long writeBytesMax;
+
     /** Null if no client asked for this decision. */
     private final @Nullable ResponseCallback<?> client;
 
@@ -410,6 +413,7 @@ final class StateMachineCore<
         }
         allowedBytes += machine.heapBytes();
         savepoint = machine.savepoint();
+        writeBytesMax = writes.writeBytesMax();
         producerId = ofProducer;
         producerEpoch = epoch;
         guard = verified;
@@ -425,7 +429,11 @@ final class StateMachineCore<
                 "a single decision cannot append more than %,d bytes",
                 DECISION_BYTES_MAX));
       }
-      entries.add(entry);
+      if (bytes <= writeBytesMax) {
+        entries.add(entry);
+      } else {
+        entries.clear();
+      }
       machine.replay(event, ofProducer);
     }
 
@@ -466,7 +474,28 @@ final class StateMachineCore<
     }
 
     boolean hasAppended() {
-      return !entries.isEmpty();
+      return !entries.isEmpty() || bytes > writeBytesMax;
+    }
+
+    private PendingWrite write() {
+      ErrorCode refusal = refusal();
+      return new PendingWrite(
+          entityId,
+          lastWrite,
+          producerId,
+          producerEpoch,
+          guard,
+          refusal == ErrorCode.NONE ? entries : List.of(),
+          refusal);
+    }
+
+    private ErrorCode refusal() {
+      if (bytes > writeBytesMax) {
+        return ErrorCode.RECORD_LIST_TOO_LARGE;
+      }
+      return client == null || writes.hasRoomFor(bytes)
+          ? ErrorCode.NONE
+          : ErrorCode.COORDINATOR_NOT_AVAILABLE;
     }
 
     /** The logged state before this decision. */
@@ -478,8 +507,7 @@ final class StateMachineCore<
       if (hasAppended()) {
         lastWrite++;
         open.add(new Open(lastWrite, savepoint(), answers));
-        writes.accept(
-            new PendingWrite(entityId, lastWrite, producerId, producerEpoch, guard, entries));
+        writes.offer(write());
       } else if (!answers.isEmpty()) {
         Open last = open.peekLast();
         if (last == null) {

@@ -247,13 +247,20 @@ class AppendQueueTest {
         CoordinatorStateMachine.NO_PRODUCER,
         (short) -1,
         null,
-        List.of(new Entry(new byte[] {1}, new byte[bytes])));
+        List.of(new Entry(new byte[] {1}, new byte[bytes])),
+        ErrorCode.NONE);
   }
 
   private static PendingWrite guarded(
       String entityId, long number, @Nullable VerificationGuard guard) {
     return new PendingWrite(
-        entityId, number, 7, (short) 0, guard, List.of(new Entry(new byte[] {1}, new byte[10])));
+        entityId,
+        number,
+        7,
+        (short) 0,
+        guard,
+        List.of(new Entry(new byte[] {1}, new byte[10])),
+        ErrorCode.NONE);
   }
 
   private static PendingWrite transactional(String entityId, long number, long producerId) {
@@ -263,6 +270,7 @@ class AppendQueueTest {
         producerId,
         (short) 0,
         null,
-        List.of(new Entry(new byte[] {1}, new byte[10])));
+        List.of(new Entry(new byte[] {1}, new byte[10])),
+        ErrorCode.NONE);
   }
 }

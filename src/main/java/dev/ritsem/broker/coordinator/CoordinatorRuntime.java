@@ -220,16 +220,17 @@ public final class CoordinatorRuntime<
     return query.done().orTimeout(COLLECT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The entities with state in a log of the topic, up to its high watermark. Blocks. */
+  /**
+   * The entities with state in a log of the topic, up to its high watermark, if a tombstone deletes
+   * a whole entity. May include some whose first records were deleted. Blocks.
+   */
   public Set<String> storedIn(LogView log) {
     return new PartitionLoader<>(
             shared.format(),
             shared.factories().inEpoch(0),
             shared.settings().loadBufferBytes(),
             () -> false)
-        .load(log)
-        .machines()
-        .keySet();
+        .entityIds(log);
   }
 
   @Override

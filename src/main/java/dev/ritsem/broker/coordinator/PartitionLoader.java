@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +79,33 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
    */
   Loaded<M> load(LogView log) {
     long end = log.highWatermark();
+    read(log, end, this::replay);
+    if (unknownCount > 0) {
+      logger.warn("Skipped {} records of unknown types", unknownCount);
+    }
+    machines.values().removeIf(CoordinatorStateMachine::isEmpty);
+    return new Loaded<>(machines, openTransactions, recordCount, end);
+  }
+
+  /** The entities whose last committed record is not a tombstone, without loading their state. */
+  Set<String> entityIds(LogView log) {
+    Set<String> entityIds = new HashSet<>();
+    read(
+        log,
+        log.highWatermark(),
+        (batch, record) -> {
+          ByteBuffer key = record.key();
+          E event = key == null || batch.isControl() ? null : format.decode(key, record.value());
+          if (event != null && record.value() == null) {
+            entityIds.remove(format.entityId(event));
+          } else if (event != null) {
+            entityIds.add(format.entityId(event));
+          }
+        });
+    return entityIds;
+  }
+
+  private void read(LogView log, long end, BiConsumer<RecordBatch, LogRecord> reader) {
     long offset = log.logStartOffset();
     while (offset < end && !cancelled.getAsBoolean()) {
       if (log.mayBlock(offset)) {
@@ -89,21 +117,16 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
         log.requireGap(new OffsetRange(offset, end));
         break;
       }
-      offset = read.replay(batch -> replay(batch, read.fetchOffset()));
+      offset = read.replay(batch -> read(batch, read.fetchOffset(), reader));
     }
-    if (unknownCount > 0) {
-      logger.warn("Skipped {} records of unknown types", unknownCount);
-    }
-    machines.values().removeIf(CoordinatorStateMachine::isEmpty);
-    return new Loaded<>(machines, openTransactions, recordCount, end);
   }
 
-  private void replay(RecordBatch batch, long fromOffset) {
+  private void read(RecordBatch batch, long fromOffset, BiConsumer<RecordBatch, LogRecord> reader) {
     try (RecordIterator records = RecordIterator.outlines(batch, format.valueBytesMax())) {
       while (records.hasNext()) {
         LogRecord record = records.next();
         if (record.offset() >= fromOffset) {
-          replay(batch, record);
+          reader.accept(batch, record);
         }
       }
     }

@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -49,6 +50,7 @@ final class CoordinatorFixture {
   /** In which leader epochs coordinators began, of all partitions. */
   final Queue<Integer> leaderEpochs = new ConcurrentLinkedQueue<>();
 
+  final AtomicInteger createdMachines = new AtomicInteger();
   final CoordinatorRuntime<Added, Request, Counter> runtime;
 
   private final CoordinatorTopic topic;
@@ -87,7 +89,10 @@ final class CoordinatorFixture {
             Counters.FORMAT,
             leaderEpoch -> {
               leaderEpochs.add(leaderEpoch);
-              return Counter::new;
+              return entityId -> {
+                createdMachines.incrementAndGet();
+                return new Counter(entityId);
+              };
             });
   }
 

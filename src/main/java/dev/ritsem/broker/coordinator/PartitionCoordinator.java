@@ -162,6 +162,8 @@ final class PartitionCoordinator<
 
   private record RecordsCommitted() implements Command {}
 
+  private record NextTurn() implements Command {}
+
   private record AppendNext() implements Command {}
 
   private record AppendStored(Batch batch) implements Command {}
@@ -169,6 +171,7 @@ final class PartitionCoordinator<
   private record AppendEnded(Batch batch, AppendResult result) implements Command {}
 
   private static final TimeReached TIME_REACHED = new TimeReached();
+  private static final NextTurn NEXT_TURN = new NextTurn();
   private static final AppendNext APPEND_NEXT = new AppendNext();
 
   private final CoordinatorParts<E, Q, M> shared;
@@ -177,6 +180,7 @@ final class PartitionCoordinator<
   private final Partition partition;
   private final TimerScheduler<Command> timers;
   private final HeldRequests held;
+  private final EntityTurns turns;
   private final AppendQueue appends;
   private final AppendBacklog.Part backlog;
   private final RunningStateMachines<E, Q, M> machines;
@@ -204,6 +208,7 @@ final class PartitionCoordinator<
       HeldRequests held) {
     super(context);
     this.held = held;
+    this.turns = new EntityTurns(shared.clock(), this::handle);
     this.shared = shared;
     this.leadership = leadership;
     this.epochs = leadership.epochs();
@@ -218,6 +223,7 @@ final class PartitionCoordinator<
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Request.class, this::onRequest)
+        .onMessage(NextTurn.class, message -> onNextTurn())
         .onMessage(AppendNext.class, message -> onAppendNext())
         .onMessage(AppendStored.class, this::onAppendStored)
         .onMessage(AppendEnded.class, this::onAppendEnded)
@@ -256,13 +262,7 @@ final class PartitionCoordinator<
   private void serve(Loaded<M> loaded) {
     leadership.handle().loaded();
     leadership.onLoaded().loaded(machines.size(), loaded.recordCount());
-    for (Request request : held.takeAll()) {
-      if (machines.failure() == null) {
-        handle(request);
-      } else {
-        request.undelivered();
-      }
-    }
+    held.takeAll().forEach(turns::offer);
   }
 
   private Behavior<Command> onHoldExpired() {
@@ -274,16 +274,25 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onRequest(Request message) {
     if (leadership.handle().wasLoaded()) {
-      handle(message);
+      turns.offer(message);
     } else {
       held.add(message);
     }
     return proceed();
   }
 
+  private Behavior<Command> onNextTurn() {
+    turns.next();
+    return proceed();
+  }
+
   // Safe: the runtime only accepts requests of type Q.
   @SuppressWarnings("unchecked")
   private void handle(Request message) {
+    if (machines.failure() != null) {
+      message.undelivered();
+      return;
+    }
     if (!message.claim()) {
       return;
     }
@@ -373,6 +382,9 @@ final class PartitionCoordinator<
           failure.entityId(),
           failure.fault());
       return end();
+    }
+    if (turns.needsNext() && !timers.isTimerActive(NEXT_TURN)) {
+      timers.startSingleTimer(NEXT_TURN, Duration.ofMillis(TIMER_MS_MIN));
     }
     long nextMs = machines.nextDeadlineMs();
     if (nextMs < armedForMs) {
@@ -543,6 +555,7 @@ final class PartitionCoordinator<
     }
     leadership.handle().deactivate();
     held.abandon();
+    turns.abandon();
     machines.stopAll();
     return Behaviors.receive(Command.class)
         .onMessage(AppendEnded.class, this::onLastAppends)
@@ -566,6 +579,7 @@ final class PartitionCoordinator<
   private Behavior<Command> onPostStop() {
     leadership.handle().deactivate();
     held.abandon();
+    turns.abandon();
     if (clientRecords != null) {
       clientRecords.cancel();
     }

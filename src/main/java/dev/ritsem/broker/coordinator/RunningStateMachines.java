@@ -176,7 +176,7 @@ final class RunningStateMachines<
   }
 
   /**
-   * Runs the timers that are due.
+   * Runs the timers that are due, for about one {@link EntityTurns#TURN}.
    *
    * @param entitiesMax the others stay due
    * @param mustWait asked before each; if so, they stay due too
@@ -189,6 +189,9 @@ final class RunningStateMachines<
         return;
       }
       call(entityId, StateMachineCore::timeReached);
+      if (monotonicMs() - nowMs >= EntityTurns.TURN.toMillis()) {
+        return;
+      }
     }
   }
 

@@ -182,10 +182,14 @@ final class StateMachineCore<
     return clock.nanoTime() / NANOS_PER_MS;
   }
 
-  /** Runs the timers that are due. */
+  /** Runs the timers that are due, for one {@link EntityTurns#TURN}; the others stay due. */
   void timeReached() {
     long nowMs = monotonicMs();
     for (String timer : timers.due(nowMs)) {
+      if (monotonicMs() - nowMs >= EntityTurns.TURN.toMillis()) {
+        break;
+      }
+
       // An earlier timer may have postponed it.
       if (timers.fires(timer, nowMs)) {
         call(null, output -> machine.timer(timer, clock.nowMs(), output));

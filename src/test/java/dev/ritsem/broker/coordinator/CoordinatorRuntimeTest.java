@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Counter;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -15,7 +16,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -472,6 +477,117 @@ class CoordinatorRuntimeTest {
         .isEqualTo("UNKNOWN_SERVER_ERROR");
     Patience.await("the partition is to be loaded", () -> loading());
     broker.runtime.close().toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aWriteThatIsTooLargeForTheLogIsNotKeptWhileItWaits() {
+    serve(1);
+    partition.hold();
+    AwaitedReply<Long> first = broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+
+    AwaitedReply<Long> huge = broker.tell(ENTITY, Action.ADD_ONE_BY_ONE, 100_000);
+
+    assertThat(broker.tell(otherEntity(), Action.READ, 0).await()).as("no backlog").isEqualTo("0");
+    partition.commit();
+    assertThat(first.await()).isEqualTo("1");
+    assertThat(huge.await()).isEqualTo("UNKNOWN_SERVER_ERROR");
+    assertThat(add(1)).isEqualTo("2");
+  }
+
+  @Test
+  void whileOnePartitionFillsTheBacklogOthersAppendOnlyALittle() {
+    serve(1);
+    broker.lead(1, 1);
+    String elsewhere = CoordinatorFixture.entityOf(1);
+    broker.askUntilServed(elsewhere, Action.READ, 0);
+
+    AwaitedReply<Long> large = fillBacklog();
+
+    assertThat(answer()).isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    assertThat(broker.tell(elsewhere, Action.ADD_ONE_BY_ONE, 10_000).await())
+        .isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    assertThat(broker.tell(elsewhere, Action.ADD, 1).await()).isEqualTo("1");
+    partition.commit();
+    assertThat(large.await()).isEqualTo("10000");
+    assertThat(broker.tell(ENTITY, Action.ADD_ONE_BY_ONE, 10_000).await()).isEqualTo("20000");
+  }
+
+  @Test
+  void anEntityWithSlowRequestsLetsOthersGoFirst() {
+    serve(1);
+    Queue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Void> allSent = new CompletableFuture<>();
+    for (int i = 0; i < 20; i++) {
+      broker.runtime.tell(
+          new Counters.Request(
+              ENTITY,
+              Action.READ,
+              0,
+              Counters.onResponse(
+                  () -> {
+                    allSent.join();
+                    long endNanos =
+                        SystemClock.INSTANCE.nanoTime() + EntityTurns.TURN.toNanos() / 4;
+                    while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
+                      Thread.onSpinWait();
+                    }
+                    order.add("slow");
+                  })));
+    }
+    broker.runtime.tell(
+        new Counters.Request(
+            otherEntity(), Action.READ, 0, Counters.onResponse(() -> order.add("other"))));
+    AwaitedReply<Long> last = broker.tell(ENTITY, Action.READ, 0);
+    allSent.complete(null);
+
+    assertThat(last.await()).isEqualTo("0");
+    assertThat(order).hasSize(21).endsWith("slow");
+  }
+
+  /** Timers remove offsets and members, and no refusal slows them down. */
+  @Test
+  void timersWaitWhileTheBacklogIsFull() {
+    serve(1);
+    broker.lead(1, 1);
+    String elsewhere = CoordinatorFixture.entityOf(1);
+    broker.askUntilServed(elsewhere, Action.READ, 0);
+    partition.hold();
+    CompletableFuture<Void> allSent = new CompletableFuture<>();
+    CompletableFuture<Void> fired = new CompletableFuture<>();
+    broker.runtime.tell(
+        new Counters.Request(entityId("gate"), Action.READ, 0, Counters.onResponse(allSent::join)));
+    broker.runtime.tell(
+        new Counters.Request(
+            otherEntity(), Action.READ_LATER, 1, Counters.onResponse(() -> fired.complete(null))));
+    broker.tell(ENTITY, Action.ADD_ONE_BY_ONE, 10_000);
+    allSent.complete(null);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+
+    assertThat(broker.tell(elsewhere, Action.READ_LATER, 100).await()).isEqualTo("0");
+
+    assertThat(fired).isNotDone();
+    partition.commit();
+    Patience.await("the timer has fired", fired::isDone);
+  }
+
+  @Test
+  void storedEntitiesAreListedWithoutLoadingASecondCopyOfThem() {
+    partition.lead(1);
+    partition.store(batch(ENTITY, 1));
+
+    assertThat(broker.runtime.storedIn(Objects.requireNonNull(partition.view().log())))
+        .containsExactly(ENTITY);
+
+    assertThat(broker.createdMachines).hasValue(0);
+  }
+
+  /** Returns the response to a large write, which waits for the replicas. */
+  private AwaitedReply<Long> fillBacklog() {
+    partition.hold();
+    AwaitedReply<Long> large = broker.tell(ENTITY, Action.ADD_ONE_BY_ONE, 10_000);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    return large;
   }
 
   private void serve(int leaderEpoch) {

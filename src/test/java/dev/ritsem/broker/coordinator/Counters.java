@@ -45,6 +45,19 @@ final class Counters {
 
   record Added(String entityId, long amount) {}
 
+  /** A callback that runs on the entity's thread, and so can make it slow. */
+  static ResponseCallback<Long> onResponse(Runnable work) {
+    return new ResponseCallback<>() {
+      @Override
+      public void send(Long response) {
+        work.run();
+      }
+
+      @Override
+      public void refuse(ErrorCode error, @Nullable String message) {}
+    };
+  }
+
   /** Key: the entity. Value: the amount. */
   static final CoordinatorEventFormat<Added> FORMAT =
       new CoordinatorEventFormat<>() {

@@ -7,6 +7,7 @@ import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Added;
 import dev.ritsem.broker.coordinator.Counters.Counter;
 import dev.ritsem.broker.coordinator.Counters.Request;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
@@ -172,6 +173,28 @@ class StateMachineCoreTest {
     assertThat(tell(named, Action.ADD_ONE_BY_ONE, 200_000).refusal())
         .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
     assertThat(tell(named, Action.ADD_ONE_BY_ONE, 3).response()).isEqualTo(3);
+  }
+
+  @Test
+  void slowTimersStayDueAfterATurn() {
+    ManualClock clock = new ManualClock(0);
+    var slow = new StateMachineDriver<>("slow", Counter::new, Counters.FORMAT, clock);
+    slow.tell(
+        new Request(
+            "slow",
+            Action.READ_LATER,
+            1,
+            Counters.onResponse(() -> clock.advanceMs(EntityTurns.TURN.toMillis()))));
+    Answer<Long> next = new Answer<>();
+    slow.tell(new Request("slow", Action.READ_LATER, 1, next));
+    clock.advanceMs(1);
+
+    slow.timeReached();
+
+    assertThat(next.isOpen()).isTrue();
+    assertThat(slow.nextTimerInMs()).isZero();
+    slow.timeReached();
+    assertThat(next.response()).isZero();
   }
 
   private static void runOnce(long seed) {

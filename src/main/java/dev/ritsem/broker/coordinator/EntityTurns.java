@@ -1,0 +1,104 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.PartitionCoordinator.Request;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Keeps entities with slow requests from holding up the others of their partition, and the thread.
+ * Once slow requests have used up a {@link #TURN}, further ones of the same entities wait, in
+ * order. These entities then take turns. For one actor.
+ */
+final class EntityTurns {
+  /** How long slow work goes on before other work has a turn. */
+  static final Duration TURN = Duration.ofMillis(50);
+
+  /** Leaves places in the partition's queue for the other entities. */
+  static final int WAITING_MAX = CoordinatorHandle.REQUESTS_MAX / 2;
+
+  private static final Duration SLOW = Duration.ofMillis(1);
+
+  private final Clock clock;
+  private final Consumer<Request> handler;
+
+  /** By entity; the first one is next. */
+  private final Map<String, Deque<Request>> waiting = new LinkedHashMap<>();
+
+  private int waitingCount;
+
+  /** The entities with a slow request in this turn. */
+  private final Set<String> slow = new HashSet<>();
+
+  private long spentNanos;
+
+  EntityTurns(Clock clock, Consumer<Request> handler) {
+    this.clock = clock;
+    this.handler = handler;
+  }
+
+  /** Handles a request now, or in a later turn. */
+  void offer(Request request) {
+    String entityId = request.request().entityId();
+    if (!waiting.containsKey(entityId) && !(isOver() && slow.contains(entityId))) {
+      long nanos = handle(request);
+      if (nanos >= SLOW.toNanos()) {
+        slow.add(entityId);
+        spentNanos += nanos;
+      }
+    } else if (waitingCount < WAITING_MAX) {
+      waiting.computeIfAbsent(entityId, first -> new ArrayDeque<>()).add(request);
+      waitingCount++;
+    } else {
+      request.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+  }
+
+  /** Whether {@link #next} has to be called after a pause. */
+  boolean needsNext() {
+    return !slow.isEmpty() || !waiting.isEmpty();
+  }
+
+  /** Begins a turn, with one waiting request of each entity after the other. */
+  void next() {
+    slow.clear();
+    spentNanos = 0;
+    while (!waiting.isEmpty() && !isOver()) {
+      String entityId = waiting.keySet().iterator().next();
+      Deque<Request> requests = Objects.requireNonNull(waiting.remove(entityId));
+      Request oldest = requests.remove();
+      waitingCount--;
+      if (!requests.isEmpty()) {
+        waiting.put(entityId, requests);
+      }
+      slow.add(entityId);
+      spentNanos += handle(oldest);
+    }
+  }
+
+  /** The coordinator stops. */
+  void abandon() {
+    waiting.values().forEach(requests -> requests.forEach(Request::undelivered));
+    waiting.clear();
+    waitingCount = 0;
+  }
+
+  private boolean isOver() {
+    return spentNanos >= TURN.toNanos();
+  }
+
+  /** Returns how long it took. */
+  private long handle(Request request) {
+    long startNanos = clock.nanoTime();
+    handler.accept(request);
+    return clock.nanoTime() - startNanos;
+  }
+}

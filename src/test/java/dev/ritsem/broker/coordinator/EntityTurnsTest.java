@@ -1,0 +1,59 @@
+package dev.ritsem.broker.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.testing.ManualClock;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EntityTurnsTest {
+  private final ManualClock clock = new ManualClock(0);
+  private final CoordinatorHandle handle = new CoordinatorHandle();
+  private final List<String> handled = new ArrayList<>();
+  private final EntityTurns turns = new EntityTurns(clock, this::handle);
+
+  @Test
+  void entitiesWithSlowRequestsTakeTurnsAndKeepTheirOrder() {
+    List.of("slow-a", "slow-b", "quick").forEach(id -> List.of(1, 2, 3).forEach(n -> offer(id, n)));
+    assertThat(handled).containsExactly("slow-a1", "slow-b1", "quick1", "quick2", "quick3");
+    handled.clear();
+
+    turns.next();
+    assertThat(handled).containsExactly("slow-a2");
+    while (turns.needsNext()) {
+      turns.next();
+    }
+
+    assertThat(handled).containsExactly("slow-a2", "slow-b2", "slow-a3", "slow-b3");
+  }
+
+  @Test
+  void waitingRequestsAreLimitedAndAnsweredAtTheEnd() {
+    for (int i = 0; i < EntityTurns.WAITING_MAX; i++) {
+      offer("slow", i);
+    }
+    Answer<Long> last = offer("slow", 0);
+
+    assertThat(offer("slow", 0).refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    turns.abandon();
+    assertThat(last.refusal()).isEqualTo(ErrorCode.NOT_COORDINATOR);
+  }
+
+  private Answer<Long> offer(String entityId, int number) {
+    Answer<Long> answer = new Answer<>();
+    turns.offer(
+        new PartitionCoordinator.Request(
+            new Counters.Request(entityId, Counters.Action.READ, number, answer), handle));
+    return answer;
+  }
+
+  private void handle(PartitionCoordinator.Request message) {
+    Counters.Request request = (Counters.Request) message.request();
+    handled.add(request.entityId() + request.amount());
+    if (request.entityId().startsWith("slow")) {
+      clock.advanceMs(EntityTurns.TURN.toMillis());
+    }
+  }
+}

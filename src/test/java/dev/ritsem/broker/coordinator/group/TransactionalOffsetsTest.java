@@ -8,7 +8,9 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Offsets that are committed in a transaction (KIP-98, KIP-447). */
 class TransactionalOffsetsTest {
@@ -90,5 +92,21 @@ class TransactionalOffsetsTest {
     CommitterIdentity knowing = new CommitterIdentity("m", null, 3, true, 6);
     assertThat(group.commit(knowing, -1, at("t", 0, 5)).refusal())
         .isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aPartitionIsNotLookedUpInEveryOpenTransaction() {
+    int count = 50_000;
+    for (int i = 0; i < count; i++) {
+      group.commitInTransaction(i, at("t", i, 1));
+    }
+
+    group.deleteOffsets(
+        IntStream.range(0, count)
+            .mapToObj(i -> new TopicPartition("t", i))
+            .toArray(TopicPartition[]::new));
+
+    assertThat(group.driver.machine().isEmpty()).isTrue();
   }
 }

@@ -7,6 +7,7 @@ import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.broker.metadata.image.PersistentMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param committed by partition
  * @param open offsets in open transactions, by producer id; without empty entries
+ * @param producers the keys of {@code open} by partition, each mapped to itself; without empty
+ *     entries
  * @param nextOrder the number of the next commit. If a transaction commits after an ordinary
  *     commit, the offset that was written later wins
  * @param heapBytes about what all offsets take
@@ -22,19 +25,20 @@ import org.jspecify.annotations.Nullable;
 record OffsetsState(
     PersistentMap<TopicPartition, Entry> committed,
     PersistentMap<Long, Transaction> open,
+    PersistentMap<TopicPartition, PersistentMap<Long, Long>> producers,
     long nextOrder,
     long heapBytes) {
   /** The objects of an offset, without its texts. */
   private static final int ENTRY_BYTES = 220;
 
   static final OffsetsState EMPTY =
-      new OffsetsState(PersistentMap.empty(), PersistentMap.empty(), 0L, 0L);
+      new OffsetsState(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), 0L, 0L);
 
   /** The offset of one partition and the number of its commit. */
   record Entry(TopicPartition partition, CommittedOffset offset, long order) {}
 
   /** The newest offsets in a producer's open transaction. */
-  record Transaction(long producerId, PersistentMap<TopicPartition, Entry> offsets) {}
+  record Transaction(PersistentMap<TopicPartition, Entry> offsets) {}
 
   boolean isEmpty() {
     return committed.size() == 0 && open.size() == 0;
@@ -42,16 +46,18 @@ record OffsetsState(
 
   /** Whether an open transaction has an offset for the partition. */
   boolean isOpen(TopicPartition partition) {
-    if (open.size() == 0) {
-      return false;
-    }
-    return open.values().stream().anyMatch(it -> it.offsets().get(partition) != null);
+    return producers.get(partition) != null;
+  }
+
+  private PersistentMap<Long, Long> producersOf(TopicPartition partition) {
+    return Objects.requireNonNullElse(producers.get(partition), PersistentMap.empty());
   }
 
   /** Whether this commit is still the newest of its partition, or is in an open transaction. */
   boolean contains(Entry entry) {
     return entry.equals(committed.get(entry.partition()))
-        || open.values().stream().anyMatch(it -> entry.equals(it.offsets().get(entry.partition())));
+        || producersOf(entry.partition()).values().stream()
+            .anyMatch(id -> entry.equals(offsetsOf(id).get(entry.partition())));
   }
 
   /** How much a commit adds to {@link #heapBytes}; negative if it replaces a larger one. */
@@ -84,10 +90,11 @@ record OffsetsState(
     PersistentMap<TopicPartition, Entry> offsets =
         offsetsOf(producerId).put(partition, new Entry(partition, commit.committed(), nextOrder));
     return producerId == CoordinatorStateMachine.NO_PRODUCER
-        ? new OffsetsState(offsets, open, nextOrder + 1, bytes)
+        ? new OffsetsState(offsets, open, producers, nextOrder + 1, bytes)
         : new OffsetsState(
             committed,
-            open.put(producerId, new Transaction(producerId, offsets)),
+            open.put(producerId, new Transaction(offsets)),
+            producers.put(partition, producersOf(partition).put(producerId, producerId)),
             nextOrder + 1,
             bytes);
   }
@@ -99,29 +106,35 @@ record OffsetsState(
       return this;
     }
     PersistentMap<TopicPartition, Entry> counting = committed;
+    PersistentMap<TopicPartition, PersistentMap<Long, Long>> index = producers;
     long bytes = heapBytes;
     for (Entry entry : ended.offsets().values()) {
       Entry present = counting.get(entry.partition());
       boolean wins = itCommitted && (present == null || present.order() < entry.order());
       counting = wins ? counting.put(entry.partition(), entry) : counting;
       bytes -= bytesOf(wins ? present : entry);
+      PersistentMap<Long, Long> others = producersOf(entry.partition()).remove(producerId);
+      index =
+          others.size() == 0
+              ? index.remove(entry.partition())
+              : index.put(entry.partition(), others);
     }
-    return new OffsetsState(counting, open.remove(producerId), nextOrder, bytes);
+    return new OffsetsState(counting, open.remove(producerId), index, nextOrder, bytes);
   }
 
   /** A tombstone also removes the partition's offsets in open transactions. */
   private OffsetsState without(TopicPartition partition) {
     PersistentMap<Long, Transaction> stillOpen = open;
     long bytes = heapBytes - bytesOf(committed.get(partition));
-    for (Transaction transaction : open.values()) {
-      bytes -= bytesOf(transaction.offsets().get(partition));
-      PersistentMap<TopicPartition, Entry> rest = transaction.offsets().remove(partition);
+    for (long producerId : producersOf(partition)) {
+      bytes -= bytesOf(offsetsOf(producerId).get(partition));
+      PersistentMap<TopicPartition, Entry> rest = offsetsOf(producerId).remove(partition);
       stillOpen =
           rest.size() == 0
-              ? stillOpen.remove(transaction.producerId())
-              : stillOpen.put(
-                  transaction.producerId(), new Transaction(transaction.producerId(), rest));
+              ? stillOpen.remove(producerId)
+              : stillOpen.put(producerId, new Transaction(rest));
     }
-    return new OffsetsState(committed.remove(partition), stillOpen, nextOrder, bytes);
+    return new OffsetsState(
+        committed.remove(partition), stillOpen, producers.remove(partition), nextOrder, bytes);
   }
 }

@@ -26,6 +26,9 @@ import java.util.TreeSet;
 
 /** The state of a share group and the operations that its requests have in common. */
 final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState> {
+  /** What {@link #hasMemoryFor} asks for a topic of one member at least. */
+  private static final long TOPIC_BYTES_MIN = 600;
+
   private ClusterImage image = ClusterImage.EMPTY;
 
   ShareGroupCore(String groupId, MemberTimers timers) {
@@ -81,6 +84,9 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
         partitions.put(topic.getKey(), topic.getValue().partitions());
       }
     }
+    if (!output.hasMemory(TOPIC_BYTES_MIN * unassignedTopics(subscriptions, partitions.keySet()))) {
+      return;
+    }
     Map<String, Map<TopicId, SortedSet<Integer>>> targets =
         SimpleAssignor.assign(subscriptions, partitions, before);
     if (state().assignmentEpoch() > 0 && !hasMemoryFor(targets, ShareMember::target, output)) {
@@ -93,6 +99,18 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
           }
         });
     output.append(new ShareGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
+  }
+
+  /**
+   * If the subscriptions differ, each member gets a part of each of its topics. Returns how many
+   * more of such parts there would be.
+   */
+  private long unassignedTopics(Map<String, Set<TopicId>> subscriptions, Set<TopicId> assignable) {
+    if (new HashSet<>(subscriptions.values()).size() <= 1) {
+      return 0;
+    }
+    return subscriptions.values().stream().flatMap(Set::stream).filter(assignable::contains).count()
+        - state().members().stream().mapToLong(member -> member.target().size()).sum();
   }
 
   Set<TopicId> topicIds(ShareMember member) {

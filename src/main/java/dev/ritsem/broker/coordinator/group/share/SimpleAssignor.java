@@ -25,7 +25,10 @@ final class SimpleAssignor {
   private SimpleAssignor() {}
 
   /** A partition that can be assigned. */
-  private record Place(TopicId topic, int partition) {}
+  private record Place(TopicId topic, int partition) {
+    static final Comparator<Place> ORDER =
+        Comparator.comparing(Place::topic).thenComparingInt(Place::partition);
+  }
 
   /**
    * Assigns partitions.
@@ -82,11 +85,13 @@ final class SimpleAssignor {
     long total = (long) sharing * places.size();
     Map<Place, Integer> readers = new HashMap<>();
     Map<String, Integer> counts = new HashMap<>();
+    Map<String, Integer> keptCounts = new HashMap<>();
+    members.forEach(member -> keptCounts.put(member, kept(member, places, before).size()));
     // The members with the most partitions keep the larger counts.
     List<String> ordered =
         members.stream()
             .sorted(
-                Comparator.comparingInt((String member) -> -kept(member, places, before).size())
+                Comparator.comparingInt((String member) -> -keptCounts.getOrDefault(member, 0))
                     .thenComparing(Comparator.naturalOrder()))
             .toList();
     List<Integer> quotas = quotas(members.size(), total);
@@ -103,9 +108,19 @@ final class SimpleAssignor {
       }
       counts.put(member, quota);
     }
+    SortedSet<Place> open =
+        new TreeSet<>(
+            Comparator.comparingInt((Place place) -> readers.getOrDefault(place, 0))
+                .thenComparing(Place.ORDER));
+    places.stream().filter(place -> readers.getOrDefault(place, 0) < sharing).forEach(open::add);
     for (String member : ordered) {
       for (int missing = counts.getOrDefault(member, 0); missing > 0; missing--) {
-        addOne(member, places, sharing, readers, assigned);
+        Place fewest = fewestReaders(open, placesOf(member, assigned));
+        open.remove(fewest);
+        if (readers.merge(fewest, 1, Integer::sum) < sharing) {
+          open.add(fewest);
+        }
+        addOne(member, fewest, places, assigned);
       }
     }
   }
@@ -130,25 +145,18 @@ final class SimpleAssignor {
         .toList();
   }
 
+  /** The first of the partitions that need a reader; if possible, one that the member lacks. */
+  private static Place fewestReaders(SortedSet<Place> open, Set<Place> mine) {
+    return open.stream().filter(place -> !mine.contains(place)).findFirst().orElseGet(open::first);
+  }
+
   /**
-   * Gives a member another partition: the one with the fewest readers. If the member has all
-   * partitions that need a reader, it changes one of them with another member.
+   * Gives a member another partition. If it has this one already, it changes one with another
+   * member.
    */
   private static void addOne(
-      String member,
-      List<Place> places,
-      int sharing,
-      Map<Place, Integer> readers,
-      Map<String, Set<Place>> assigned) {
+      String member, Place fewest, List<Place> places, Map<String, Set<Place>> assigned) {
     Set<Place> mine = placesOf(member, assigned);
-    Place fewest =
-        places.stream()
-            .filter(place -> readers.getOrDefault(place, 0) < sharing)
-            .min(
-                Comparator.comparing((Place place) -> mine.contains(place))
-                    .thenComparing(place -> readers.getOrDefault(place, 0)))
-            .orElseThrow();
-    readers.merge(fewest, 1, Integer::sum);
     if (mine.add(fewest)) {
       return;
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -62,6 +63,12 @@ class SimpleAssignorTest {
     Map<String, Map<TopicId, SortedSet<Integer>>> before = assign(6, 3, Map.of());
 
     assertThat(assign(6, 3, before)).isEqualTo(before);
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void manyPartitionsAreNotSearchedForEachOfThem() {
+    assertThat(assign(100_000, 2, Map.of()).values()).allMatch(topics -> count(topics) == 50_000);
   }
 
   private static int count(Map<TopicId, SortedSet<Integer>> topics) {

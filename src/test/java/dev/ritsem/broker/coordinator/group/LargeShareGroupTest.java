@@ -1,0 +1,75 @@
+package dev.ritsem.broker.coordinator.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.ritsem.base.IdSource;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.StateMachineDriver;
+import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
+import dev.ritsem.broker.coordinator.group.type.GroupRequest;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metrics.Metrics;
+import dev.ritsem.testing.Seeds;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class LargeShareGroupTest {
+  private static final String GROUP = "workers";
+  private static final int TOPICS = 300;
+  private static final int MEMBERS = 100;
+
+  private ClusterImage image = ClusterImage.EMPTY;
+  private final StateMachineDriver<GroupEvent, GroupRequest, GroupStateMachine> driver =
+      new StateMachineDriver<>(
+          GROUP,
+          new GroupStateMachineFactory(
+              GroupSettings.of(Settings.defaults()),
+              () -> image,
+              IdSource.from(Seeds.random(3)),
+              new GroupMeters(new Metrics()),
+              (group, patterns, permissions) -> {}),
+          GroupTypes.RECORDS);
+
+  /** With different subscriptions, each member gets a partition of each of its topics. */
+  @Test
+  void anAssignmentForWhichThereIsNoMemoryIsNotComputed() {
+    List<String> names = IntStream.range(0, TOPICS).mapToObj(i -> "t" + i).toList();
+    Map<TopicId, Set<Integer>> partitions = new HashMap<>();
+    for (int i = 0; i < TOPICS; i++) {
+      image = GroupDriver.with(image, names.get(i), new TopicId(4, i));
+      partitions.put(new TopicId(4, i), Set.of(0));
+    }
+    driver.topics(image);
+    join("first", names);
+    driver.tell(new ShareStateInitialized(GROUP, partitions, Map.of(), new Answer<>()));
+    for (int i = 1; i < MEMBERS; i++) {
+      join("m" + i, names.subList(1, TOPICS));
+    }
+    driver.advanceMs(1_000);
+    driver.memory().heapIsNearlyFull(true);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    join("first", names);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+        .isLessThan(200L * TOPICS * MEMBERS);
+  }
+
+  private void join(String memberId, List<String> topics) {
+    Answer<ShareHeartbeatResult> answer = new Answer<>();
+    driver.tell(new ShareHeartbeat(GROUP, memberId, 0, null, topics, "client", "host", answer));
+    answer.response();
+  }
+}

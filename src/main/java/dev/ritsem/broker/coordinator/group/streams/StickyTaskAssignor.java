@@ -2,19 +2,25 @@ package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -34,9 +40,22 @@ import java.util.function.ToIntFunction;
 final class StickyTaskAssignor {
   static final String NAME = "sticky";
 
+  /** A task is offered to so many of the members with the fewest tasks. */
+  private static final int CANDIDATES_MAX = 100;
+
+  private static final Comparator<Slot> LIGHTEST_FIRST =
+      Comparator.<Slot>comparingInt(slot -> slot.active.size())
+          .thenComparing(slot -> slot.member.id());
+
   private final TaskAssignmentInput input;
   private final List<Slot> slots = new ArrayList<>();
   private final SortedMap<String, Instance> processes = new TreeMap<>();
+
+  /** The members while active tasks are placed. */
+  private final SortedSet<Slot> lightest = new TreeSet<>(LIGHTEST_FIRST);
+
+  /** The processes that had a copy of each task. */
+  private final Map<TaskId, List<Instance>> previousHolders = new HashMap<>();
 
   /** The tasks that were restored to move. */
   private final Set<TaskId> warmups = new HashSet<>();
@@ -85,6 +104,7 @@ final class StickyTaskAssignor {
   /** An application instance, whose members share one state directory. */
   private static final class Instance {
     final List<Slot> slots = new ArrayList<>();
+    final SortedSet<Slot> lightest = new TreeSet<>(LIGHTEST_FIRST);
     final Set<TaskId> before = new HashSet<>();
     final Set<TaskId> copies = new HashSet<>();
     int standbys;
@@ -107,6 +127,10 @@ final class StickyTaskAssignor {
       warmups.addAll(member.previous().warmup());
       slots.add(slot);
     }
+    for (Instance process : processes.values()) {
+      process.before.forEach(
+          task -> previousHolders.computeIfAbsent(task, id -> new ArrayList<>(1)).add(process));
+    }
     int tasks = input.tasks().values().stream().mapToInt(Integer::intValue).sum();
     this.share = tasks / Math.max(1, slots.size());
     this.extras = tasks % Math.max(1, slots.size());
@@ -123,6 +147,7 @@ final class StickyTaskAssignor {
     List<TaskId> tasks = input.taskIds();
     Set<TaskId> open = new HashSet<>(tasks);
     slots.forEach(slot -> keepActive(slot, open));
+    slots.forEach(this::rank);
     // stateful tasks choose first, because only they care where they run
     tasks.stream()
         .filter(open::contains)
@@ -148,43 +173,81 @@ final class StickyTaskAssignor {
       extras--;
       most++;
     }
-    while (slot.active.size() > most) {
-      slot.removeActive(mostFrequent(slot));
-    }
+    // First those that another member restores already.
+    giveUp(slot, most, warmups::contains);
+    giveUp(slot, most, task -> true);
     open.removeAll(slot.active);
     slot.process.copies.addAll(slot.active);
   }
 
   /**
-   * A task that another member restores already, else one of the subtopology of which the member
-   * has most, so that the kinds stay mixed.
+   * Removes some of these tasks until the member has no more than it may keep: each from the
+   * subtopology of which it has most, so that the kinds stay mixed.
    */
-  private TaskId mostFrequent(Slot slot) {
-    return slot.active.stream()
-        .max(
-            Comparator.<TaskId, Boolean>comparing(warmups::contains)
-                .thenComparingInt(slot::likeIt)
-                .thenComparing(Comparator.naturalOrder()))
-        .orElseThrow();
+  private static void giveUp(Slot slot, int most, Predicate<TaskId> among) {
+    Map<String, Deque<TaskId>> bySubtopology = new HashMap<>();
+    slot.active.stream()
+        .filter(among)
+        .forEach(
+            task ->
+                bySubtopology
+                    .computeIfAbsent(task.subtopologyId(), id -> new ArrayDeque<>())
+                    .add(task));
+    Comparator<TaskId> order =
+        Comparator.comparingInt(slot::likeIt).thenComparing(Comparator.naturalOrder());
+    Queue<Deque<TaskId>> kinds =
+        new PriorityQueue<>(Comparator.comparing(Deque::getLast, order.reversed()));
+    kinds.addAll(bySubtopology.values());
+    while (slot.active.size() > most && !kinds.isEmpty()) {
+      Deque<TaskId> kind = kinds.remove();
+      slot.removeActive(kind.removeLast());
+      if (!kind.isEmpty()) {
+        kinds.add(kind);
+      }
+    }
+  }
+
+  private void rank(Slot slot) {
+    lightest.add(slot);
+    slot.process.lightest.add(slot);
+  }
+
+  /** Members with room for an active task: if it has state, preferably those with a copy. */
+  private List<Slot> candidates(TaskId task) {
+    List<Slot> withCopy = new ArrayList<>();
+    if (input.isStateful(task)) {
+      previousHolders
+          .getOrDefault(task, List.of())
+          .forEach(process -> withCopy.addAll(withRoom(process.lightest)));
+    }
+    return withCopy.isEmpty() ? withRoom(lightest) : withCopy;
+  }
+
+  private List<Slot> withRoom(SortedSet<Slot> members) {
+    int most = share + (extras > 0 ? 1 : 0);
+    return members.stream()
+        .limit(CANDIDATES_MAX)
+        .filter(slot -> slot.active.size() < most)
+        .toList();
   }
 
   private void placeActive(TaskId task) {
-    boolean stateful = input.isStateful(task);
     Slot best =
-        slots.stream()
-            .filter(slot -> slot.active.size() < share + (extras > 0 ? 1 : 0))
+        candidates(task).stream()
             .min(
-                Comparator.<Slot, Boolean>comparing(
-                        slot -> !(stateful && slot.process.before.contains(task)))
-                    .thenComparingInt(slot -> slot.active.size())
+                Comparator.<Slot>comparingInt(slot -> slot.active.size())
                     .thenComparingInt(slot -> slot.likeIt(task))
                     .thenComparingInt(
-                        slot -> slot.process.copies.size() / slot.process.slots.size()))
+                        slot -> slot.process.copies.size() / slot.process.slots.size())
+                    .thenComparing(slot -> slot.member.id()))
             .orElseThrow();
     if (best.active.size() == share) {
       extras--;
     }
+    lightest.remove(best);
+    best.process.lightest.remove(best);
     best.addActive(task);
+    rank(best);
     best.process.copies.add(task);
   }
 

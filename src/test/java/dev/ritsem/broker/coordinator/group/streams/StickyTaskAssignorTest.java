@@ -15,7 +15,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class StickyTaskAssignorTest {
   private static final int IMPROVEMENTS_MAX = 6;
@@ -181,6 +183,30 @@ class StickyTaskAssignorTest {
             .isGreaterThanOrEqualTo(Math.min(share, member.previous().active().size()));
       }
     }
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aMemberGivesUpManyTasksWithoutSearchingForEach() {
+    List<Member> first = List.of(member("a", "p", "x"));
+    List<Member> both =
+        new ArrayList<>(
+            continued(
+                first, StickyTaskAssignor.assign(input(50_000, 50_000, 0, List.of(), first))));
+    both.add(member("b", "q", "x"));
+
+    assertThat(StickyTaskAssignor.assign(input(50_000, 50_000, 0, List.of(), both)).values())
+        .allMatch(tasks -> tasks.active().size() == 50_000);
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aTaskIsNotOfferedToEachOfManyMembers() {
+    List<Member> members =
+        IntStream.range(0, 20_000).mapToObj(i -> member("m" + i, "p" + i, "x")).toList();
+
+    assertThat(StickyTaskAssignor.assign(input(30_000, 30_000, 0, List.of(), members)).values())
+        .allMatch(tasks -> tasks.active().size() == 3);
   }
 
   private static List<Member> continued(

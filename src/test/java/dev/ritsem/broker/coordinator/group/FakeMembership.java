@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A scripted membership that records its calls. */
@@ -149,8 +150,8 @@ final class FakeMembership implements GroupProtocol {
   }
 
   @Override
-  public boolean isSubscribedTo(String topic) {
-    return subscribed.contains(topic);
+  public Predicate<String> subscribedTopics() {
+    return subscribed::contains;
   }
 
   @Override

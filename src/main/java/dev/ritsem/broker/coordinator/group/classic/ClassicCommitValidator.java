@@ -9,6 +9,7 @@ import dev.ritsem.broker.coordinator.group.type.CommitValidator;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The checks of offset requests for a group of the classic protocol. */
@@ -96,10 +97,10 @@ final class ClassicCommitValidator implements CommitValidator {
   }
 
   @Override
-  public boolean isSubscribedTo(String topic) {
+  public Predicate<String> subscribedTopics() {
     Set<String> topics = group.subscribedTopics();
     // Unreadable subscriptions may include any topic.
-    return topics == null ? group.isOfConsumers() && group.hasMembers() : topics.contains(topic);
+    return topics == null ? topic -> group.isOfConsumers() && group.hasMembers() : topics::contains;
   }
 
   @Override

@@ -19,6 +19,7 @@ import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,8 +300,8 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
   }
 
   @Override
-  public boolean isSubscribedTo(String topic) {
-    return validator.isSubscribedTo(topic);
+  public Predicate<String> subscribedTopics() {
+    return validator.subscribedTopics();
   }
 
   @Override

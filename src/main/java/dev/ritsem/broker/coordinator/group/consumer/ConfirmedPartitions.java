@@ -26,10 +26,11 @@ final class ConfirmedPartitions {
         occasion == Occasion.JOIN
             ? HeldPartitions.NONE
             : ofMembers.getOrDefault(memberId, HeldPartitions.NONE);
+    HeldPartitions reported = has.among(partitions);
     HeldPartitions confirmed =
         has.where(
             (topic, n) ->
-                partitions.getOrDefault(topic, List.of()).contains(n)
+                reported.contains(topic, n)
                     || Objects.equals(before.epochOf(topic, n), has.epochOf(topic, n)));
     ofMembers.put(memberId, confirmed);
     return new OwnedPartitionsReport(partitions, occasion, confirmed);

@@ -26,6 +26,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -239,14 +240,17 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
 
   @Override
   protected @Nullable Integer assignedSince(Member member, String topic, int partition) {
-    HeldPartitions held = member.current().assigned().plus(member.current().pendingRevocation());
     TopicImage known = TopicsImage.of(core.image()).find(topic);
-    return known == null ? null : held.epochOf(known.id(), partition);
+    if (known == null) {
+      return null;
+    }
+    Integer revoking = member.current().pendingRevocation().epochOf(known.id(), partition);
+    return revoking != null ? revoking : member.current().assigned().epochOf(known.id(), partition);
   }
 
   @Override
-  public boolean isSubscribedTo(String topic) {
-    return core.subscriptions().contains(topic);
+  public Predicate<String> subscribedTopics() {
+    return core.subscriptions().names()::contains;
   }
 
   private ModernGroupDescription<ConsumerGroupState> describe() {

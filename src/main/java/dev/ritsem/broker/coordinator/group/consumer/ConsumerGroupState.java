@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator.group.consumer;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.group.modern.Members;
 import dev.ritsem.broker.coordinator.group.modern.ModernGroupState;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupCurrentMemberAssignment;
@@ -14,6 +15,7 @@ import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logged state of a group. Immutable; the result of its events in any order, because a
@@ -24,20 +26,28 @@ import java.util.function.UnaryOperator;
  * @param assignmentEpoch the group epoch of the target assignments; never above it
  * @param all members, including the remaining records of removed ones
  * @param patterns the topics that match the members' regular expressions
+ * @param patternBytes about what they take in the heap
  */
 public record ConsumerGroupState(
     int epoch,
     long metadataHash,
     int assignmentEpoch,
     Members<Member> all,
-    PersistentMap<String, ConsumerGroupRegularExpression> patterns)
+    PersistentMap<String, ConsumerGroupRegularExpression> patterns,
+    long patternBytes)
     implements ModernGroupState<Member, ConsumerGroupState> {
-  public static final ConsumerGroupState NONE =
-      new ConsumerGroupState(0, 0L, 0, Members.none(), PersistentMap.empty());
+  /** A name in a list, without its characters. */
+  private static final long NAME_BYTES = 60;
 
+  private static final long PATTERN_BYTES = 100;
+
+  public static final ConsumerGroupState NONE =
+      new ConsumerGroupState(0, 0L, 0, Members.none(), PersistentMap.empty(), 0);
+
+  /** The patterns are counted in {@link #patternBytes}. */
   @Override
-  public Object common() {
-    return patterns;
+  public @Nullable Object common() {
+    return null;
   }
 
   @Override
@@ -62,7 +72,7 @@ public record ConsumerGroupState(
     } else if (event instanceof ConsumerGroupCurrentMemberAssignment current) {
       return with(current.memberId(), known -> known.at(CurrentAssignment.of(current)));
     } else if (event instanceof ConsumerGroupRegularExpression pattern) {
-      return withPatterns(patterns.put(pattern.regularExpression(), pattern));
+      return withPattern(pattern.regularExpression(), pattern);
     }
     return without((RecordRemoved) event);
   }
@@ -76,22 +86,44 @@ public record ConsumerGroupState(
       case CONSUMER_GROUP_TARGET_ASSIGNMENT_MEMBER -> with(part, known -> known.towards(Map.of()));
       case CONSUMER_GROUP_CURRENT_MEMBER_ASSIGNMENT ->
           with(part, known -> known.at(CurrentAssignment.NEW));
-      case CONSUMER_GROUP_REGULAR_EXPRESSION -> withPatterns(patterns.remove(part));
+      case CONSUMER_GROUP_REGULAR_EXPRESSION -> withPattern(part, null);
       default -> throw new IllegalStateException("not a consumer group record: " + removed);
     };
   }
 
   private ConsumerGroupState with(String memberId, UnaryOperator<Member> event) {
     return new ConsumerGroupState(
-        epoch, metadataHash, assignmentEpoch, all.with(memberId, Member::unknown, event), patterns);
+        epoch,
+        metadataHash,
+        assignmentEpoch,
+        all.with(memberId, Member::unknown, event),
+        patterns,
+        patternBytes);
   }
 
   private ConsumerGroupState withGroup(int newEpoch, long newHash, int newAssignmentEpoch) {
-    return new ConsumerGroupState(newEpoch, newHash, newAssignmentEpoch, all, patterns);
+    return new ConsumerGroupState(
+        newEpoch, newHash, newAssignmentEpoch, all, patterns, patternBytes);
   }
 
-  private ConsumerGroupState withPatterns(
-      PersistentMap<String, ConsumerGroupRegularExpression> now) {
-    return new ConsumerGroupState(epoch, metadataHash, assignmentEpoch, all, now);
+  private ConsumerGroupState withPattern(
+      String regex, @Nullable ConsumerGroupRegularExpression now) {
+    return new ConsumerGroupState(
+        epoch,
+        metadataHash,
+        assignmentEpoch,
+        all,
+        now == null ? patterns.remove(regex) : patterns.put(regex, now),
+        patternBytes + bytesOf(now) - bytesOf(patterns.get(regex)));
+  }
+
+  /** Patterns share the names of topics only until they are loaded, so each counts its own. */
+  static long bytesOf(@Nullable ConsumerGroupRegularExpression pattern) {
+    return pattern == null
+        ? 0
+        : PATTERN_BYTES
+            + HeapSize.of(pattern.groupId())
+            + HeapSize.of(pattern.regularExpression())
+            + pattern.topics().stream().mapToLong(name -> NAME_BYTES + name.length()).sum();
   }
 }

@@ -18,7 +18,6 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * assigned to another member.
  */
 final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
-  /** A name in a list, without its characters. */
-  private static final long NAME_BYTES = 100;
+  /** What an assignor holds for a topic of one member, if the subscriptions differ. */
+  private static final long SUBSCRIBED_TOPIC_BYTES = 40;
 
   private final ConsumerGroupSettings settings;
   private final ClassicTimers classicTimers;
@@ -88,6 +87,11 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
   /** The members' subscriptions in the present state and image. */
   GroupSubscriptions subscriptions() {
     return new GroupSubscriptions(state(), TopicsImage.of(image));
+  }
+
+  @Override
+  public long heapBytes() {
+    return super.heapBytes() + WITH_INDEXES * state().patternBytes();
   }
 
   void imageIs(ClusterImage newImage) {
@@ -194,7 +198,9 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     long sinceMs = nowMs - assignedAtMs;
     boolean isEarly =
         state().assignmentEpoch() > 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs.getAsInt();
-    if (state().assignmentEpoch() < state().epoch() && !isEarly) {
+    if (state().assignmentEpoch() < state().epoch()
+        && !isEarly
+        && output.hasMemory(SUBSCRIBED_TOPIC_BYTES * subscriptions().unsharedMatches())) {
       assignedAtMs = nowMs;
       TargetAssignment next = TargetAssignment.of(state(), subscriptions(), assignorName());
       // A member needs a first epoch, and its join has just been admitted.
@@ -285,14 +291,17 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
 
   /** About what {@link #matched} would add to the group's charge. */
   long growthBy(PatternMatch match) {
-    ConsumerGroupRegularExpression before = state().patterns().get(match.regex());
-    return match.refusal() != null
-        ? 0
-        : bytesOf(match.topics()) - (before == null ? 0 : bytesOf(before.topics()));
+    if (match.refusal() != null) {
+      return 0;
+    }
+    return WITH_INDEXES
+        * (ConsumerGroupState.bytesOf(eventOf(match, 0))
+            - ConsumerGroupState.bytesOf(state().patterns().get(match.regex())));
   }
 
-  private static long bytesOf(Collection<String> topics) {
-    return WITH_INDEXES * topics.stream().mapToLong(name -> NAME_BYTES + name.length()).sum();
+  private ConsumerGroupRegularExpression eventOf(PatternMatch match, long nowMs) {
+    return new ConsumerGroupRegularExpression(
+        groupId(), match.regex(), match.topics(), match.imageVersion(), nowMs);
   }
 
   /** The topics of a pattern are known. Patterns that cannot be matched now keep their topics. */
@@ -301,9 +310,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     if (match.refusal() == null
         && (before == null || !before.topics().equals(match.topics()))
         && subscriptions().patterns().contains(match.regex())) {
-      output.append(
-          new ConsumerGroupRegularExpression(
-              groupId(), match.regex(), match.topics(), match.imageVersion(), nowMs));
+      output.append(eventOf(match, nowMs));
     }
   }
 

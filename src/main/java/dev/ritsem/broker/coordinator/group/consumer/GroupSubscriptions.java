@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -30,7 +31,7 @@ final class GroupSubscriptions {
   /** The existing topics that a member subscribes to. */
   Set<TopicId> topicIds(Member member) {
     return known.computeIfAbsent(
-        List.of(member.requireMetadata().subscribedTopicNames(), member.pattern()),
+        key(member),
         same -> {
           Set<TopicId> ids = new HashSet<>();
           for (String name : names(member)) {
@@ -60,9 +61,30 @@ final class GroupSubscriptions {
     return patterns;
   }
 
-  /** Whether a member subscribes to the topic; it need not exist. */
-  boolean contains(String topic) {
-    return state.members().stream().anyMatch(member -> names(member).contains(topic));
+  /** The topics that members subscribe to; they need not exist. */
+  SortedSet<String> names() {
+    SortedSet<String> names = new TreeSet<>();
+    state.members().stream()
+        .map(member -> member.requireMetadata().subscribedTopicNames())
+        .distinct()
+        .forEach(names::addAll);
+    patterns().forEach(pattern -> names.addAll(matches(pattern)));
+    return names;
+  }
+
+  /**
+   * How many topics match a pattern, summed over the members; 0 if all have the same subscription.
+   * A pattern's topics are charged once, but an assignor then lists them for each member.
+   */
+  long unsharedMatches() {
+    if (state.patterns().size() == 0) {
+      return 0;
+    }
+    List<Member> members = state.members();
+    boolean areEqual = members.stream().allMatch(member -> key(member).equals(key(members.get(0))));
+    return areEqual
+        ? 0
+        : members.stream().mapToLong(member -> matches(member.pattern()).size()).sum();
   }
 
   /**
@@ -70,24 +92,22 @@ final class GroupSubscriptions {
    * without topics.
    */
   long topicsHash() {
-    TreeSet<String> names = new TreeSet<>();
-    Set<List<Object>> seen = new HashSet<>();
-    for (Member member : state.members()) {
-      if (seen.add(List.of(member.requireMetadata().subscribedTopicNames(), member.pattern()))) {
-        names.addAll(names(member));
-      }
-    }
-    return TopicsHash.of(names, topics);
+    return TopicsHash.of(names(), topics);
+  }
+
+  private static List<Object> key(Member member) {
+    return List.of(member.requireMetadata().subscribedTopicNames(), member.pattern());
   }
 
   private List<String> names(Member member) {
-    ConsumerGroupRegularExpression resolved =
-        member.pattern().isEmpty() ? null : state.patterns().get(member.pattern());
-    if (resolved == null) {
-      return member.requireMetadata().subscribedTopicNames();
-    }
     List<String> names = new ArrayList<>(member.requireMetadata().subscribedTopicNames());
-    names.addAll(resolved.topics());
+    names.addAll(matches(member.pattern()));
     return names;
+  }
+
+  private List<String> matches(String pattern) {
+    ConsumerGroupRegularExpression resolved =
+        pattern.isEmpty() ? null : state.patterns().get(pattern);
+    return resolved == null ? List.of() : resolved.topics();
   }
 }

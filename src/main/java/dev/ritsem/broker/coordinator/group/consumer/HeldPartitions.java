@@ -73,6 +73,21 @@ final class HeldPartitions {
     return kept.build();
   }
 
+  /** Those that are among the given partitions, of which a client may send millions. */
+  HeldPartitions among(Map<TopicId, List<Integer>> partitions) {
+    Builder kept = new Builder();
+    partitions.forEach(
+        (topic, numbers) -> {
+          for (int number : numbers) {
+            Integer epoch = epochOf(topic, number);
+            if (epoch != null) {
+              kept.add(topic, number, epoch);
+            }
+          }
+        });
+    return kept.build();
+  }
+
   /** The union of both. */
   HeldPartitions plus(HeldPartitions others) {
     if (others.isEmpty()) {

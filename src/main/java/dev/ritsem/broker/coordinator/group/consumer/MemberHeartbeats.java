@@ -66,6 +66,9 @@ final class MemberHeartbeats {
     if (invalid != null) {
       throw invalid;
     }
+    if (match != null && core.state().patterns().get(match.regex()) == null) {
+      output.requireMemory(core.growthBy(match));
+    }
     if (heartbeat.joins()) {
       change.makeRoom(nowMs, output);
       replaceInstance(heartbeat.instanceId(), memberId, output);

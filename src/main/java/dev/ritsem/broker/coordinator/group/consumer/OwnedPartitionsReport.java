@@ -37,8 +37,7 @@ record OwnedPartitionsReport(
 
   /** Whether all of these are in the report. */
   boolean hasAll(HeldPartitions held) {
-    return held.where((topic, n) -> !partitions.getOrDefault(topic, List.of()).contains(n))
-        .isEmpty();
+    return held.among(partitions).equals(held);
   }
 
   /**

@@ -219,7 +219,7 @@ final class ProtocolChange {
     int partitions = 0;
     for (GroupMigration.Member member : members.members()) {
       Arrival arrival = arrival(member, members.protocol());
-      partitions += arrival.assigned.size();
+      partitions += arrival.assigned.values().stream().mapToInt(Set::size).sum();
       if (partitions > ConsumerProtocol.PARTITIONS_MAX) {
         throw cannotUpgrade("its members have too many partitions");
       }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.modern;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
@@ -9,7 +10,9 @@ import dev.ritsem.broker.coordinator.group.type.GroupListing;
 import dev.ritsem.broker.coordinator.group.type.GroupProtocol;
 import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,12 +178,18 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
     if (member.isClassic() || epoch > member.epoch() || epoch < 0) {
       throw stale(epoch, member);
     }
+    Set<TopicPartition> checked = new HashSet<>();
     // it may commit partitions that it has had since that epoch (KIP-1251)
     return (topic, topicId, partition) -> {
+      TopicPartition named = new TopicPartition(topic, partition);
+      if (checked.contains(named)) {
+        return;
+      }
       Integer since = assignedSince(member, topic, partition);
       if (since == null || since > epoch) {
         throw stale(epoch, member);
       }
+      checked.add(named);
     };
   }
 

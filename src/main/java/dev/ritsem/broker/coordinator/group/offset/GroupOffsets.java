@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -305,9 +306,10 @@ public final class GroupOffsets {
   public void delete(
       DeleteOffsets request, CommitValidator validator, StateMachineOutput<GroupEvent> output) {
     validator.checkDeleteOffsets();
+    Predicate<String> subscribed = validator.subscribedTopics();
     List<ErrorCode> errors = new ArrayList<>(request.partitions().size());
     for (TopicPartition partition : request.partitions()) {
-      if (validator.isSubscribedTo(partition.topic())) {
+      if (subscribed.test(partition.topic())) {
         errors.add(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
       } else {
         remove(partition, output);

@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +60,10 @@ public final class OffsetExpiry {
    */
   public boolean removeExpired(
       CommitValidator validator, long nowMs, StateMachineOutput<GroupEvent> output) {
+    Predicate<String> subscribed = validator.subscribedTopics();
     int removed = 0;
     for (Entry entry : offsets.state().committed().values()) {
-      if (isExpired(entry, validator, nowMs)) {
+      if (isExpired(entry, validator, subscribed, nowMs)) {
         if (removed == removalsAtOnce()) {
           return false;
         }
@@ -77,12 +79,13 @@ public final class OffsetExpiry {
         REMOVALS_AT_ONCE, ID_CHARACTERS_AT_ONCE / Math.max(1, offsets.groupId().length()));
   }
 
-  private boolean isExpired(Entry entry, CommitValidator validator, long nowMs) {
+  private boolean isExpired(
+      Entry entry, CommitValidator validator, Predicate<String> subscribed, long nowMs) {
     if (isLongUnknown(entry, nowMs)) {
       return true;
     }
     return isRetentionOver(entry.offset(), validator, nowMs)
-        && !validator.isSubscribedTo(entry.partition().topic())
+        && !subscribed.test(entry.partition().topic())
         && !offsets.state().isOpen(entry.partition());
   }
 

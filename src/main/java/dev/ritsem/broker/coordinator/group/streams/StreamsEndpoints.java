@@ -1,6 +1,5 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
-import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupMetadata;
@@ -8,11 +7,13 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
+import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -98,17 +99,21 @@ final class StreamsEndpoints {
 
   /** The partitions of the input topics that belong to the tasks. */
   private static SortedMap<String, SortedSet<Integer>> partitions(
-      Assignment assignment, TopicsImage topics, Collection<TaskId> tasks) {
+      Assignment assignment, TopicsImage topics, SortedSet<TaskId> tasks) {
     SortedMap<String, SortedSet<Integer>> partitions = new TreeMap<>();
-    for (TaskId task : tasks) {
-      for (Subtopology subtopology : assignment.subtopologies()) {
-        if (subtopology.id().equals(task.subtopologyId())) {
-          for (String topic : subtopology.inputs()) {
-            if (topics.partition(new TopicPartition(topic, task.partition())) != null) {
-              partitions.computeIfAbsent(topic, name -> new TreeSet<>()).add(task.partition());
-            }
-          }
-        }
+    Map<String, List<Integer>> bySubtopology = TaskId.bySubtopology(tasks);
+    for (Subtopology subtopology : assignment.subtopologies()) {
+      List<Integer> numbers = bySubtopology.get(subtopology.id());
+      if (numbers == null) {
+        continue;
+      }
+      for (String name : new HashSet<>(subtopology.inputs())) {
+        TopicImage topic = topics.find(name);
+        int count = topic == null ? 0 : topic.partitions().size();
+        numbers.stream()
+            .takeWhile(number -> number < count)
+            .forEach(
+                number -> partitions.computeIfAbsent(name, first -> new TreeSet<>()).add(number));
       }
     }
     return partitions;

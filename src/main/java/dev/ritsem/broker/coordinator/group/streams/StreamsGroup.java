@@ -27,6 +27,7 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,8 +207,8 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
   }
 
   @Override
-  public boolean isSubscribedTo(String topic) {
-    return hasMembers() && core.topicNames().contains(topic);
+  public Predicate<String> subscribedTopics() {
+    return hasMembers() ? core.topicNames()::contains : topic -> false;
   }
 
   private WireException notAStreamsGroup() {

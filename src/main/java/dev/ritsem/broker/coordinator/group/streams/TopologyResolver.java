@@ -41,6 +41,9 @@ final class TopologyResolver {
   /** An assignment has several objects for each task. */
   private static final int TASKS_MAX = 100_000;
 
+  /** Tasks are compared by it. Kafka Streams uses numbers. */
+  private static final int ID_LENGTH_MAX = 255;
+
   private final StreamsTopology topology;
   private final ToIntFunction<String> existing;
   private final SortedMap<String, Integer> decided = new TreeMap<>();
@@ -64,6 +67,9 @@ final class TopologyResolver {
   static void check(StreamsTopology topology) {
     Set<String> ids = new HashSet<>();
     for (Subtopology subtopology : topology.subtopologies()) {
+      refuseIf(
+          subtopology.id().length() > ID_LENGTH_MAX,
+          "A subtopology id has more than " + ID_LENGTH_MAX + " characters.");
       refuseIf(
           !ids.add(subtopology.id()), "Subtopology " + subtopology.id() + " is defined twice.");
       refuseIf(

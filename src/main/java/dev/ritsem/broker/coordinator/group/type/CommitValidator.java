@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.type;
 
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public interface CommitValidator {
 
   /**
    * Checks a deletion of single offsets (OffsetDelete, KIP-496). The caller then checks each topic
-   * with {@link #isSubscribedTo}.
+   * with {@link #subscribedTopics}.
    *
    * @throws dev.ritsem.base.WireException GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP
    */
@@ -49,9 +50,12 @@ public interface CommitValidator {
    */
   void checkDeleteGroup();
 
-  /** Whether a member subscribes to the topic; its offsets are kept then. */
-  default boolean isSubscribedTo(String topic) {
-    return false;
+  /**
+   * Tells whether a member subscribes to a topic; its offsets are kept then. Creating it may take
+   * long, asking it does not.
+   */
+  default Predicate<String> subscribedTopics() {
+    return topic -> false;
   }
 
   /**

@@ -108,18 +108,18 @@ class ClassicCommitValidatorTest {
     group.stable(join().with(Consumers.cooperative(3)));
 
     assertThat(refusal(() -> group.group().checkDeleteOffsets())).isNull();
-    assertThat(group.group().isSubscribedTo(Consumers.TOPIC)).isTrue();
-    assertThat(group.group().isSubscribedTo("other")).isFalse();
+    assertThat(group.group().subscribedTopics().test(Consumers.TOPIC)).isTrue();
+    assertThat(group.group().subscribedTopics().test("other")).isFalse();
   }
 
   @Test
   void anInvalidSubscriptionMayBeForAnyTopic() {
     List<String> members = group.stableOf(1);
-    assertThat(group.group().isSubscribedTo("any")).isTrue();
+    assertThat(group.group().subscribedTopics().test("any")).isTrue();
 
     group.leave(members.get(0));
 
-    assertThat(group.group().isSubscribedTo("any")).isFalse();
+    assertThat(group.group().subscribedTopics().test("any")).isFalse();
   }
 
   @Test

@@ -16,9 +16,11 @@ import dev.ritsem.broker.replication.role.VerificationGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Which commits a group of the consumer protocol accepts (KIP-848). */
 class ConsumerGroupCommitTest {
@@ -105,6 +107,23 @@ class ConsumerGroupCommitTest {
     wire(() -> group.group().checkFetch("a", 2), ErrorCode.STALE_MEMBER_EPOCH);
     wire(() -> group.group().checkFetch("x", 2), ErrorCode.UNKNOWN_MEMBER_ID);
     wire(() -> group.group().checkDeleteGroup(), ErrorCode.NON_EMPTY_GROUP);
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theCheckOfAnOlderEpochDoesNotCopyTheAssignmentForEachPartition() {
+    TopicId topic = group.topic("wide", 40_000);
+    group.join("a", "wide");
+    group.topic("other", 1);
+    group.tell(
+        ConsumerGroupDriver.Heartbeat.of("a", 2).subscribing(List.of("wide", "other"), null));
+    group.join("b", "wide");
+    group.beat("a", 3, null);
+
+    PartitionCommitValidator older = commit("a", 2, 9);
+
+    assertThatCode(() -> IntStream.range(0, 40_000).forEach(i -> older.check("wide", topic, i)))
+        .doesNotThrowAnyException();
   }
 
   private PartitionCommitValidator commit(String member, int epoch, int version) {

@@ -26,8 +26,8 @@ class ConsumerGroupTopicsTest {
     TopicId later = group.topic("orders-2", 1);
     ConsumerHeartbeatResult more = group.beat("a", 2, null);
     assertThat(more.assignment()).isEqualTo(Map.of(first, numbers(0), later, numbers(0)));
-    assertThat(group.group().isSubscribedTo("orders-2")).isTrue();
-    assertThat(group.group().isSubscribedTo("other")).isFalse();
+    assertThat(group.group().subscribedTopics().test("orders-2")).isTrue();
+    assertThat(group.group().subscribedTopics().test("other")).isFalse();
   }
 
   /**

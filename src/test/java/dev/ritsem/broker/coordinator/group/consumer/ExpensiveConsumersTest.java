@@ -1,0 +1,113 @@
+package dev.ritsem.broker.coordinator.group.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol;
+import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
+import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What members can make a consumer group hold and do. The timeouts catch quadratic work. */
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ExpensiveConsumersTest {
+  private static final int PARTITIONS = 50_000;
+
+  private final ConsumerGroupDriver group = new ConsumerGroupDriver();
+
+  /** The patterns share the names only until they are loaded. */
+  @Test
+  void patternsAreChargedWhatTheyTakeAfterALoad() {
+    createTopics(50);
+    for (int i = 0; i < 20; i++) {
+      group.tell(Heartbeat.join("m" + i).subscribing(null, "t.*|" + i)).response();
+    }
+    long running = group.group().heapBytes();
+
+    group.log.reload();
+
+    assertThat(group.group().heapBytes()).isLessThan(running * 11 / 10);
+  }
+
+  @Test
+  void aNewPatternNeedsMemoryForItsTopics() {
+    createTopics(20);
+    int epoch = group.tell(Heartbeat.join("m").subscribing(null, "x.*")).response().memberEpoch();
+    group.log.memory().heapIsNearlyFull(true);
+
+    assertThat(group.tell(Heartbeat.of("m", epoch).subscribing(null, "t.*")).refusal())
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    assertThat(group.tell(Heartbeat.of("m", epoch).subscribing(null, "x.*")).refusal()).isNull();
+  }
+
+  @Test
+  void differentSubscriptionsWithOnePatternNeedMemoryForTheirAssignment() {
+    createTopics(20);
+    group.tell(Heartbeat.join("a").subscribing(List.of("x"), "t.*")).response();
+    group.tell(Heartbeat.join("b").subscribing(List.of("y"), "t.*")).response();
+    int assigned = group.describe().group().assignmentEpoch();
+    group.log.memory().heapIsNearlyFull(true);
+
+    group
+        .tell(Heartbeat.of("b", group.described("b").epoch()).subscribing(List.of("z"), null))
+        .response();
+
+    assertThat(group.describe().group().assignmentEpoch()).isEqualTo(assigned);
+    group.log.memory().heapIsNearlyFull(false);
+    group.beat("b", group.described("b").epoch(), null);
+    assertThat(group.describe().group().assignmentEpoch()).isGreaterThan(assigned);
+  }
+
+  @Test
+  void aLongReportOfPartitionsIsReadOnce() {
+    TopicId topic = group.topic("wide", PARTITIONS);
+    int epoch = group.join("a", "wide").memberEpoch();
+
+    assertThat(
+            group
+                .beat("a", epoch, Map.of(topic, List.copyOf(Collections.nCopies(1_000_000, 0))))
+                .memberEpoch())
+        .isEqualTo(epoch);
+  }
+
+  @Test
+  void theLimitOfAnUpgradeCountsPartitions() {
+    group.topic("wide", 1);
+    Bytes many =
+        ConsumerProtocol.writeAssignment(
+            0,
+            IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition("wide", i)).toList());
+    // Version 0, without topics and user data.
+    List<ClassicProtocol> protocols =
+        List.of(new ClassicProtocol("range", Bytes.wrap(new byte[10])));
+    group.classic.members =
+        new GroupMigration(
+            5,
+            "consumer",
+            "range",
+            IntStream.range(0, 3)
+                .mapToObj(
+                    i ->
+                        new GroupMigration.Member(
+                            "m" + i, null, "client", "host", 10_000, 10_000, protocols, many))
+                .toList());
+
+    assertThat(group.tell(Heartbeat.join("new", "wide")).refusal())
+        .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+  }
+
+  private void createTopics(int count) {
+    for (int i = 0; i < count; i++) {
+      group.topic("t".repeat(200) + i, 1);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.ritsem.broker.coordinator.group.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
+import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
+import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
+import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What a topology can make a streams group do. The timeouts catch quadratic work. */
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ExpensiveTopologiesTest {
+  private static final int PARTITIONS = 30_000;
+
+  private final StreamsGroupDriver group = new StreamsGroupDriver();
+
+  @Test
+  void aSubtopologyIdIsShortBecauseTasksAreComparedByIt() {
+    assertThat(group.refusal(Beat.join("m", "p").running(reading("0".repeat(256), 1))))
+        .isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
+  }
+
+  @Test
+  void aRepeatedInputCountsOnceForEndpoints() {
+    group.topic("in", PARTITIONS);
+    group.tell(
+        Beat.join("m", "p").running(reading("0", 10_000)).querying(new Endpoint("host", 1), 0));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+
+    var endpoints = Objects.requireNonNull(group.beat("m", 1, null).endpoints());
+
+    assertThat(endpoints.get(0).active().get("in")).hasSize(PARTITIONS);
+  }
+
+  @Test
+  void theSubscribedTopicsAreCollectedOnceForADeletionOfOffsets() {
+    group.topic("in", 1);
+    group.tell(Beat.join("m", "p").running(reading("0", 10_000)));
+    Answer<List<ErrorCode>> answer = new Answer<>();
+
+    group.log.tell(
+        new DeleteOffsets(
+            StreamsGroupDriver.GROUP,
+            Collections.nCopies(500_000, new TopicPartition("in", 0)),
+            answer));
+
+    assertThat(Set.copyOf(answer.response())).containsExactly(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
+  }
+
+  private static StreamsTopology reading(String id, int times) {
+    return new StreamsTopology(
+        0,
+        List.of(
+            new StreamsTopology.Subtopology(
+                id,
+                Collections.nCopies(times, "in"),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of())));
+  }
+}

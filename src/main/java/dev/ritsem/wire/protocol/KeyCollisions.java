@@ -31,6 +31,9 @@ public final class KeyCollisions {
   /** Maximum distance of all elements together from where their hashes place them. */
   private static final long DISTANCE_MAX = 100_000_000L;
 
+  /** A request has room for few collections that use up such a share of the distance. */
+  private static final int SHARES_MAX = 100;
+
   /** The elements of a message's keyed collections. */
   private static final ClassValue<List<Constructor<?>>> KEYED =
       new ClassValue<>() {
@@ -89,9 +92,15 @@ public final class KeyCollisions {
     }
   }
 
-  /** Whether it takes long to add elements with these hashes to a collection that does not grow. */
-  public static boolean areSlowToAdd(int[] hashes, int capacity) {
-    return hashes.length >= ELEMENTS_MIN && !place(hashes, new BitSet(), new int[slots(capacity)]);
+  /**
+   * Whether it takes long to add elements with these hashes to a collection that does not grow.
+   *
+   * @param collections how many share the time
+   */
+  public static boolean areSlowToAdd(int[] hashes, int capacity, int collections) {
+    long distanceMax = DISTANCE_MAX / Math.min(collections, SHARES_MAX);
+    return hashes.length >= ELEMENTS_MIN
+        && !place(hashes, new BitSet(), new int[slots(capacity)], distanceMax);
   }
 
   private static int slots(int capacity) {
@@ -99,7 +108,7 @@ public final class KeyCollisions {
   }
 
   /** Places the elements as the collection does; false if they get too far from their hashes. */
-  private static boolean place(int[] hashes, BitSet taken, int[] distances) {
+  private static boolean place(int[] hashes, BitSet taken, int[] distances, long distanceMax) {
     int slots = distances.length;
     long total = 0;
     for (int hash : hashes) {
@@ -109,7 +118,7 @@ public final class KeyCollisions {
       taken.set(free);
       distances[free] = Math.floorMod(free - wanted, slots);
       total += distances[free];
-      if (total > DISTANCE_MAX) {
+      if (total > distanceMax) {
         return false;
       }
     }
@@ -120,7 +129,7 @@ public final class KeyCollisions {
   static boolean isSlow(int[] hashes) {
     BitSet taken = new BitSet(slots(hashes.length));
     int[] distances = new int[slots(hashes.length)];
-    if (!place(hashes, taken, distances)) {
+    if (!place(hashes, taken, distances, DISTANCE_MAX)) {
       return true;
     }
     long steps = 0;

@@ -3,9 +3,21 @@ package dev.ritsem.broker.coordinator.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import java.util.Comparator;
 
 /** A share partition: what one share group consumes of one partition. */
-public record SharePartitionKey(String groupId, TopicId topicId, int partition) {
+public record SharePartitionKey(String groupId, TopicId topicId, int partition)
+    implements Comparable<SharePartitionKey> {
+  private static final Comparator<SharePartitionKey> ORDER =
+      Comparator.comparing(SharePartitionKey::topicId)
+          .thenComparingInt(SharePartitionKey::partition)
+          .thenComparing(SharePartitionKey::groupId);
+
+  /** With an order, hash tables stay fast although clients choose the hashes. */
+  @Override
+  public int compareTo(SharePartitionKey other) {
+    return ORDER.compare(this, other);
+  }
 
   /** The coordinator key, as in Kafka's FindCoordinator requests. */
   public String text() {

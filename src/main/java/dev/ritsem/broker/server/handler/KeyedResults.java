@@ -27,9 +27,15 @@ public final class KeyedResults {
    *     time grows with the square of their number
    */
   public static <E, C extends Collection<E>> C of(List<E> results, IntFunction<C> collection) {
+    return of(results, 1, collection);
+  }
+
+  /** The same for one of several collections in a response, such as the partitions of a topic. */
+  public static <E, C extends Collection<E>> C of(
+      List<E> results, int collections, IntFunction<C> collection) {
     int capacity = capacity(results.size());
     if (KeyCollisions.areSlowToAdd(
-        results.stream().mapToInt(Object::hashCode).toArray(), capacity)) {
+        results.stream().mapToInt(Object::hashCode).toArray(), capacity, collections)) {
       throw new MalformedRequestException(
           MalformedRequestException.Reason.MALFORMED,
           "too many names and ids in the request have the same hash");

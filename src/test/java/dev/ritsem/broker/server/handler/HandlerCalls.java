@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -62,6 +63,12 @@ public final class HandlerCalls {
   /** The response as the handler has made it. */
   public static ApiMessage respond(
       RequestHandler<?> handler, int version, ApiMessage request, Connection connection) {
+    return start(handler, version, request, connection).sent().join();
+  }
+
+  /** The same without waiting for the response. */
+  public static FutureReply start(
+      RequestHandler<?> handler, int version, ApiMessage request, Connection connection) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     RequestDispatcher dispatcher =
         new RequestDispatcher(Map.of(api, handler), connection.services());
@@ -70,16 +77,22 @@ public final class HandlerCalls {
     frame.getInt();
     RequestFrame decoded =
         new RequestDecoder(dispatcher.versions(), SystemClock.INSTANCE).decode(frame);
-    CompletableFuture<ApiMessage> sent = new CompletableFuture<>();
+    FutureReply reply = new FutureReply(new CompletableFuture<>(), new AtomicLong());
     dispatcher.dispatch(
         new RequestContext(
             connection, api, decoded.version(), decoded.correlationId(), decoded.clientId(), false),
         decoded.body(),
-        new FutureReply(sent));
-    return sent.join();
+        reply);
+    return reply;
   }
 
-  private record FutureReply(CompletableFuture<ApiMessage> sent) implements Reply {
+  /** The response to a request, and the bytes that its handler has charged. */
+  public record FutureReply(CompletableFuture<ApiMessage> sent, AtomicLong held) implements Reply {
+    @Override
+    public void hold(long bytes) {
+      held.addAndGet(bytes);
+    }
+
     @Override
     public void send(ApiMessage response) {
       if (!sent.complete(response)) {

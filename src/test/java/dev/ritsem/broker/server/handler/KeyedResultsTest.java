@@ -11,6 +11,7 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.group.OffsetDeleteHandler;
+import dev.ritsem.broker.server.handler.record.DeleteRecordsHandler;
 import dev.ritsem.broker.server.handler.topic.DeleteTopicsHandler;
 import dev.ritsem.broker.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.broker.server.handler.topic.MetadataHandler;
@@ -27,6 +28,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -160,6 +165,57 @@ class KeyedResultsTest {
         .allMatch(
             one ->
                 one.partitionErrorCode() == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+  }
+
+  @Test
+  void theTopicsOfARequestShareOneLimitOnEqualKeys() {
+    OffsetDeleteRequestData request = new OffsetDeleteRequestData().setGroupId("g");
+    for (int i = 0; i < 10; i++) {
+      request
+          .topics()
+          .add(
+              new OffsetDeleteRequestTopic()
+                  .setName("t" + i)
+                  .setPartitions(Collections.nCopies(RESULTS, new OffsetDeleteRequestPartition())));
+    }
+    RecordedGroups groups = new RecordedGroups();
+    groups.on(DeleteOffsets.class, asked -> asked.reply().send(List.of()));
+    RequestHandler<?> handler =
+        new OffsetDeleteHandler(groups.coordinator(), controller.publisher());
+
+    assertThatThrownBy(() -> respond(handler, 0, request)).hasMessageContaining("the same hash");
+  }
+
+  @Test
+  void deletesRecordsOnceForAPartitionThatIsNamedOften() {
+    DeleteRecordsTopic topic =
+        new DeleteRecordsTopic()
+            .setName("t")
+            .setPartitions(Collections.nCopies(RESULTS, new DeleteRecordsPartition()));
+
+    DeleteRecordsResponseData response = deleteRecords(List.of(topic, topic));
+
+    assertThat(response.topics().size()).isOne();
+    assertThat(response.topics().find("t").partitions().size()).isOne();
+  }
+
+  @Test
+  void refusesToDeleteRecordsOfManyTopicsWithEqualHashes() {
+    List<DeleteRecordsTopic> topics =
+        EqualHashes.names(20_000).stream()
+            .map(name -> new DeleteRecordsTopic().setName(name))
+            .toList();
+
+    assertThatThrownBy(() -> deleteRecords(topics)).hasMessageContaining("the same hash");
+  }
+
+  private DeleteRecordsResponseData deleteRecords(List<DeleteRecordsTopic> topics) {
+    return (DeleteRecordsResponseData)
+        respond(
+            new DeleteRecordsHandler(
+                new PartitionLookup(new LedPartitions(), controller.publisher())),
+            2,
+            new DeleteRecordsRequestData().setTopics(topics));
   }
 
   private static MetadataResponseTopicCollection keyed(IntFunction<String> names) {

@@ -6,9 +6,11 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.handler.ClosableConnection;
+import dev.ritsem.broker.server.handler.EqualHashes;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ShareSessionsTest {
   private static final List<SharePartitionKey> MANY =
@@ -35,6 +37,20 @@ class ShareSessionsTest {
 
     all.forEach(sessions::end);
     assertThat(memory.used()).isZero();
+  }
+
+  /** Without an order of the keys, this took minutes. */
+  @Test
+  @Timeout(20)
+  void partitionsWithEqualHashesAreForgottenQuickly() {
+    ShareSession session = sessions.open("g", "member", connection);
+    List<SharePartitionKey> keys =
+        EqualHashes.topicIds(400_000).stream().map(id -> session.key(id, 0)).toList();
+    sessions.add(session, keys.subList(0, ShareSession.PARTITIONS_MAX));
+
+    session.removeAll(keys.subList(ShareSession.PARTITIONS_MAX - 1, keys.size()));
+
+    assertThat(session.size()).isEqualTo(ShareSession.PARTITIONS_MAX - 1);
   }
 
   private ShareSession openWithMany(String memberId) {

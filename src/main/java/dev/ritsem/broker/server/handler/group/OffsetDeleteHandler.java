@@ -87,7 +87,10 @@ public final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteReq
                 new OffsetDeleteResponseTopic()
                     .setName(topic.name())
                     .setPartitions(
-                        KeyedResults.of(answers, OffsetDeleteResponsePartitionCollection::new)));
+                        KeyedResults.of(
+                            answers,
+                            request.topics().size(),
+                            OffsetDeleteResponsePartitionCollection::new)));
       }
     }
 

@@ -15,11 +15,13 @@ import dev.ritsem.broker.server.handler.RequestDeadline;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
@@ -46,29 +48,23 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
   @Override
   public void handle(DeleteRecordsRequestData request, RequestContext context, Reply reply) {
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DELETE);
-    DeleteRecordsResponseData response =
-        new DeleteRecordsResponseData()
-            .setTopics(
-                new DeleteRecordsTopicResultCollection(
-                    KeyedResults.capacity(request.topics().size())));
+    Map<String, Map<Integer, Long>> offsets = offsets(request);
+    DeleteRecordsResponseData response = withoutResults(offsets);
     List<CompletableFuture<Void>> ends = new ArrayList<>();
-    for (DeleteRecordsTopic topic : request.topics()) {
-      DeleteRecordsTopicResult results =
-          new DeleteRecordsTopicResult()
-              .setName(topic.name())
-              .setPartitions(
-                  new DeleteRecordsPartitionResultCollection(
-                      KeyedResults.capacity(topic.partitions().size())));
-      response.topics().add(results);
-      for (DeleteRecordsPartition partition : topic.partitions()) {
-        DeleteRecordsPartitionResult result =
-            new DeleteRecordsPartitionResult().setPartitionIndex(partition.partitionIndex());
-        results.partitions().add(result);
+    for (DeleteRecordsTopicResult topic : response.topics()) {
+      Map<Integer, Long> ofTopic = Objects.requireNonNull(offsets.get(topic.name()));
+      for (DeleteRecordsPartitionResult result : topic.partitions()) {
+        long offset = Objects.requireNonNull(ofTopic.get(result.partitionIndex()));
         ends.add(
             RequestDeadline.within(
                     Math.max(TIMEOUT_MS_MIN, request.timeoutMs()),
                     context,
-                    delete(topic.name(), partition, permissions, context.access()),
+                    delete(
+                        topic.name(),
+                        result.partitionIndex(),
+                        offset,
+                        permissions,
+                        context.access()),
                     failed(ErrorCode.REQUEST_TIMED_OUT))
                 .exceptionally(failure -> failed(Refusal.of(failure).error()))
                 .thenAccept(
@@ -86,9 +82,40 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
         reply);
   }
 
+  /** As in Kafka, the last offset counts for a partition that is named again. */
+  private static Map<String, Map<Integer, Long>> offsets(DeleteRecordsRequestData request) {
+    Map<String, Map<Integer, Long>> offsets = new LinkedHashMap<>();
+    for (DeleteRecordsTopic topic : request.topics()) {
+      Map<Integer, Long> ofTopic =
+          offsets.computeIfAbsent(topic.name(), first -> new LinkedHashMap<>(2));
+      topic.partitions().forEach(one -> ofTopic.put(one.partitionIndex(), one.offset()));
+    }
+    return offsets;
+  }
+
+  private static DeleteRecordsResponseData withoutResults(Map<String, Map<Integer, Long>> offsets) {
+    List<DeleteRecordsTopicResult> topics = new ArrayList<>();
+    offsets.forEach(
+        (topic, ofTopic) -> {
+          List<DeleteRecordsPartitionResult> results =
+              ofTopic.keySet().stream()
+                  .map(index -> new DeleteRecordsPartitionResult().setPartitionIndex(index))
+                  .toList();
+          topics.add(
+              new DeleteRecordsTopicResult()
+                  .setName(topic)
+                  .setPartitions(
+                      KeyedResults.of(
+                          results, offsets.size(), DeleteRecordsPartitionResultCollection::new)));
+        });
+    return new DeleteRecordsResponseData()
+        .setTopics(KeyedResults.of(topics, DeleteRecordsTopicResultCollection::new));
+  }
+
   private CompletableFuture<DeleteRecordsResult> delete(
       String topic,
-      DeleteRecordsPartition wanted,
+      int partition,
+      long offset,
       TopicPermissions permissions,
       RequestAccess access) {
     if (!permissions.allow(topic)) {
@@ -101,10 +128,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
       return CompletableFuture.completedFuture(failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     }
     try {
-      return partitions
-          .byName(topic, wanted.partitionIndex())
-          .deleteRecords(wanted.offset())
-          .toCompletableFuture();
+      return partitions.byName(topic, partition).deleteRecords(offset).toCompletableFuture();
     } catch (WireException e) {
       return CompletableFuture.completedFuture(failed(e.error()));
     }

@@ -15,6 +15,7 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ResponseParts;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -62,7 +63,7 @@ public final class AddPartitionsToTxnHandler
       long producerId,
       short producerEpoch,
       boolean verifyOnly,
-      Iterable<AddPartitionsToTxnTopic> topics) {
+      Collection<AddPartitionsToTxnTopic> topics) {
     static Requested of(AddPartitionsToTxnTransaction transaction) {
       return new Requested(
           transaction.transactionalId(),
@@ -238,7 +239,10 @@ public final class AddPartitionsToTxnHandler
           new AddPartitionsToTxnTopicResult()
               .setName(topic.name())
               .setResultsByPartition(
-                  KeyedResults.of(partitions, AddPartitionsToTxnPartitionResultCollection::new)));
+                  KeyedResults.of(
+                      partitions,
+                      requested.topics().size(),
+                      AddPartitionsToTxnPartitionResultCollection::new)));
     }
     return new AddPartitionsToTxnResult()
         .setTransactionalId(requested.transactionalId())

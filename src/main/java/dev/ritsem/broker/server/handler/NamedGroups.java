@@ -93,7 +93,7 @@ public final class NamedGroups {
       String id, int place, ResponseParts<T> parts, BiFunction<String, Refusal, T> refused) {
     /** Completes the part with the coordinator's response. */
     public <R> CoordinatorReply<R, T> with(Function<? super R, ? extends T> answer) {
-      return parts.at(place, answer, refusal -> refused.apply(id, refusal));
+      return parts.at(place, answer, refusal -> refused.apply(id, refusal.brief()));
     }
 
     public void put(T answer) {

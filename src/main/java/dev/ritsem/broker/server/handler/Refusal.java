@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 public record Refusal(ErrorCode error, @Nullable String message) {
   private static final Logger log = LoggerFactory.getLogger(Refusal.class);
+  private static final int BRIEF_LENGTH_MAX = 500;
 
   /**
    * The error for a failure. A failure that is not meant for clients is logged and becomes
@@ -26,6 +27,13 @@ public record Refusal(ErrorCode error, @Nullable String message) {
     }
     log.error("A request failed", cause);
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, null);
+  }
+
+  /** For one of many parts of a response, whose messages may quote long names of the request. */
+  public Refusal brief() {
+    return message == null || message.length() <= BRIEF_LENGTH_MAX
+        ? this
+        : new Refusal(error, message.substring(0, BRIEF_LENGTH_MAX) + "...");
   }
 
   public short code() {

@@ -20,7 +20,7 @@ import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import dev.ritsem.broker.server.handler.Refusal;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,7 +87,8 @@ final class ConfigChanges {
   /** One outcome per change, in their order; fails if the controller refuses the whole request. */
   CompletionStage<List<Outcome>> alter(
       List<Change> changes, boolean validateOnly, RequestAccess access) {
-    Map<Change, Outcome> outcomes = new HashMap<>(); // equal changes have equal ones
+    // By identity, because a client can choose changes with equal hashes.
+    IdentityHashMap<Change, Outcome> outcomes = new IdentityHashMap<>();
     Map<ConfigResource.Type, List<Change>> open = new EnumMap<>(ConfigResource.Type.class);
     for (Change change : changes) {
       Outcome known = known(change, validateOnly, access);
@@ -98,7 +99,8 @@ final class ConfigChanges {
       }
     }
     Controller requested = controller.onBehalfOf(access.client());
-    CompletionStage<Map<Change, Outcome>> all = CompletableFuture.completedFuture(outcomes);
+    CompletionStage<IdentityHashMap<Change, Outcome>> all =
+        CompletableFuture.completedFuture(outcomes);
     for (Map.Entry<ConfigResource.Type, List<Change>> some : open.entrySet()) {
       all =
           all.thenCombine(
@@ -230,7 +232,7 @@ final class ConfigChanges {
       }
       return null;
     } catch (WireException e) {
-      return Outcome.refused(change, new Refusal(e.error(), e.getMessage()));
+      return Outcome.refused(change, Refusal.of(e).brief());
     }
   }
 

@@ -14,12 +14,17 @@ import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -38,6 +43,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
@@ -292,6 +298,58 @@ class AlterConfigsHandlersTest {
 
     assertThat(response.responses().get(0).errorCode()).isEqualTo(ErrorCode.NONE.code());
     assertThat(configs()).isEqualTo(Map.of("segment.ms", "9"));
+  }
+
+  /** In a hash table, they took minutes. */
+  @Test
+  @Timeout(20)
+  void changesWithEqualHashesAreAnsweredQuickly() {
+    // Each name lowers the hash of a change by as much as its value raises it.
+    AlterConfigsResource[] resources =
+        IntStream.range(0, 100_000)
+            .mapToObj(
+                i ->
+                    resource(
+                        ConfigResource.Type.UNKNOWN,
+                        "" + i,
+                        config("k", SET, withHash(-31 * ("" + i).hashCode()))))
+            .toArray(AlterConfigsResource[]::new);
+
+    HandlerCalls.FutureReply reply =
+        new HandlerCalls.FutureReply(new CompletableFuture<>(), new AtomicLong());
+
+    // Without the decoder, whose time limit a busy machine would reach.
+    handlers
+        .incremental()
+        .handle(
+            request(resources),
+            new RequestContext(
+                new ClosableConnection(),
+                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                (short) 1,
+                0,
+                null,
+                false),
+            reply);
+
+    assertThat(((IncrementalAlterConfigsResponseData) reply.sent().join()).responses())
+        .hasSize(resources.length);
+  }
+
+  private static String withHash(int hash) {
+    StringBuilder text = new StringBuilder();
+    for (long rest = Integer.toUnsignedLong(hash); rest > 0; rest /= 31) {
+      text.append((char) (rest % 31));
+    }
+    return text.reverse().toString();
+  }
+
+  @Test
+  void anErrorDoesNotRepeatLongNames() {
+    IncrementalAlterConfigsResponseData response =
+        alter(1, topic("a", config("k".repeat(30_000), SET, null)));
+
+    assertThat(response.responses().get(0).errorMessage().length()).isLessThan(1_000);
   }
 
   private Map<String, String> configs() {

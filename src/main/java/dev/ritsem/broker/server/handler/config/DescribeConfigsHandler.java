@@ -20,7 +20,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the configs of topics, of groups and of this broker, all or those that are named.
@@ -45,6 +48,9 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
   /** Resources that are named again. The configs of this broker take 100 KB for each. */
   static final int REPEATS_MAX = 100;
 
+  /** The lengths and flags of an encoded entry or synonym. */
+  private static final int ENTRY_BYTES = 12;
+
   private final BrokerId self;
   private final ImagePublisher images;
   private final ConfigDescriptions descriptions;
@@ -59,7 +65,8 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
   @Override
   public void handle(DescribeConfigsRequestData request, RequestContext context, Reply reply) {
     List<DescribeConfigsResult> results = new ArrayList<>();
-    Map<List<Object>, List<DescribeConfigsResourceResult>> shared = new HashMap<>();
+    SharedEntries ofTopics = new SharedEntries(descriptions::topic, request);
+    SharedEntries ofGroups = new SharedEntries(descriptions::group, request);
     Set<String> named = new HashSet<>();
     int repeats = 0;
     for (DescribeConfigsResource resource : request.resources()) {
@@ -67,20 +74,70 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
       results.add(
           repeats > REPEATS_MAX
               ? refused(resource, tooMany("repeated resources", REPEATS_MAX))
-              : describe(resource, request, context.access(), shared));
+              : describe(resource, request, context.access(), ofTopics, ofGroups));
     }
+    // Shared entries take their room only when they are encoded.
+    reply.hold(
+        results.stream()
+            .flatMap(result -> result.configs().stream())
+            .mapToLong(DescribeConfigsHandler::encodedBytes)
+            .sum());
     reply.send(new DescribeConfigsResponseData().setResults(results));
   }
 
-  /**
-   * @param shared entries by wanted names and overrides: most topics and groups have the same ones,
-   *     and tools ask for those of all topics
-   */
+  private static long encodedBytes(DescribeConfigsResourceResult entry) {
+    long bytes =
+        ENTRY_BYTES + length(entry.name()) + length(entry.value()) + length(entry.documentation());
+    for (DescribeConfigsSynonym synonym : entry.synonyms()) {
+      bytes += ENTRY_BYTES + length(synonym.name()) + length(synonym.value());
+    }
+    return bytes;
+  }
+
+  private static long length(@Nullable String text) {
+    return text == null ? 0 : text.length();
+  }
+
+  /** The entries of the topics or groups in one request. Tools ask for all, and most are equal. */
+  private static final class SharedEntries {
+    /** Bounds the search, because a client can choose overrides with equal hashes. */
+    private static final int REMEMBERED_MAX = 100;
+
+    private final Function<Map<String, String>, List<Described>> describe;
+    private final DescribeConfigsRequestData request;
+    private final Map<Described, DescribeConfigsResourceResult> defaults = new HashMap<>();
+    private final Map<Map<String, String>, List<DescribeConfigsResourceResult>> byOverrides =
+        new HashMap<>();
+
+    SharedEntries(
+        Function<Map<String, String>, List<Described>> describe,
+        DescribeConfigsRequestData request) {
+      this.describe = describe;
+      this.request = request;
+    }
+
+    List<DescribeConfigsResourceResult> of(Map<String, String> overrides) {
+      if (defaults.isEmpty()) {
+        describe.apply(Map.of()).forEach(config -> defaults.put(config, entry(config, request)));
+      }
+      if (byOverrides.size() > REMEMBERED_MAX) {
+        byOverrides.clear();
+      }
+      return byOverrides.computeIfAbsent(
+          overrides, first -> describe.apply(overrides).stream().map(this::shared).toList());
+    }
+
+    private DescribeConfigsResourceResult shared(Described config) {
+      return Objects.requireNonNullElseGet(defaults.get(config), () -> entry(config, request));
+    }
+  }
+
   private DescribeConfigsResult describe(
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request,
       RequestAccess access,
-      Map<List<Object>, List<DescribeConfigsResourceResult>> shared) {
+      SharedEntries ofTopics,
+      SharedEntries ofGroups) {
     DescribeConfigsResult result =
         new DescribeConfigsResult()
             .setResourceType(resource.resourceType())
@@ -91,21 +148,16 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
       List<String> keys = resource.configurationKeys();
       Set<String> wanted = keys == null ? Set.of() : new HashSet<>(keys);
       requireFew(request);
-      if (resource.resourceType() == ConfigResource.Type.TOPIC.id()) {
-        Map<String, String> overrides = topic(resource.resourceName()).configs();
-        return result.setConfigs(
-            shared.computeIfAbsent(
-                List.of(wanted, overrides),
-                first -> entries(descriptions.topic(overrides), wanted, request)));
-      }
-      if (resource.resourceType() == ConfigResource.Type.GROUP.id()) {
-        Map<String, String> overrides = groupOverrides(resource.resourceName());
-        return result.setConfigs(
-            shared.computeIfAbsent(
-                List.of(ConfigResource.Type.GROUP, wanted, overrides),
-                first -> entries(descriptions.group(overrides), wanted, request)));
-      }
-      return result.setConfigs(entries(configs(resource), wanted, request));
+      List<DescribeConfigsResourceResult> all =
+          switch (ConfigResource.Type.forId(resource.resourceType())) {
+            case TOPIC -> ofTopics.of(topic(resource.resourceName()).configs());
+            case GROUP -> ofGroups.of(groupOverrides(resource.resourceName()));
+            default -> configs(resource).stream().map(config -> entry(config, request)).toList();
+          };
+      return result.setConfigs(
+          wanted.isEmpty()
+              ? all
+              : all.stream().filter(entry -> wanted.contains(entry.name())).toList());
     } catch (WireException refused) {
       return refused(resource, refused);
     }
@@ -127,14 +179,6 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         .setErrorCode(refusal.error().code())
         .setErrorMessage(refusal.getMessage())
         .setConfigs(List.of());
-  }
-
-  private static List<DescribeConfigsResourceResult> entries(
-      List<Described> configs, Set<String> wanted, DescribeConfigsRequestData request) {
-    return configs.stream()
-        .filter(config -> wanted.isEmpty() || wanted.contains(config.name()))
-        .map(config -> entry(config, request))
-        .toList();
   }
 
   private static void requireFew(DescribeConfigsRequestData request) {

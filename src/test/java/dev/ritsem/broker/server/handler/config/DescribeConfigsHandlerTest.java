@@ -11,12 +11,14 @@ import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
@@ -238,6 +241,42 @@ class DescribeConfigsHandlerTest {
     assertThat(last.errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
     assertThat(last.configs()).isEmpty();
     assertThat(response.results()).allMatch(result -> result.configs().size() == declared.size());
+  }
+
+  @Test
+  void theResponseIsChargedBeforeItIsEncoded() {
+    HandlerCalls.FutureReply reply =
+        start(
+            new DescribeConfigsRequestData()
+                .setIncludeDocumentation(true)
+                .setIncludeSynonyms(true)
+                .setResources(
+                    IntStream.range(0, 100)
+                        .mapToObj(i -> resource(ConfigResource.Type.GROUP, "g" + i))
+                        .toList()));
+
+    long encoded = reply.sent().join().size(new ObjectSerializationCache(), (short) 4);
+    assertThat(reply.held().get()).isBetween(encoded * 9 / 10, encoded * 2);
+  }
+
+  @Test
+  void topicsShareTheEntriesThatTheyDoNotOverride() {
+    DescribeConfigsRequestData request =
+        new DescribeConfigsRequestData()
+            .setResources(
+                List.of(
+                    resource(ConfigResource.Type.TOPIC, "own"),
+                    resource(ConfigResource.Type.TOPIC, "plain")
+                        .setConfigurationKeys(List.of("segment.ms"))));
+
+    List<DescribeConfigsResult> results =
+        ((DescribeConfigsResponseData) start(request).sent().join()).results();
+
+    assertThat(config(results.get(0), "segment.ms")).isSameAs(config(results.get(1), "segment.ms"));
+  }
+
+  private HandlerCalls.FutureReply start(DescribeConfigsRequestData request) {
+    return HandlerCalls.start(handler, 4, request, new ClosableConnection());
   }
 
   private void assertRefused(

@@ -12,9 +12,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Limits how many responses coordinators build for one user at a time. Such a response can be as
- * large as the state that it describes, and is charged only when it is complete. Other requests
- * wait for their turn, charged as requests. Thread-safe.
+ * Limits how many responses coordinators and partitions build for one user at a time. Such a
+ * response can be as large as the state that it describes, and is charged only when it is complete.
+ * Other requests wait for their turn, charged as requests. Thread-safe.
  */
 public final class ResponseTurns {
   private static final int AT_A_TIME = 2;
@@ -28,6 +28,7 @@ public final class ResponseTurns {
           ApiKeys.SHARE_GROUP_DESCRIBE,
           ApiKeys.STREAMS_GROUP_DESCRIBE,
           ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.DESCRIBE_PRODUCERS,
           ApiKeys.LIST_TRANSACTIONS,
           ApiKeys.DESCRIBE_TRANSACTIONS);
 

@@ -3,12 +3,14 @@ package dev.ritsem.broker.server;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.server.handler.HandlerCalls;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -64,6 +66,25 @@ class ResponseTurnsTest {
     fetch("alice", "large");
 
     assertThat(inWork).hasSize(4);
+  }
+
+  @Test
+  void descriptionsOfProducersTakeTurns() {
+    RequestHandler<?> handler = (request, context, reply) -> inWork.add(reply);
+    Map<ApiKeys, RequestHandler<?>> all =
+        new EnumMap<>(Map.of(ApiKeys.DESCRIBE_PRODUCERS, handler));
+    ResponseTurns.addTo(all);
+
+    for (int i = 0; i < 5; i++) {
+      var unused =
+          HandlerCalls.start(
+              requireNonNull(all.get(ApiKeys.DESCRIBE_PRODUCERS)),
+              0,
+              new DescribeProducersRequestData(),
+              new Client("PLAINTEXT", channel.eventLoop()));
+    }
+
+    assertThat(inWork).hasSize(2);
   }
 
   @SuppressWarnings("unchecked")

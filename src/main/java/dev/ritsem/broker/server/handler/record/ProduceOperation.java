@@ -7,6 +7,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
@@ -77,6 +78,9 @@ final class ProduceOperation {
 
   /** A small compressed request can contain millions of rejected records. */
   private static final int RECORD_ERRORS_MAX = KeySequences.BATCH_RECORDS_MAX;
+
+  /** The objects for the error of a record, without its text. */
+  private static final int RECORD_ERROR_BYTES = 100;
 
   private static final Set<ErrorCode> ELSEWHERE =
       EnumSet.of(
@@ -321,6 +325,9 @@ final class ProduceOperation {
       ValidatedBatches batches = validate(partition, records, part, round);
       return () -> batches;
     } catch (BatchRejected | WireException refusal) {
+      if (refusal instanceof BatchRejected rejection) {
+        hold(rejection.recordErrors());
+      }
       return () -> {
         throw refusal;
       };
@@ -406,7 +413,19 @@ final class ProduceOperation {
   private List<RecordError> errorsToName(BatchRejected rejection) {
     List<RecordError> errors = rejection.recordErrors();
     int room = recordErrorsLeft.getAndUpdate(left -> Math.max(1, left - errors.size()));
-    return errors.stream().limit(room).toList();
+    List<RecordError> named = errors.stream().limit(room).toList();
+    hold(named);
+    return named;
+  }
+
+  /** A few bytes of a request can cause them, and they wait for its other batches. */
+  private void hold(List<RecordError> errors) {
+    if (!errors.isEmpty()) {
+      reply.hold(
+          errors.stream()
+              .mapToLong(error -> RECORD_ERROR_BYTES + HeapSize.of(error.message()))
+              .sum());
+    }
   }
 
   private void finishOne() {

@@ -12,6 +12,7 @@ import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.AskedVerifier;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.LedPartition;
@@ -89,6 +90,36 @@ class ProduceFaultTest {
 
     assertThat(ErrorCode.of(results.get(0).errorCode())).isEqualTo(ErrorCode.NONE);
     assertThat(ErrorCode.of(results.get(11).errorCode())).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  @Test
+  void theErrorsOfRecordsAreCharged() {
+    LedPartitions partitions = new LedPartitions();
+    partitions.add(new TopicId(1, 1), "good", 0);
+    TopicProduceData topic = batch("good");
+    try (BatchBuilder future = new BatchBuilder(Compression.ZSTD)) {
+      for (int i = 0; i < 100; i++) {
+        future.append(Long.MAX_VALUE, null, null, List.of());
+      }
+      topic.partitionData().get(0).setRecords(MemoryRecords.readableRecords(future.build()));
+    }
+
+    HandlerCalls.FutureReply reply =
+        HandlerCalls.start(
+            new ProduceHandler(
+                new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+                (broker, api, sent, highest) -> new CompletableFuture<>(),
+                new AskedVerifier(),
+                NoSchemas.INSTANCE,
+                Settings::defaults,
+                new ManualClock(0)),
+            9,
+            new ProduceRequestData()
+                .setAcks((short) 1)
+                .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator())),
+            new ClosableConnection());
+
+    assertThat(reply.held()).hasValueGreaterThan(100 * 200);
   }
 
   private static PartitionProduceData inflating() {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -286,6 +287,25 @@ class TransactionHandlersTest {
     transactions.refuseAll(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "refused");
     assertThat(list(version, new ListTransactionsRequestData()).errorCode())
         .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code());
+  }
+
+  @Test
+  void aListingOfTooManyCharactersNeedsAFilter() {
+    String id = "x".repeat(Short.MAX_VALUE);
+    long fitting = Runtime.getRuntime().maxMemory() / 32 / id.length();
+    transactions.collected(
+        LongStream.rangeClosed(0, fitting)
+            .mapToObj(
+                producer -> new TransactionListing(id, producer, TransactionState.EMPTY, -1, 1))
+            .toList());
+
+    ListTransactionsResponseData all = list((short) 1, new ListTransactionsRequestData());
+    ListTransactionsResponseData one =
+        list((short) 1, new ListTransactionsRequestData().setProducerIdFilters(List.of(1L)));
+
+    assertThat(ErrorCode.of(all.errorCode())).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+    assertThat(all.transactionStates()).isEmpty();
+    assertThat(one.transactionStates()).hasSize(1);
   }
 
   private EndTxnResponseData end(short version) {

@@ -6,8 +6,10 @@ import dev.ritsem.broker.metrics.MetricsSource;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.ReadingTurns;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -30,6 +32,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
   private final FetchSessions sessions;
   private final ExpiredRecords expired;
   private final Executor blockingIo;
+  private final SlowClients slow;
 
   /**
    * @param blockingIo where old records are fetched from the disk, before the event loop sends them
@@ -47,6 +50,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     this.settings = settings;
     this.blockingIo = blockingIo;
     this.clock = clock;
+    this.slow = new SlowClients(clock);
     this.expired = new ExpiredRecords(clock);
     this.sessions = new FetchSessions(settings.sessionsMax(), memory, random, clock);
   }
@@ -65,7 +69,15 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     }
     FetchOperation operation =
         new FetchOperation(
-            request, context, reply, partitions, expired, fetch, settings, blockingIo);
+            request,
+            context,
+            reply,
+            partitions,
+            expired,
+            fetch,
+            settings,
+            blockingIo,
+            new ReadingTurns(slow, clock, context.connection()));
     operation.start();
   }
 }

@@ -20,6 +20,7 @@ import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.ColdReads;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.ReadingTurns;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
 import dev.ritsem.wire.protocol.WireRecords;
@@ -63,6 +64,7 @@ final class FetchOperation implements Runnable {
   private final ExpiredRecords expired;
   private final FetchContext fetch;
   private final ColdReads coldReads;
+  private final ReadingTurns turns;
   private final @Nullable ConnectionQuota quota;
   private final int responseBytesMax;
   private final int minBytes;
@@ -78,7 +80,6 @@ final class FetchOperation implements Runnable {
 
   private final List<Waiter> waiters = new ArrayList<>();
   private final Runnable onClose = this::onClose;
-  private final Runnable onDeadline = this::onDeadline;
 
   /** Whether another reading is scheduled on the event loop. */
   private final AtomicBoolean woken = new AtomicBoolean();
@@ -90,6 +91,7 @@ final class FetchOperation implements Runnable {
   private long bytesRead;
 
   private boolean answerAtOnce;
+  private boolean isTimeUp;
 
   FetchOperation(
       FetchRequestData request,
@@ -99,7 +101,9 @@ final class FetchOperation implements Runnable {
       ExpiredRecords expired,
       FetchContext fetch,
       FetchSettings settings,
-      Executor blockingIo) {
+      Executor blockingIo,
+      ReadingTurns turns) {
+    this.turns = turns;
     this.context = context;
     this.reply = reply;
     this.partitions = partitions;
@@ -133,7 +137,7 @@ final class FetchOperation implements Runnable {
           wanted.fetchOffset(),
           Math.min(wanted.maxBytes(), responseBytesMax));
     }
-    coldReads.then(this::begin);
+    coldReads.then(() -> turns.take(this::begin));
   }
 
   private void begin() {
@@ -147,7 +151,10 @@ final class FetchOperation implements Runnable {
       return;
     }
     Connection connection = context.connection();
-    deadline = connection.eventLoop().schedule(onDeadline, maxWaitMs, TimeUnit.MILLISECONDS);
+    deadline =
+        connection
+            .eventLoop()
+            .schedule(() -> turns.take(this::onDeadline), maxWaitMs, TimeUnit.MILLISECONDS);
     connection.onClose(onClose);
     if (!ended) {
       await();
@@ -164,6 +171,10 @@ final class FetchOperation implements Runnable {
   /** Looks again, on the event loop. */
   @Override
   public void run() {
+    turns.take(this::readAgain);
+  }
+
+  private void readAgain() {
     if (ended) {
       return;
     }
@@ -256,11 +267,19 @@ final class FetchOperation implements Runnable {
     parts.clear();
     bytesRead = 0;
     answerAtOnce = false;
+    isTimeUp = false;
     for (FetchedPartition wanted : fetch.partitions()) {
       PartitionData part = new PartitionData().setPartitionIndex(wanted.key().partition());
       parts.add(part);
       read(wanted, part);
-      bytesRead += part.records() == null ? 0 : part.records().sizeInBytes();
+      int bytes = part.records() == null ? 0 : part.records().sizeInBytes();
+      bytesRead += bytes;
+      // Most partitions have nothing to read, which spares the clock.
+      if ((bytes > 0 || part.errorCode() == ErrorCode.MESSAGE_TOO_LARGE.code())
+          && turns.isTimeUp()) {
+        isTimeUp = true;
+        answerAtOnce = true;
+      }
     }
   }
 
@@ -286,7 +305,7 @@ final class FetchOperation implements Runnable {
 
   private void read(FetchedPartition wanted, PartitionView view, PartitionData part) {
     int limit = Math.min(responseBytesMax, ExpiredRecords.responseBytesMax(view.config()));
-    int room = (int) Math.max(0, limit - bytesRead);
+    int room = isTimeUp ? 0 : (int) Math.max(0, limit - bytesRead);
     PartitionRead read =
         PartitionRead.of(
             view,
@@ -295,7 +314,7 @@ final class FetchOperation implements Runnable {
                 wanted.currentLeaderEpoch(),
                 wanted.lastFetchedEpoch(),
                 Math.min(room, Math.max(0, wanted.maxBytes())),
-                bytesRead == 0,
+                bytesRead == 0 && !isTimeUp,
                 readCommitted,
                 // A client that can be redirected to another replica may itself fetch from a
                 // follower (KIP-392).

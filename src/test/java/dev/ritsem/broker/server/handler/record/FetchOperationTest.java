@@ -17,23 +17,41 @@ import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.SlowLog;
+import dev.ritsem.broker.server.handler.SteppedLoop;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Replaced;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 
 class FetchOperationTest {
   private static final byte READ_COMMITTED = 1;
 
   private final AtomicInteger released = new AtomicInteger();
+  private final ManualClock clock = new ManualClock(0);
+  private final SteppedLoop loop = new SteppedLoop();
+  private final SlowLog slowLog =
+      new SlowLog(() -> clock.advanceMs(1_000)).append(Compression.NONE, 1);
+  private final FetchHandler slowHandler =
+      new FetchHandler(
+          new PartitionLookup(slowLog.replicas(), new ImagePublisher()),
+          new FetchSettings(1_000, 0, false),
+          Runnable::run,
+          MemoryBudget.unlimited(),
+          clock,
+          new Random(1));
 
   /** A segment may be deleted between the two reads; its file is closed with the last reference. */
   @Test
@@ -92,5 +110,45 @@ class FetchOperationTest {
     assertThat(response.responses().get(0).partitions().get(0).errorCode())
         .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR.code());
     assertThat(released).hasValue(1);
+  }
+
+  @Test
+  void aSlowReadingLeavesFurtherPartitionsForTheNextRequest() {
+    FetchResponseData response = (FetchResponseData) fetchSlowly(5, 0).join();
+
+    assertThat(response.responses().get(0).partitions())
+        .extracting(part -> part.records().sizeInBytes() > 0)
+        .containsExactly(true, false, false, false, false);
+  }
+
+  @Test
+  void slowReadingsOfWaitingRequestsTakeTurns() {
+    List<CompletableFuture<ApiMessage>> waiting =
+        Stream.generate(() -> fetchSlowly(1, 1)).limit(3).toList();
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+
+    slowLog.append(Compression.NONE, 1);
+    loop.runTasks();
+
+    assertThat(waiting).filteredOn(CompletableFuture::isDone).hasSize(1);
+    loop.runScheduled();
+    assertThat(waiting).allMatch(CompletableFuture::isDone);
+  }
+
+  /** From partitions that all have the same log. */
+  private CompletableFuture<ApiMessage> fetchSlowly(int partitions, long offset) {
+    FetchTopic topic = new FetchTopic().setTopic("t");
+    for (int i = 0; i < partitions; i++) {
+      topic
+          .partitions()
+          .add(
+              new FetchPartition()
+                  .setPartition(i)
+                  .setFetchOffset(offset)
+                  .setPartitionMaxBytes(1_000));
+    }
+    FetchRequestData request =
+        new FetchRequestData().setMinBytes(1).setMaxWaitMs(60_000).setTopics(List.of(topic));
+    return HandlerCalls.start(slowHandler, 12, request, loop.connection()).sent();
   }
 }

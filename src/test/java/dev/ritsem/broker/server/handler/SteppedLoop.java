@@ -1,0 +1,50 @@
+package dev.ritsem.broker.server.handler;
+
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.testing.Replaced;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/** An event loop whose tasks a test runs. Tasks with a delay never run. */
+public final class SteppedLoop {
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> scheduled = new ArrayDeque<>();
+  private final ScheduledFuture<?> never =
+      new EmbeddedChannel().eventLoop().schedule(() -> {}, 1, TimeUnit.DAYS);
+  private final ScheduledExecutorService executor =
+      Replaced.methods(
+          ScheduledExecutorService.class,
+          new ClosableConnection().eventLoop(),
+          Map.of("execute", all -> tasks.add((Runnable) all[0]), "schedule", this::schedule));
+
+  private Object schedule(Object... arguments) {
+    if ((long) arguments[1] == 0) {
+      scheduled.add((Runnable) arguments[0]);
+    }
+    return never;
+  }
+
+  public Connection connection() {
+    return Replaced.methods(
+        Connection.class, new ClosableConnection(), Map.of("eventLoop", all -> executor));
+  }
+
+  /** Runs what a real loop would run before it reads its sockets again. */
+  public void runTasks() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+  }
+
+  /** Runs all tasks without a delay. */
+  public void runScheduled() {
+    for (runTasks(); !scheduled.isEmpty(); runTasks()) {
+      scheduled.remove().run();
+    }
+  }
+}

@@ -12,6 +12,8 @@ import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.server.delivery.DeadLetterTopics;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
@@ -46,7 +48,7 @@ public final class DeadLetterQueue {
   private static final long COPY_BYTES_MAX = 512 * 1024;
 
   /** The headers of a letter, without the name of the group. */
-  private static final long LETTER_BYTES = 500;
+  private static final long LETTER_BYTES = 600;
 
   /** As read, in the batch, and in the request. */
   private static final int COPIES_IN_MEMORY = 3;
@@ -106,6 +108,7 @@ public final class DeadLetterQueue {
   /**
    * Writes dead letters. May block to read the records.
    *
+   * @param recordBytesMax a larger record is not copied
    * @param memory is told how many bytes the batch holds until the result
    * @return how many are done, from the first on. Fails if another attempt may succeed
    */
@@ -114,6 +117,7 @@ public final class DeadLetterQueue {
       Target target,
       Partition source,
       List<GivenUpRecord> waiting,
+      long recordBytesMax,
       LongConsumer memory) {
     // Each letter names the group, in up to three bytes for a character.
     long fitting = Math.max(1, COPY_BYTES_MAX / (3L * key.groupId().length() + 1));
@@ -132,15 +136,22 @@ public final class DeadLetterQueue {
                       ? CompletableFuture.completedFuture(0)
                       : drop(key, letters, "topic " + topic + " cannot be created: " + error));
     }
-    Map<Long, Copy> copies = target.copiesRecords() ? copies(source, letters) : new HashMap<>();
+    Map<Long, Copy> copies =
+        target.copiesRecords() ? copies(source, letters, recordBytesMax) : new HashMap<>();
     int count = target.copiesRecords() ? copies.size() : letters.size();
     if (count == 0) {
       return download(source, letters.get(0).offset());
     }
-    long copied = copies.values().stream().mapToLong(Copy::bytes).sum();
-    memory.accept(
-        COPIES_IN_MEMORY * (copied + count * (3L * key.groupId().length() + LETTER_BYTES)));
+    memory.accept(COPIES_IN_MEMORY * batchBytes(key, letters.subList(0, count), copies));
     return send(key, source.id().topicPartition(), topic, letters.subList(0, count), copies);
+  }
+
+  private static long batchBytes(
+      SharePartitionKey key, List<GivenUpRecord> letters, Map<Long, Copy> copies) {
+    long eachBytes = 3L * key.groupId().length() + LETTER_BYTES;
+    return letters.stream()
+        .mapToLong(letter -> eachBytes + copies.getOrDefault(letter.offset(), Copy.NONE).bytes())
+        .sum();
   }
 
   /**
@@ -178,17 +189,22 @@ public final class DeadLetterQueue {
 
   /**
    * The first records, as many as fit in a batch; deleted ones have an empty copy. Ends before one
-   * that has to be downloaded from the remote storage.
+   * that has to be downloaded from the remote storage, and when too much was decompressed.
    */
-  private static Map<Long, Copy> copies(Partition source, List<GivenUpRecord> letters) {
+  private static Map<Long, Copy> copies(
+      Partition source, List<GivenUpRecord> letters, long recordBytesMax) {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     Map<Long, Copy> copies = new HashMap<>();
     Map<Long, Copy> read = new HashMap<>();
     Set<Long> wanted = letters.stream().map(GivenUpRecord::offset).collect(Collectors.toSet());
+    DecompressedBytes decompressed = new DecompressedBytes();
     long bytes = 0;
     for (GivenUpRecord letter : letters) {
       if (!read.containsKey(letter.offset()) && letter.offset() >= log.logStartOffset()) {
-        read = wantedAt(log, letter.offset(), wanted);
+        read =
+            decompressed.areTooMany()
+                ? null
+                : wantedAt(log, letter.offset(), wanted, recordBytesMax, decompressed);
         if (read == null) {
           break;
         }
@@ -204,7 +220,12 @@ public final class DeadLetterQueue {
   }
 
   /** The first wanted records from an offset on, of one batch; null if it has to be downloaded. */
-  private static @Nullable Map<Long, Copy> wantedAt(LogView log, long offset, Set<Long> wanted) {
+  private static @Nullable Map<Long, Copy> wantedAt(
+      LogView log,
+      long offset,
+      Set<Long> wanted,
+      long recordBytesMax,
+      DecompressedBytes decompressed) {
     LogRead read = log.read(offset, 1, true, log.highWatermark());
     if (read.isEmpty() && offset < log.localLogStartOffset()) {
       return null;
@@ -217,11 +238,13 @@ public final class DeadLetterQueue {
           while (all.hasNext() && bytes <= COPY_BYTES_MAX) {
             LogRecord record = all.next();
             if (record.offset() >= offset && wanted.contains(record.offset())) {
+              boolean isTooLarge = all.isCut() || Copy.of(record).bytes() > recordBytesMax;
               records.put(
-                  record.offset(), all.isCut() ? Copy.TOO_LARGE : Copy.of(record.detached()));
+                  record.offset(), isTooLarge ? Copy.TOO_LARGE : Copy.of(record.detached()));
               bytes += record.bytesInMemory();
             }
           }
+          decompressed.add(all.readBytes());
         }
       }
     } catch (IOException e) {
@@ -268,7 +291,10 @@ public final class DeadLetterQueue {
       List<GivenUpRecord> letters,
       Map<Long, Copy> copies) {
     long nowMs = clock.nowMs();
-    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+    // With room for all: it would double for the headers behind a large value.
+    int bytes = Math.toIntExact(batchBytes(key, letters, copies));
+    try (BatchBuilder batch =
+        new BatchBuilder(Compression.NONE, CompressionLevels.DEFAULTS, bytes)) {
       for (GivenUpRecord letter : letters) {
         Copy copy = copies.getOrDefault(letter.offset(), Copy.NONE);
         List<RecordHeader> headers =

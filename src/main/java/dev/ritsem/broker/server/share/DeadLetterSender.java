@@ -31,6 +31,9 @@ final class DeadLetterSender {
 
   private static final long COPYING_BATCH_BYTES = 2L * RecordIterator.BOUNDED_BYTES_MAX;
 
+  /** A record of over 16 MB is copied only if it fits into this part of the memory. */
+  private static final int RECORD_PART = 8;
+
   private final SharePartitionKey key;
   private final Partition partition;
   private final String account;
@@ -78,10 +81,15 @@ final class DeadLetterSender {
       repeatIn(MEMORY_RETRY_MS, retryMs);
       return;
     }
+    long recordBytesMax =
+        Math.max(RecordIterator.BOUNDED_BYTES_MAX, parts.memory().limit() / RECORD_PART);
     CompletionStage<Integer> done =
         CompletableFuture.supplyAsync(
-                () -> parts.deadLetters().write(key, target, partition, letters, memory::resize),
-                parts.blockingIo())
+                () ->
+                    parts
+                        .deadLetters()
+                        .write(key, target, partition, letters, recordBytesMax, memory::resize),
+                parts.blockingIo().of(account))
             .thenCompose(count -> count);
     Callbacks.onComplete(
         done,

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.server.share.KeyOrder.RecordKey;
+import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
@@ -11,10 +12,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +29,31 @@ import org.jspecify.annotations.Nullable;
 final class ReadBatches implements LogBatches {
   private static final int CHUNK_BYTES = 4096;
 
+  private static final Comparator<AbortedTransaction> BY_PRODUCER =
+      Comparator.comparingLong(AbortedTransaction::producerId)
+          .thenComparingLong(AbortedTransaction::firstOffset)
+          .thenComparingLong(AbortedTransaction::lastOffset);
+
   private final RecordsSlice records;
-  private final List<AbortedTransaction> aborted;
+  private final NavigableSet<AbortedTransaction> aborted = new TreeSet<>(BY_PRODUCER);
+  private final DecompressedBytes decompressed;
   private final List<LogBatch> seen = new ArrayList<>();
 
   /**
    * @param aborted transactions whose records are not for consumers
    */
   ReadBatches(RecordsSlice records, List<AbortedTransaction> aborted) {
+    this(records, aborted, new DecompressedBytes());
+  }
+
+  /**
+   * @param decompressed counts the reading of keys; the batches end when that is too much
+   */
+  ReadBatches(
+      RecordsSlice records, List<AbortedTransaction> aborted, DecompressedBytes decompressed) {
     this.records = records;
-    this.aborted = aborted;
+    this.aborted.addAll(aborted);
+    this.decompressed = decompressed;
   }
 
   @Override
@@ -71,6 +90,7 @@ final class ReadBatches implements LogBatches {
           keys.add(new RecordKey(record.offset(), key == null ? null : key.hashCode()));
         }
       }
+      decompressed.add(all.readBytes());
     }
     return keys;
   }
@@ -94,7 +114,7 @@ final class ReadBatches implements LogBatches {
 
     @Override
     public boolean hasNext() {
-      if (next == null) {
+      if (next == null && !decompressed.areTooMany()) {
         next = readNext();
       }
       return next != null;
@@ -152,13 +172,16 @@ final class ReadBatches implements LogBatches {
     }
 
     private boolean isAborted(RecordBatch batch) {
-      return batch.isTransactional()
-          && aborted.stream()
-              .anyMatch(
-                  one ->
-                      one.producerId() == batch.producerId()
-                          && one.firstOffset() <= batch.baseOffset()
-                          && batch.lastOffset() <= one.lastOffset());
+      if (!batch.isTransactional()) {
+        return false;
+      }
+      // The transactions of one producer do not overlap.
+      AbortedTransaction latest =
+          aborted.floor(
+              new AbortedTransaction(batch.producerId(), batch.baseOffset(), Long.MAX_VALUE, 0));
+      return latest != null
+          && latest.producerId() == batch.producerId()
+          && batch.lastOffset() <= latest.lastOffset();
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
@@ -18,6 +19,7 @@ import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.share.SharePartitionCore.Acknowledged;
+import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -64,6 +66,11 @@ public final class SharePartition {
 
   private final SharePartitionKey key;
   private final Partition partition;
+  private final String account;
+
+  /** The group ID may be the copy of a session that has ended. */
+  private final long groupIdBytes;
+
   private final int leaderEpoch;
   private final long createdNanos;
   private final SharePartitions.Parts parts;
@@ -111,6 +118,8 @@ public final class SharePartition {
       Consumer<SharePartition> forget) {
     this.key = key;
     this.partition = partition;
+    this.account = account;
+    this.groupIdBytes = HeapSize.of(key.groupId());
     this.leaderEpoch = partition.view().leaderEpoch();
     this.parts = parts;
     this.forget = forget;
@@ -119,7 +128,7 @@ public final class SharePartition {
             .memory()
             .claim(
                 account,
-                STEP_BYTES,
+                claimFor(0),
                 () -> parts.timer().runIn(1, () -> fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
     this.createdNanos = parts.clock().nanoTime();
     this.expired = new ExpiredRecords(parts.clock());
@@ -169,9 +178,13 @@ public final class SharePartition {
   /** Claims the memory for the records in flight; returns whether there is enough. */
   private boolean claimMemory(SharePartitionCore of, List<AcknowledgedRange> next) {
     if (!memory.isLost()) {
-      memory.resize((of.heapBytesAfter(next) / STEP_BYTES + 1) * STEP_BYTES);
+      memory.resize(claimFor(of.heapBytesAfter(next)));
     }
     return !memory.isLost();
+  }
+
+  private long claimFor(long inFlightBytes) {
+    return ((groupIdBytes + inFlightBytes) / STEP_BYTES + 1) * STEP_BYTES;
   }
 
   /** No request finds this object any more. */
@@ -182,21 +195,21 @@ public final class SharePartition {
   // Loading.
 
   void load() {
-    if (!leads()) {
+    if (!leads() || memory.isLost()) {
       fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return;
     }
     LogView log = partition.view().log();
     CompletableFuture<Void> opening = log == null ? null : log.opening(log.logStartOffset());
     if (opening != null) {
-      Callbacks.logFailure(opening.thenRunAsync(this::load, parts.blockingIo()));
+      Callbacks.logFailure(opening.thenRunAsync(this::load, parts.blockingIo().of(account)));
       return;
     }
     Callbacks.onComplete(
         parts
             .persister()
-            .read(key, leaderEpoch)
-            .thenComposeAsync(this::withStart, parts.blockingIo()),
+            .read(key, leaderEpoch, account)
+            .thenComposeAsync(this::withStart, parts.blockingIo().of(account)),
         (loaded, fault) -> {
           if (loaded != null) {
             loaded(loaded);
@@ -227,7 +240,7 @@ public final class SharePartition {
             parts.values().offsetReset(key.groupId()),
             partition.view().leaderLog(PartitionRead.NO_EPOCH),
             parts.clock().nowMs(),
-            parts.blockingIo())
+            parts.blockingIo().of(account))
         .thenApply(start -> new Loaded(state, start));
   }
 
@@ -299,7 +312,10 @@ public final class SharePartition {
     from.logStartsAt(log.logStartOffset());
     boolean committed = parts.values().readsCommitted(key.groupId());
     long end = committed ? log.lastStableOffset() : log.highWatermark();
-    for (int reads = 0; reads < READS_MAX && from.mayAcquire(); reads++) {
+    DecompressedBytes decompressed = new DecompressedBytes();
+    for (int reads = 0;
+        reads < READS_MAX && !decompressed.areTooMany() && from.mayAcquire();
+        reads++) {
       long next = from.nextFetchOffset();
       if (next >= end) {
         return nothing(end);
@@ -314,7 +330,7 @@ public final class SharePartition {
       try {
         List<AbortedTransaction> aborted =
             committed ? log.abortedTransactions(next, read.upToOffset()) : List.of();
-        ReadBatches batches = new ReadBatches(records, aborted);
+        ReadBatches batches = new ReadBatches(records, aborted, decompressed);
         List<AcquiredRange> ranges = from.acquire(request, next, batches, nowMs());
         if (!ranges.isEmpty()) {
           long last = ranges.get(ranges.size() - 1).lastOffset();
@@ -461,7 +477,7 @@ public final class SharePartition {
       write = core.takeWrite();
     }
     Callbacks.onComplete(
-        parts.persister().write(key, stateEpoch, leaderEpoch, write),
+        parts.persister().write(key, stateEpoch, leaderEpoch, write, account),
         (done, fault) -> written(fault == null ? ErrorCode.NONE : SharePersister.errorOf(fault)));
   }
 

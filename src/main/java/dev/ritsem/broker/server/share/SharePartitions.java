@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.share;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
@@ -7,7 +8,6 @@ import dev.ritsem.broker.replication.Partition;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ public final class SharePartitions {
   /**
    * What all share partitions need.
    *
-   * @param blockingIo looks up offsets by time
+   * @param blockingIo looks up offsets by time and reads dead letters; accounts take turns
    */
   public record Parts(
       SharePersister persister,
@@ -31,7 +31,7 @@ public final class SharePartitions {
       SharedBudget<String> memory,
       ShareTimer timer,
       Clock clock,
-      Executor blockingIo) {}
+      FairExecutor blockingIo) {}
 
   public SharePartitions(Parts parts) {
     this.parts = parts;

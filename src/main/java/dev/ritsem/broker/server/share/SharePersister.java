@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.share.DeliveryState;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
@@ -11,6 +12,7 @@ import dev.ritsem.broker.coordinator.share.StateBatch;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
@@ -34,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * caller. Thread-safe; does not block.
  */
 public final class SharePersister {
+  /** Of the group IDs in an account's unanswered reads and writes. Each is copied several times. */
+  private static final long PENDING_CHARACTERS_MAX = 2 << 20;
+
+  private final Limiter<String> pendingCharacters = new Limiter<>();
   private final CoordinatorLocator coordinators;
   private final BrokerClient brokers;
 
@@ -52,6 +58,23 @@ public final class SharePersister {
         .locate(key.text())
         .thenCompose(coordinator -> brokers.send(coordinator.id(), api, request))
         .thenApply(response -> result.apply(type.cast(response)));
+  }
+
+  /** The same for a leader, which may have thousands of share partitions, and tries again. */
+  private <T extends ApiMessage, R> CompletionStage<R> askFor(
+      String account,
+      SharePartitionKey key,
+      ApiKeys api,
+      ApiMessage request,
+      Class<T> type,
+      Function<T, R> result) {
+    int characters = key.groupId().length();
+    if (!pendingCharacters.tryAcquire(
+        account, characters, Long.MAX_VALUE, PENDING_CHARACTERS_MAX)) {
+      return CompletableFuture.failedFuture(new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    }
+    return ask(key, api, request, type, result)
+        .whenComplete((response, failure) -> pendingCharacters.release(account, characters));
   }
 
   /** The error of a failed request, for which the coordinator counts as not available. */
@@ -112,7 +135,7 @@ public final class SharePersister {
   }
 
   /** Reads the state as a leader, which fences earlier leaders. */
-  CompletionStage<ShareState> read(SharePartitionKey key, int leaderEpoch) {
+  CompletionStage<ShareState> read(SharePartitionKey key, int leaderEpoch, String account) {
     ReadShareGroupStateRequestData request =
         new ReadShareGroupStateRequestData()
             .setGroupId(key.groupId())
@@ -125,7 +148,8 @@ public final class SharePersister {
                                 new ReadShareGroupStateRequestData.PartitionData()
                                     .setPartition(key.partition())
                                     .setLeaderEpoch(leaderEpoch)))));
-    return ask(
+    return askFor(
+        account,
         key,
         ApiKeys.READ_SHARE_GROUP_STATE,
         request,
@@ -152,7 +176,11 @@ public final class SharePersister {
 
   /** Writes a change of the state as a leader. */
   CompletionStage<ErrorCode> write(
-      SharePartitionKey key, int stateEpoch, int leaderEpoch, SharePartitionCore.Write change) {
+      SharePartitionKey key,
+      int stateEpoch,
+      int leaderEpoch,
+      SharePartitionCore.Write change,
+      String account) {
     WriteShareGroupStateRequestData request =
         new WriteShareGroupStateRequestData()
             .setGroupId(key.groupId())
@@ -172,7 +200,8 @@ public final class SharePersister {
                                         change.batches().stream()
                                             .map(SharePersister::batch)
                                             .toList())))));
-    return ask(
+    return askFor(
+        account,
         key,
         ApiKeys.WRITE_SHARE_GROUP_STATE,
         request,

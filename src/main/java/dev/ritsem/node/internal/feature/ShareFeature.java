@@ -127,7 +127,7 @@ public final class ShareFeature implements Feature {
                 node.memory().transients(),
                 node.timers()::afterMs,
                 node.clock(),
-                FairExecutor.inOrder(node.blockingIo(), LogView.TIME_LOOKUPS_MAX).of(this)));
+                FairExecutor.inOrder(node.blockingIo(), LogView.TIME_LOOKUPS_MAX)));
     addStateHandlers(node, states, stateMetrics);
     addMemberHandlers(node, persister);
     ShareSessions sessions =
@@ -211,7 +211,13 @@ public final class ShareFeature implements Feature {
             new ShareFetchHandler(
                 version,
                 new ShareFetchHandler.Parts(
-                    partitions, shares, sessions, values, acknowledgements, node.blockingIo())))
+                    partitions,
+                    shares,
+                    sessions,
+                    values,
+                    acknowledgements,
+                    node.blockingIo(),
+                    node.clock())))
         .add(
             ApiKeys.SHARE_ACKNOWLEDGE,
             new ShareAcknowledgeHandler(version, sessions, acknowledgements, values));

@@ -2,13 +2,16 @@ package dev.ritsem.broker.server.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
+import java.util.AbstractList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +65,38 @@ class ReadBatchesTest {
     bytes.put(bytes.limit() - 2, (byte) 1);
 
     assertThat(batches.keys(batch, 4, 5)).isNull();
+  }
+
+  @Test
+  void abortedTransactionsAreNotSearchedForEachBatch() {
+    int count = 300;
+    ByteBuffer bytes = ByteBuffer.allocate(100 * count);
+    for (int offset = 0; offset < count; offset++) {
+      try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+        batch.baseOffset(offset).producer(offset % 2, (short) 0, 0).transactional(true);
+        batch.append(0, null, null, List.of());
+        bytes.put(batch.build());
+      }
+    }
+    AtomicInteger visits = new AtomicInteger();
+    List<AbortedTransaction> aborted =
+        new AbstractList<>() {
+          @Override
+          public AbortedTransaction get(int index) {
+            visits.incrementAndGet();
+            return new AbortedTransaction(0, 4L * index, 4L * index + 1, 0);
+          }
+
+          @Override
+          public int size() {
+            return count / 4;
+          }
+        };
+
+    assertThat(new ReadBatches(new MemoryRecordsSlice(bytes.flip()), aborted))
+        .hasSize(count)
+        .allMatch(batch -> batch.isForConsumers() == (batch.firstOffset() % 4 != 0));
+    assertThat(visits).hasValueLessThan(count);
   }
 
   private static ReadBatches read(ByteBuffer batches) {

@@ -13,6 +13,8 @@ import dev.ritsem.broker.server.share.ShareGroupValues;
 import dev.ritsem.broker.server.share.ShareSession;
 import dev.ritsem.broker.server.share.ShareSessions;
 import dev.ritsem.wire.protocol.WireIds;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
@@ -73,6 +75,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
             }
           }
         };
+    Set<SharePartitionKey> acknowledged = new HashSet<>();
     for (AcknowledgeTopic topic : request.topics()) {
       ShareAcknowledgeTopicResponse answer =
           new ShareAcknowledgeTopicResponse().setTopicId(topic.topicId());
@@ -88,6 +91,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
                         request.groupId(),
                         WireIds.topicId(topic.topicId()),
                         partition.partitionIndex()),
+                    acknowledged,
                     request.memberId(),
                     permissions,
                     partition.acknowledgementBatches(),

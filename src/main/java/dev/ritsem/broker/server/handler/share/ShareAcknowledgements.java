@@ -14,6 +14,7 @@ import dev.ritsem.broker.server.share.SharePartition;
 import dev.ritsem.broker.server.share.SharePartitions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -37,11 +38,14 @@ public final class ShareAcknowledgements {
   /**
    * Applies a member's acknowledgements for one partition.
    *
+   * @param earlier the partitions of the request so far. One that is named again is refused,
+   *     because each time may visit all its records in flight
    * @param mayRenew whether the request may extend locks
    * @return completes with the error, on any thread
    */
   <T> CompletionStage<ErrorCode> apply(
       SharePartitionKey key,
+      Set<SharePartitionKey> earlier,
       String memberId,
       TopicPermissions permissions,
       List<T> sent,
@@ -49,6 +53,9 @@ public final class ShareAcknowledgements {
       boolean mayRenew) {
     try {
       permissions.require(key.topicId(), partitions);
+      if (!earlier.add(key)) {
+        return CompletableFuture.completedFuture(ErrorCode.INVALID_REQUEST);
+      }
       List<AcknowledgedRange> ranges = ranges(sent.stream().map(batch).toList(), mayRenew);
       boolean renews =
           ranges.stream().anyMatch(range -> range.types().contains(AcknowledgeType.RENEW));

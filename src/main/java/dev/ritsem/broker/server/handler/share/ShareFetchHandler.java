@@ -2,10 +2,13 @@ package dev.ritsem.broker.server.handler.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.ReadingTurns;
 import dev.ritsem.broker.server.handler.ShareVersion;
 import dev.ritsem.broker.server.share.ShareGroupValues;
 import dev.ritsem.broker.server.share.SharePartitions;
@@ -31,6 +34,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
 
   private final ShareVersion version;
   private final Parts parts;
+  private final SlowClients slow;
 
   /**
    * What a {@link ShareFetchOperation} needs.
@@ -43,11 +47,13 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
       ShareSessions sessions,
       ShareGroupValues values,
       ShareAcknowledgements acknowledgements,
-      Executor blockingIo) {}
+      Executor blockingIo,
+      Clock clock) {}
 
   public ShareFetchHandler(ShareVersion version, Parts parts) {
     this.version = version;
     this.parts = parts;
+    this.slow = new SlowClients(parts.clock());
   }
 
   @Override
@@ -66,7 +72,14 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
               : parts
                   .sessions()
                   .require(request.groupId(), request.memberId(), request.shareSessionEpoch());
-      operation = new ShareFetchOperation(request, session, context, reply, parts);
+      operation =
+          new ShareFetchOperation(
+              request,
+              session,
+              context,
+              reply,
+              parts,
+              new ReadingTurns(slow, parts.clock(), context.connection()));
       operation.addPartitions();
       reply.hold((long) session.size() * WAITING_PARTITION_BYTES);
     } catch (WireException e) {

@@ -14,6 +14,8 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.ColdReads;
+import dev.ritsem.broker.server.handler.KeyedResults;
+import dev.ritsem.broker.server.handler.ReadingTurns;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
 import dev.ritsem.broker.server.share.AcquireRequest;
@@ -28,9 +30,11 @@ import dev.ritsem.wire.record.RecordsSlice;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,6 +48,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
+import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponseCollection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +69,7 @@ final class ShareFetchOperation {
   private final ShareFetchHandler.Parts parts;
   private final TopicPermissions permissions;
   private final ColdReads coldReads;
+  private final ReadingTurns turns;
   private final int maxBytes;
   private final int minBytes;
 
@@ -73,6 +79,7 @@ final class ShareFetchOperation {
   /** The share partitions for which this request has waited. */
   private final Map<SharePartitionKey, SharePartition> awaited = new HashMap<>();
 
+  private final Set<SharePartitionKey> acknowledged = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private final AtomicBoolean woken = new AtomicBoolean();
   private final Runnable onClose = this::onClose;
@@ -86,7 +93,9 @@ final class ShareFetchOperation {
       ShareSession session,
       RequestContext context,
       Reply reply,
-      ShareFetchHandler.Parts parts) {
+      ShareFetchHandler.Parts parts,
+      ReadingTurns turns) {
+    this.turns = turns;
     this.request = request;
     this.session = session;
     this.context = context;
@@ -141,7 +150,7 @@ final class ShareFetchOperation {
           coldReads.addIfCold(share.partition(), share.nextFetchOffset(), maxBytes);
         }
       }
-      coldReads.then(this::begin);
+      coldReads.then(() -> turns.take(this::begin));
     }
   }
 
@@ -165,6 +174,7 @@ final class ShareFetchOperation {
             .acknowledgements()
             .apply(
                 key,
+                acknowledged,
                 request.memberId(),
                 permissions,
                 partition.acknowledgementBatches(),
@@ -203,7 +213,8 @@ final class ShareFetchOperation {
           context
               .connection()
               .eventLoop()
-              .schedule(this::readAtEnd, request.maxWaitMs(), TimeUnit.MILLISECONDS);
+              .schedule(
+                  () -> turns.take(this::readAtEnd), request.maxWaitMs(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -231,7 +242,7 @@ final class ShareFetchOperation {
   /** Records may have become available; called on any thread. */
   private void wake() {
     if (woken.compareAndSet(false, true)) {
-      context.connection().eventLoop().execute(this::readAgain);
+      context.connection().eventLoop().execute(() -> turns.take(this::readAgain));
     }
   }
 
@@ -265,6 +276,12 @@ final class ShareFetchOperation {
     int bytes = maxBytes;
     boolean hasNews = false;
     for (int i = 0; i < keys.size() && records > 0 && bytes > 0; i++) {
+      if (i > 0 && turns.isTimeUp()) {
+        // The others come first next time.
+        keys.subList(0, i).forEach(session::delivered);
+        hasNews = true;
+        break;
+      }
       SharePartitionKey key = keys.get(i);
       AcquireRequest wanted =
           new AcquireRequest(
@@ -393,6 +410,8 @@ final class ShareFetchOperation {
     isEnded = true;
     ShareFetchResponseData response =
         new ShareFetchResponseData()
+            .setResponses(
+                new ShareFetchableTopicResponseCollection(KeyedResults.capacity(answers.size())))
             .setAcquisitionLockTimeoutMs(parts.values().lockDurationMs(request.groupId()));
     long bytes = 0;
     for (Map.Entry<SharePartitionKey, PartitionData> answer : answers.entrySet()) {

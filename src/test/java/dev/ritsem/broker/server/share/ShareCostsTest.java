@@ -1,0 +1,367 @@
+package dev.ritsem.broker.server.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.coordinator.CoordinatorLocator;
+import dev.ritsem.broker.coordinator.CoordinatorTopic;
+import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
+import dev.ritsem.broker.metadata.config.GroupConfigAlteration;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.feature.FeatureRequest.Direction;
+import dev.ritsem.broker.metadata.feature.FeatureRequest.FeatureUpdate;
+import dev.ritsem.broker.metadata.feature.FeatureRequest.UpdateFeatures;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.delivery.DeadLetterTopics;
+import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.LedPartitions;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.ShareVersion;
+import dev.ritsem.broker.server.handler.SlowLog;
+import dev.ritsem.broker.server.handler.SteppedLoop;
+import dev.ritsem.broker.server.handler.share.ShareAcknowledgements;
+import dev.ritsem.broker.server.handler.share.ShareFetchHandler;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.protocol.WireIds;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordHeader;
+import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
+import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
+import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What one user's share groups can cost a node, in memory and in time. */
+@Timeout(60)
+class ShareCostsTest {
+  private static final TopicId TOPIC = new TopicId(1, 1);
+  private static final String LONG_ID = "g".repeat(30_000);
+  private static final int INFLATED_BYTES = 50 << 20;
+  private static final byte REJECT = 3;
+  private static final byte RENEW = 4;
+
+  private final CoreController controller = CoreController.ofBrokers(1);
+  private final ManualClock clock = new ManualClock(0);
+  private final MemoryBudget memory = new MemoryBudget(130 << 20);
+  private final SteppedLoop loop = new SteppedLoop();
+  private final Connection connection = loop.connection();
+  private final Queue<Runnable> blocking = new ArrayDeque<>();
+  private final List<Runnable> timers = new ArrayList<>();
+  private final List<Runnable> unanswered = new ArrayList<>();
+  private final List<ByteBuffer> letters = new ArrayList<>();
+  private final SlowLog log = new SlowLog(this::onRead);
+  private final ShareGroupValues values =
+      new ShareGroupValues(GroupTypes.configs(NodeSettings.of(Map.of())), controller::image);
+  private final SharePartitions shares = shares();
+  private final ShareSessions sessions = new ShareSessions(shares, 10, memory);
+  private final ShareFetchHandler handler = handler();
+  private long readMs;
+  private int reads;
+
+  private void onRead() {
+    reads++;
+    clock.advanceMs(readMs);
+  }
+
+  private SharePartitions shares() {
+    controller.create(new NewTopic("state", 1, 1, Map.of()));
+    controller.create(
+        new NewTopic("dlq.t", 1, 1, Map.of(TopicSettings.DEAD_LETTERS.name(), "true")));
+    controller
+        .ask(
+            new UpdateFeatures(
+                List.of(new FeatureUpdate(ShareVersion.FEATURE, (short) 2, Direction.UPGRADE)),
+                false))
+        .toCompletableFuture()
+        .join();
+    BrokerClient brokers = (broker, api, request, version) -> answer(request);
+    ShareMetrics metrics = new ShareMetrics(clock);
+    return new SharePartitions(
+        new SharePartitions.Parts(
+            new SharePersister(
+                new CoordinatorLocator(
+                    new CoordinatorTopic("state", 1, 1, Map.of()),
+                    controller.publisher(),
+                    controller,
+                    clock),
+                brokers),
+            new DeadLetterQueue(
+                new DeadLetterTopics(
+                    controller.publisher(), brokers, controller, () -> NodeSettings.of(Map.of())),
+                metrics,
+                clock),
+            values,
+            metrics,
+            memory.transients(),
+            (delayMs, task) -> timers.add(task),
+            clock,
+            FairExecutor.inOrder(blocking::add, 1)));
+  }
+
+  private ShareFetchHandler handler() {
+    PartitionLookup partitions = new PartitionLookup(log.replicas(), controller.publisher());
+    return new ShareFetchHandler(
+        new ShareVersion(controller.publisher()),
+        new ShareFetchHandler.Parts(
+            partitions,
+            shares,
+            sessions,
+            values,
+            new ShareAcknowledgements(shares, partitions, values),
+            Runnable::run,
+            clock));
+  }
+
+  /** Every share partition starts at offset 0. Dead letters get no response. */
+  private CompletionStage<ApiMessage> answer(ApiMessage request) {
+    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+    if (request instanceof ProduceRequestData produce) {
+      letters.add(
+          WireRecords.bytesOf(
+              produce.topicData().iterator().next().partitionData().get(0).records()));
+    } else if (request instanceof ReadShareGroupStateRequestData) {
+      unanswered.add(
+          () ->
+              response.complete(
+                  ReadShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0, 0, 0, List.of())));
+    } else {
+      response.complete(WriteShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0));
+    }
+    return response;
+  }
+
+  @Test
+  void fewCopiesOfALongGroupIdAreSentAtATime() {
+    List<SharePartition> all =
+        IntStream.range(0, 200).mapToObj(i -> share(LONG_ID, i, "mallory")).toList();
+    assertThat(unanswered.size()).isLessThan(100);
+    int ofMallory = unanswered.size();
+    share("g", 0, "alice");
+    assertThat(unanswered).hasSize(ofMallory + 1);
+
+    while (!unanswered.isEmpty()) {
+      finishWork();
+      runAll(timers);
+    }
+
+    assertThat(all).allMatch(share -> share.sample() != null);
+  }
+
+  @Test
+  void aSharePartitionIsChargedForItsGroupId() {
+    share(LONG_ID, 0, "mallory");
+    assertThat(memory.used()).isGreaterThan(LONG_ID.length());
+
+    finishWork();
+    assertThat(memory.used()).isGreaterThan(LONG_ID.length());
+  }
+
+  @Test
+  void usersTakeTurnsInLoading() {
+    IntStream.range(0, 10).forEach(i -> share("g", i, "mallory"));
+    SharePartition ofAlice = share("h", 0, "alice");
+    runAll(unanswered);
+
+    IntStream.range(0, 3).forEach(i -> blocking.remove().run());
+
+    assertThat(ofAlice.sample()).isNotNull();
+  }
+
+  @Test
+  void aSlowReadingLeavesFurtherPartitionsForTheNextRequest() {
+    log.append(Compression.NONE, 1);
+    IntStream.range(0, 3).forEach(i -> share("g", i, "mallory"));
+    finishWork();
+    readMs = 1_000;
+
+    for (int epoch = 0; epoch < 3; epoch++) {
+      assertThat(fetch(request(epoch, 0, 1, 2)).responses().iterator().next().partitions())
+          .filteredOn(part -> !part.acquiredRecords().isEmpty())
+          .extracting(part -> part.partitionIndex())
+          .containsExactly(epoch);
+    }
+  }
+
+  @Test
+  void theKeysOfFewInflatingBatchesAreReadAtATime() {
+    configure("ritsem.key.order.enable", "true");
+    IntStream.range(0, 6).forEach(i -> log.append(Compression.ZSTD, INFLATED_BYTES));
+    SharePartition share = share("g", 0, "mallory");
+    finishWork();
+
+    share.acquire(new AcquireRequest("member", 10, 10, false), 1 << 20, 0).records().release();
+
+    assertThat(share.nextFetchOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void aPartitionIsAcknowledgedOncePerRequest() {
+    log.append(Compression.NONE, 1);
+    share("g", 0, "mallory");
+    finishWork();
+    fetch(request(0, 0));
+    ShareFetchRequestData twice = acknowledging(request(1, 0, 0), 0, RENEW).setIsRenewAck(true);
+
+    assertThat(
+            fetch(twice).responses().iterator().next().partitions().get(0).acknowledgeErrorCode())
+        .isEqualTo(ErrorCode.INVALID_REQUEST.code());
+  }
+
+  /** If the response grew with them, this would take minutes. */
+  @Test
+  void aSessionMayHaveManyTopicsWithEqualHashes() {
+    ShareSession session = sessions.open("g", "member", connection);
+    sessions.add(
+        session,
+        LongStream.rangeClosed(1, 8_000).mapToObj(i -> session.key(new TopicId(i, i), 0)).toList());
+    PartitionLookup none = new PartitionLookup(new LedPartitions(), controller.publisher());
+    ShareFetchHandler withoutTopics =
+        new ShareFetchHandler(
+            new ShareVersion(controller.publisher()),
+            new ShareFetchHandler.Parts(
+                none,
+                shares,
+                sessions,
+                values,
+                new ShareAcknowledgements(shares, none, values),
+                Runnable::run,
+                clock));
+
+    ApiMessage response = HandlerCalls.respond(withoutTopics, 2, request(1), connection);
+
+    assertThat(((ShareFetchResponseData) response).responses().size()).isEqualTo(8_000);
+  }
+
+  @Test
+  void fewInflatingBatchesAreReadForOneBatchOfDeadLetters() {
+    IntStream.range(0, 6).forEach(i -> log.append(Compression.ZSTD, INFLATED_BYTES));
+
+    rejectUpTo(5);
+
+    assertThat(reads).isEqualTo(3);
+    assertThat(RecordBatch.at(letters.get(0), 0).recordsCount()).isEqualTo(3);
+  }
+
+  @Test
+  void aLargeDeadLetterTakesNoMoreThanIsCharged() {
+    int bytes = 4 << 20;
+    log.append(Compression.ZSTD, bytes);
+
+    rejectUpTo(0);
+
+    assertThat(letters.get(0).array().length).isBetween(bytes, bytes + 10_000);
+  }
+
+  @Test
+  void aRecordThatIsTooLargeForTheBudgetIsNotCopied() {
+    log.append(Compression.NONE, 20 << 20);
+
+    rejectUpTo(0);
+
+    assertThat(RecordIterator.toList(RecordBatch.at(letters.get(0), 0)).get(0).headers())
+        .extracting(RecordHeader::key)
+        .contains("ritsem.dead.letter.omitted");
+  }
+
+  private void rejectUpTo(long lastOffset) {
+    configure("errors.deadletterqueue.topic.name", "dlq.t");
+    configure("errors.deadletterqueue.copy.record.enable", "true");
+    share("g", 0, "mallory");
+    finishWork();
+    fetch(request(0, 0));
+    reads = 0;
+    fetch(acknowledging(request(1, 0), lastOffset, REJECT));
+    finishWork();
+  }
+
+  private void configure(String name, String value) {
+    GroupConfigAlteration change =
+        new GroupConfigAlteration("g", List.of(ConfigOperation.set(name, value)), false);
+    controller.ask(new AlterGroupConfigs(List.of(change), false)).toCompletableFuture().join();
+  }
+
+  private SharePartition share(String group, int partition, String account) {
+    return shares.of(new SharePartitionKey(group, TOPIC, partition), log.partition(), account);
+  }
+
+  private void finishWork() {
+    runAll(unanswered);
+    while (!blocking.isEmpty()) {
+      blocking.remove().run();
+    }
+  }
+
+  private static void runAll(List<Runnable> tasks) {
+    List<Runnable> due = List.copyOf(tasks);
+    tasks.clear();
+    due.forEach(Runnable::run);
+  }
+
+  private ShareFetchResponseData fetch(ShareFetchRequestData request) {
+    CompletableFuture<ApiMessage> response =
+        HandlerCalls.start(handler, 2, request, connection).sent();
+    loop.runScheduled();
+    return (ShareFetchResponseData) response.join();
+  }
+
+  private static ShareFetchRequestData request(int epoch, int... partitions) {
+    FetchTopic topic = new FetchTopic().setTopicId(WireIds.uuid(TOPIC));
+    for (int partition : partitions) {
+      topic.partitions().add(new FetchPartition().setPartitionIndex(partition));
+    }
+    ShareFetchRequestData request =
+        new ShareFetchRequestData()
+            .setGroupId("g")
+            .setMemberId("member")
+            .setShareSessionEpoch(epoch)
+            .setMaxBytes(1 << 20)
+            .setMaxRecords(10)
+            .setBatchSize(10);
+    request.topics().add(topic);
+    return request;
+  }
+
+  private static ShareFetchRequestData acknowledging(
+      ShareFetchRequestData request, long lastOffset, byte type) {
+    AcknowledgementBatch batch =
+        new AcknowledgementBatch().setLastOffset(lastOffset).setAcknowledgeTypes(List.of(type));
+    request
+        .topics()
+        .iterator()
+        .next()
+        .partitions()
+        .forEach(partition -> partition.setAcknowledgementBatches(List.of(batch)));
+    return request.setMaxBytes(0).setMaxRecords(0);
+  }
+}

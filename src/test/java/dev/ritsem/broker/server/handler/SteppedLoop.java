@@ -10,7 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** An event loop whose tasks a test runs. Tasks with a delay never run. */
+/** An event loop whose tasks a test runs. Those with a delay of a minute or more never run. */
 public final class SteppedLoop {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Queue<Runnable> scheduled = new ArrayDeque<>();
@@ -23,7 +23,7 @@ public final class SteppedLoop {
           Map.of("execute", all -> tasks.add((Runnable) all[0]), "schedule", this::schedule));
 
   private Object schedule(Object... arguments) {
-    if ((long) arguments[1] == 0) {
+    if (((TimeUnit) arguments[2]).toMinutes((long) arguments[1]) == 0) {
       scheduled.add((Runnable) arguments[0]);
     }
     return never;
@@ -41,7 +41,7 @@ public final class SteppedLoop {
     }
   }
 
-  /** Runs all tasks without a delay. */
+  /** Runs the scheduled tasks too, without waiting. */
   public void runScheduled() {
     for (runTasks(); !scheduled.isEmpty(); runTasks()) {
       scheduled.remove().run();

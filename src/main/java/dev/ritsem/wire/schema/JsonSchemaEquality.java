@@ -64,15 +64,20 @@ final class JsonSchemaEquality {
     if (now == null || before == null) {
       return now == null && before == null;
     }
-    open.add(new Pair(now, before, Kind.SCHEMA));
+    compareLater(new Pair(now, before, Kind.SCHEMA));
     while (!open.isEmpty()) {
-      step.run();
       Pair pair = open.remove();
       if (!areSame(pair)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Counts the pair now, because many more can wait than are ever compared. */
+  private void compareLater(Pair pair) {
+    step.run();
+    open.add(pair);
   }
 
   /** Compares two nodes, and leaves their members for later. */
@@ -85,7 +90,7 @@ final class JsonSchemaEquality {
       if (begun
           .computeIfAbsent(target, one -> Collections.newSetFromMap(new IdentityHashMap<>()))
           .add(oldTarget)) {
-        open.add(new Pair(target, oldTarget, Kind.SCHEMA));
+        compareLater(new Pair(target, oldTarget, Kind.SCHEMA));
       }
     } else if (target != null || oldTarget != null) {
       return false;
@@ -105,13 +110,13 @@ final class JsonSchemaEquality {
         if (!now.has(name) || !before.has(name)) {
           return false;
         }
-        open.add(new Pair(now.get(name), before.get(name), pair.kind().ofMember(name)));
+        compareLater(new Pair(now.get(name), before.get(name), pair.kind().ofMember(name)));
       }
       return true;
     }
     if (now.isArray() && before.isArray() && now.size() == before.size()) {
       for (int i = 0; i < now.size(); i++) {
-        open.add(new Pair(now.get(i), before.get(i), pair.kind()));
+        compareLater(new Pair(now.get(i), before.get(i), pair.kind()));
       }
       return true;
     }

@@ -28,10 +28,7 @@ final class JsonSchemaObjectComparison {
   /** Whether a schema of the reader accepts all objects that fit the writer's schemas. */
   boolean accept(JsonNode now, List<JsonNode> before, ValuePlace place) {
     boolean isAccepted = required(now, before, place);
-    Set<String> names = new LinkedHashSet<>();
-    Stream.concat(Stream.of(now), before.stream())
-        .forEach(schema -> schema.path("properties").fieldNames().forEachRemaining(names::add));
-    for (String name : names) {
+    for (String name : names(Stream.concat(Stream.of(now), before.stream()).toList())) {
       isAccepted &= property(name, now, before, place.inside(name));
     }
     isAccepted &= others(now, before, place.inside("*"));

@@ -60,6 +60,7 @@ record SchemaReader(RegistryState state) {
   private final class References {
     private final Set<String> begun = new HashSet<>();
     private final List<ReferencedSchema> texts = new ArrayList<>();
+    private long length;
 
     void add(String context, SchemaContent user) {
       for (SchemaReference reference : user.references()) {
@@ -77,6 +78,14 @@ record SchemaReader(RegistryState state) {
           throw RegistryException.badSchema(
               String.format(
                   Locale.ROOT, "it references more than %,d schemas", SchemaType.REFERENCES_MAX));
+        }
+        length += used.content().text().length();
+        if (length > SchemaType.TOTAL_LENGTH_MAX) {
+          throw RegistryException.badSchema(
+              String.format(
+                  Locale.ROOT,
+                  "its references exceed %,d characters",
+                  SchemaType.TOTAL_LENGTH_MAX));
         }
         add(SubjectName.of(place.subject()).context(), used.content());
         texts.add(new ReferencedSchema(reference.name(), used.content().text()));

@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Looks schemas up in a registry, in the form of Confluent's API. Blocks. */
@@ -63,7 +65,7 @@ public interface SchemaLookup {
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException("unknown schema type " + name));
     Map<String, String> references = new LinkedHashMap<>();
-    addReferences(schema, new HashSet<>(), references);
+    addReferences(schema, new HashSet<>(), new AtomicLong(), references);
     String text = schema.path("schema").asText();
     List<ReferencedSchema> used =
         references.entrySet().stream()
@@ -78,7 +80,8 @@ public interface SchemaLookup {
   }
 
   /** Each schema comes after those that it uses. */
-  private void addReferences(JsonNode schema, Set<String> begun, Map<String, String> texts)
+  private void addReferences(
+      JsonNode schema, Set<String> begun, AtomicLong length, Map<String, String> texts)
       throws IOException, InterruptedException {
     for (JsonNode reference : schema.path("references")) {
       String name = reference.path("name").asText();
@@ -89,8 +92,16 @@ public interface SchemaLookup {
         }
         JsonNode used =
             version(reference.path("subject").asText(), reference.path("version").asInt());
-        addReferences(used, begun, texts);
-        texts.put(name, used.path("schema").asText());
+        String text = used.path("schema").asText();
+        if (length.addAndGet(text.length()) > SchemaType.TOTAL_LENGTH_MAX) {
+          throw new IllegalArgumentException(
+              String.format(
+                  Locale.ROOT,
+                  "its references exceed %,d characters",
+                  SchemaType.TOTAL_LENGTH_MAX));
+        }
+        addReferences(used, begun, length, texts);
+        texts.put(name, text);
       }
     }
   }

@@ -19,7 +19,7 @@ public enum SchemaType {
   public static final int LENGTH_MAX = 1_000_000;
 
   /** Characters of a schema with all those that it uses. */
-  private static final int TOTAL_LENGTH_MAX = 4_000_000;
+  public static final int TOTAL_LENGTH_MAX = 4_000_000;
 
   /**
    * The weight of texts that are parsed at once: about 80 MB, or a twelfth of a smaller heap,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.broker.log.config.SchemaValidation.Subjects;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,5 +107,35 @@ class ValidationReadsTest {
     assertThat(content.required(ValidationReads.GUID).asText()).isNotEmpty();
     assertThat(content.required(ValidationReads.REFERENCES).required("Ride").asText())
         .contains("km");
+  }
+
+  /** A version can be replaced between the check of a schema that uses it and its registration. */
+  @Test
+  void referencesThatHaveGrownAreNotSent() {
+    registry.register("part", "\"float\"");
+    registry.meanwhile(
+        () -> {
+          registry.delete("/subjects/part");
+          registry.delete("/subjects/part?permanent=true");
+          registry.register(
+              "part", "{\"type\":\"int\",\"a\":\"%s\"}".formatted("a".repeat(900_000)));
+        });
+    String references =
+        Stream.of("a", "b", "c", "d", "e")
+            .map("{\"name\":\"%s\",\"subject\":\"part\",\"version\":1}"::formatted)
+            .collect(Collectors.joining(","));
+    assertThat(
+            registry.post(
+                "/subjects/whole/versions",
+                "{\"schema\":\"\\\"double\\\"\",\"references\":[%s]}".formatted(references)))
+        .startsWith("200 {\"id\":9,");
+
+    String response =
+        registry.answer(
+            ValidationReads.CONTENT,
+            ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(9)));
+
+    assertThat(response.length()).isLessThan(1_000);
+    assertThat(response).contains("4,000,000 characters");
   }
 }

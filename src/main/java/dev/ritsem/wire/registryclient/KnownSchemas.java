@@ -159,10 +159,10 @@ final class KnownSchemas {
     done.forEach(one -> one.complete(null));
   }
 
-  /** The first line of what a library says. */
+  /** The start of what a library says, which can be megabytes. */
   static String reason(Throwable failure) {
     return failure.getMessage() == null
         ? failure.getClass().getSimpleName()
-        : failure.getMessage().lines().findFirst().orElse("");
+        : "%.500s".formatted(failure.getMessage()).lines().findFirst().orElse("");
   }
 }

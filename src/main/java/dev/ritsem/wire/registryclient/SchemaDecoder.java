@@ -40,11 +40,10 @@ public final class SchemaDecoder {
   /** Each level takes some of the thread's stack. */
   private static final int NESTED_MAX = 200;
 
-  private static final JsonFactory JSON =
-      UntrustedJson.factory()
-          .streamWriteConstraints(
-              StreamWriteConstraints.builder().maxNestingDepth(NESTED_MAX).build())
-          .build();
+  private static final JsonFactory JSON = nestedUpTo(NESTED_MAX);
+
+  /** In Avro's JSON encoding, each union is a level too. */
+  private static final JsonFactory STANDARD_JSON = nestedUpTo(2 * NESTED_MAX + 1);
 
   private final KnownSchemas schemas;
 
@@ -84,6 +83,12 @@ public final class SchemaDecoder {
     this.permissions = permissions;
     this.schemas = schemas;
     this.certain = certain;
+  }
+
+  private static JsonFactory nestedUpTo(int levels) {
+    return UntrustedJson.factory()
+        .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(levels).build())
+        .build();
   }
 
   private static SchemaDecoder of(
@@ -199,7 +204,7 @@ public final class SchemaDecoder {
             Math.min(
                 JSON_LENGTH_MAX,
                 JSON_LENGTH_BASE + (long) JSON_LENGTH_PER_BYTE * value.remaining()));
-    try (JsonGenerator json = JSON.createGenerator(text)) {
+    try (JsonGenerator json = (standard ? STANDARD_JSON : JSON).createGenerator(text)) {
       if (standard) {
         schema.writeStandardJson(value, json);
       } else {

@@ -21,7 +21,6 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.DecoderFactory;
-import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.io.ResolvingDecoder;
 import org.jspecify.annotations.Nullable;
@@ -161,34 +160,21 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public void writeJson(ByteBuffer value, JsonGenerator out) throws IOException {
-    new AvroValue(value, out).write(schema);
+    new AvroValue(value, out, /* isStandard= */ false).write(schema);
   }
 
   @Override
   public void writeStandardJson(ByteBuffer value, JsonGenerator out) throws IOException {
-    checkGrammar();
-    // Avro's reader allocates what the lengths in a value claim.
-    String problem = problemOf(value);
-    if (!problem.isEmpty()) {
-      throw new IOException(problem);
-    }
-    byte[] bytes = new byte[value.remaining()];
-    value.get(bytes);
-    Object read = read(DecoderFactory.get().binaryDecoder(bytes, null));
-    LimitedJson json = new LimitedJson();
-    Encoder encoder = EncoderFactory.get().jsonEncoder(schema, json);
-    new GenericDatumWriter<>(schema).write(read, encoder);
-    encoder.flush();
-    json.copyTo(out);
+    new AvroValue(value, out, /* isStandard= */ true).write(schema);
   }
 
   /**
    * Avro's own reader caches what it derives from a schema outside of our limits, and never lets go
    * of a recursive one.
    */
-  private static final class UncachedReader extends GenericDatumReader<Object> {
+  static final class UncachedReader extends GenericDatumReader<Object> {
     /** Several threads build values at the same time. */
-    private static final long BYTES_MAX = OperationLimit.PARSED_VALUE.bytes();
+    static final long BYTES_MAX = OperationLimit.PARSED_VALUE.bytes();
 
     private static final int MAP_BYTES = 150;
     private static final int ELEMENT_BYTES = 50;
@@ -204,9 +190,7 @@ final class AvroSchema implements ParsedSchema {
         throws IOException {
       bytes += expected.getType() == Schema.Type.MAP ? MAP_BYTES : ELEMENT_BYTES;
       if (bytes > BYTES_MAX) {
-        throw new IOException(
-            String.format(
-                Locale.ROOT, "the value would take more than %,d bytes of memory", BYTES_MAX));
+        throw SchemaLimitException.ofMemory(BYTES_MAX);
       }
       return super.readWithoutConversion(old, expected, in);
     }
@@ -250,6 +234,7 @@ final class AvroSchema implements ParsedSchema {
               AvroInput.BYTES_MAX));
     }
     checkGrammar();
+    AvroJsonBuffers.check(json, UncachedReader.BYTES_MAX);
     Object value = read(DecoderFactory.get().jsonDecoder(schema, json));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);

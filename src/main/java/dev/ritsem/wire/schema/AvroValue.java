@@ -16,8 +16,7 @@ import org.apache.avro.Schema;
 
 /**
  * A value in Avro's binary encoding, on its way to JSON. Avro's own readers allocate what a length
- * claims; this one only what the value has. Dates, times and decimals are written as people read
- * them. The generator limits the depth.
+ * claims; this one only what the value has. The generator limits the depth.
  */
 final class AvroValue {
   /** A value is read up to this many parts, because a few bytes can stand for very many. */
@@ -28,9 +27,17 @@ final class AvroValue {
 
   private final ByteBuffer in;
   private final JsonGenerator out;
+
+  /**
+   * Whether it is in the JSON encoding of the specification. If not, unions are plain, and dates,
+   * times and decimals are written as people read them.
+   */
+  private final boolean isStandard;
+
   private int parts;
 
-  AvroValue(ByteBuffer in, JsonGenerator out) {
+  AvroValue(ByteBuffer in, JsonGenerator out, boolean isStandard) {
+    this.isStandard = isStandard;
     this.in = in;
     this.out = out;
   }
@@ -52,7 +59,7 @@ final class AvroValue {
       case BYTES -> bytes(schema, take(ZigZag.readLong(in)));
       case FIXED -> bytes(schema, take(schema.getFixedSize()));
       case ENUM -> out.writeString(schema.getEnumSymbols().get(ZigZag.readInt(in)));
-      case UNION -> write(schema.getTypes().get(ZigZag.readInt(in)));
+      case UNION -> branch(schema.getTypes().get(ZigZag.readInt(in)));
       case ARRAY -> {
         out.writeStartArray();
         for (long left = block(); left > 0; left = left == 1 ? block() : left - 1) {
@@ -76,6 +83,17 @@ final class AvroValue {
         }
         out.writeEndObject();
       }
+    }
+  }
+
+  private void branch(Schema schema) throws IOException {
+    if (isStandard && schema.getType() != Schema.Type.NULL) {
+      out.writeStartObject();
+      out.writeFieldName(schema.getFullName());
+      write(schema);
+      out.writeEndObject();
+    } else {
+      write(schema);
     }
   }
 
@@ -111,7 +129,7 @@ final class AvroValue {
 
   private void number(Schema schema, long value) throws IOException {
     LogicalType type = schema.getLogicalType();
-    switch (type == null ? "" : type.getName()) {
+    switch (isStandard || type == null ? "" : type.getName()) {
       case "date" -> out.writeString(LocalDate.ofEpochDay(value).toString());
       case "timestamp-millis" -> out.writeString(Instant.ofEpochMilli(value).toString());
       case "timestamp-micros" ->
@@ -122,7 +140,9 @@ final class AvroValue {
   }
 
   private void bytes(Schema schema, byte[] value) throws IOException {
-    if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+    if (isStandard) {
+      out.writeString(new String(value, StandardCharsets.ISO_8859_1));
+    } else if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
         && value.length > 0
         && value.length <= DECIMAL_BYTES_MAX) {
       out.writeNumber(new BigDecimal(new BigInteger(value), decimal.getScale()));

@@ -82,6 +82,11 @@ final class JsonText {
     }
   }
 
+  /** For reading a text without a tree. */
+  static JsonParser parser(String text) throws IOException {
+    return STREAMING.createParser(text);
+  }
+
   /** The text without spaces. */
   static String write(JsonNode value) {
     try {

@@ -1,9 +1,6 @@
 package dev.ritsem.wire.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** The JSON that a library writes for a value. Names come from the schema, so it can be huge. */
@@ -27,9 +24,5 @@ public final class LimitedJson extends ByteArrayOutputStream {
       throw new SchemaLimitException(
           String.format(Locale.ROOT, "its JSON form exceeds %,d bytes", BYTES_MAX));
     }
-  }
-
-  void copyTo(JsonGenerator out) throws IOException {
-    out.writeRawValue(toString(StandardCharsets.UTF_8));
   }
 }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -244,9 +243,7 @@ final class ProtobufBudget {
   private void add(long more) {
     bytes += more;
     if (bytes > bytesMax) {
-      throw new SchemaLimitException(
-          String.format(
-              Locale.ROOT, "the value would take more than %,d bytes of memory", bytesMax));
+      throw SchemaLimitException.ofMemory(bytesMax);
     }
   }
 }

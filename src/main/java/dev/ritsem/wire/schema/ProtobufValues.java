@@ -15,11 +15,8 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -136,15 +133,32 @@ final class ProtobufValues {
 
   /** Writes a message in Protobuf's JSON mapping, with the fields that have their defaults. */
   void writeStandard(Message message, JsonGenerator out) throws IOException {
-    LimitedJson json = new LimitedJson();
-    try (Writer text = new OutputStreamWriter(json, StandardCharsets.UTF_8)) {
-      JsonFormat.printer()
-          .usingTypeRegistry(types)
-          .alwaysPrintFieldsWithNoPresence()
-          .omittingInsignificantWhitespace()
-          .appendTo(message, text);
+    out.writeRawValue("");
+    JsonFormat.printer()
+        .usingTypeRegistry(types)
+        .alwaysPrintFieldsWithNoPresence()
+        .omittingInsignificantWhitespace()
+        .appendTo(message, new RawJson(out));
+  }
+
+  /** Passes the printer's text on at once, so that the limit of the generator ends the work. */
+  private record RawJson(JsonGenerator out) implements Appendable {
+    @Override
+    public Appendable append(CharSequence text) throws IOException {
+      out.writeRaw(text.toString());
+      return this;
     }
-    json.copyTo(out);
+
+    @Override
+    public Appendable append(CharSequence text, int start, int end) throws IOException {
+      return append(text.subSequence(start, end));
+    }
+
+    @Override
+    public Appendable append(char one) throws IOException {
+      out.writeRaw(one);
+      return this;
+    }
   }
 
   /** Writes a message for people: with the names of the schema, and all numbers as numbers. */

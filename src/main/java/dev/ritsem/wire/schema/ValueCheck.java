@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -25,16 +26,34 @@ final class ValueCheck {
     void read(ByteBuffer value, JsonGenerator out) throws IOException;
   }
 
+  /** Skips texts, because a few bytes can repeat a long name of the schema very often. */
+  private static final class Nowhere extends JsonGeneratorDelegate {
+    Nowhere() throws IOException {
+      super(JSON.createGenerator(Writer.nullWriter()));
+    }
+
+    @Override
+    public void writeFieldName(String name) throws IOException {
+      super.writeFieldName("");
+    }
+
+    @Override
+    public void writeString(String text) throws IOException {
+      super.writeString("");
+    }
+  }
+
   private ValueCheck() {}
 
   /** What is wrong with a value; empty if all its bytes fit. */
   // Bytes that do not fit make the libraries throw many kinds of exceptions.
   static String problem(ByteBuffer value, Reader reader) {
     ByteBuffer left = value.slice();
-    try (JsonGenerator nowhere = JSON.createGenerator(Writer.nullWriter())) {
+    try (JsonGenerator nowhere = new Nowhere()) {
       reader.read(left, nowhere);
     } catch (IOException | RuntimeException e) {
-      return e.getMessage() == null ? "the value is truncated" : e.getMessage();
+      // A library may list all that is missing, and each record of a batch keeps its own.
+      return e.getMessage() == null ? "the value is truncated" : "%.300s".formatted(e.getMessage());
     }
     return left.hasRemaining()
         ? String.format(Locale.ROOT, "%,d trailing bytes", left.remaining())

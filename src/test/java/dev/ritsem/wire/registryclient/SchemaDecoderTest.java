@@ -441,4 +441,41 @@ class SchemaDecoderTest {
       assertThat(decode(decoder(properties), value(9, '1')).json()).isEqualTo("1");
     }
   }
+
+  @Test
+  void referencesAreNotReadBeyondTheirTotalLength() {
+    registry.add("/subjects/large/versions/1", "AVRO", " ".repeat(900_000), List.of());
+    List<Map<String, Object>> references = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      references.add(Map.of("name", "n" + i, "subject", "large", "version", 1));
+    }
+    registry.add("/schemas/ids/1", "AVRO", "\"int\"", references);
+
+    assertThat(decode(decoder(), value(1, 0)).problem()).startsWith("the schema cannot be used");
+    assertThat(registry.requests).hasSize(1 + 5);
+  }
+
+  @Test
+  void theReasonOfALibraryIsCut() {
+    registry.add(
+        "/schemas/ids/1",
+        "PROTOBUF",
+        "message M { required int32 %s = 1; }".formatted("a".repeat(900)),
+        List.of());
+
+    assertThat(decode(decoder(), value(1, 0)).problem()).hasSizeLessThan(600);
+  }
+
+  @Test
+  void unionsDoNotLowerTheDepthOfStandardJson() {
+    registry.add(
+        "/schemas/ids/1",
+        "AVRO",
+        "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"next\",\"type\":[\"null\",\"R\"]}]}",
+        List.of());
+    int[] deep = new int[200];
+    Arrays.fill(deep, 0, deep.length - 1, 2);
+
+    assertThat(decode(decoder().inStandardJson(), value(1, deep)).problem()).isEmpty();
+  }
 }

@@ -38,6 +38,9 @@ class WrittenValueTest {
       textBlock =
           """
       AVRO | ["null",{"type":"long","logicalType":"timestamp-millis"}] | {"long":1700000000000}
+      AVRO | {"type":"map","values":["null",{"type":"fixed","name":"a.F","size":1}]} | {"n":null,"k":{"a.F":"ÿ"}}
+      AVRO | [{"type":"array","items":"float"},"int"] | {"array":[0.1,-0.0,"NaN"]}
+      AVRO | {"type":"record","name":"R","fields":[{"name":"d","type":{"type":"int","logicalType":"date"}}]} | {"d":7}
       AVRO | {"type":"bytes","logicalType":"decimal","precision":6,"scale":2} | "\\u0004Ò"
       PROTOBUF | syntax = "proto3"; message M { int64 from_id = 1; bool b = 2; } | {"fromId":"9007199254740993","b":false}
       PROTOBUF | syntax = "proto3"; import "google/protobuf/duration.proto"; message M { google.protobuf.Duration d = 1; } | {"d":"1.500s"}

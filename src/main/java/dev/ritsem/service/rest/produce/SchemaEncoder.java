@@ -14,6 +14,7 @@ import dev.ritsem.service.rest.produce.EncodedRecord.Version;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.ValueEncoder;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaLimitException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -50,6 +51,9 @@ public final class SchemaEncoder {
    * as large.
    */
   private static final int JSON_BYTES_MAX = 4_000_000;
+
+  /** As much as a request may write. Encoding can make a value four times as large. */
+  private static final int ENCODED_BYTES_MAX = 10_000_000;
 
   private static final int TOO_LONG = 413;
   private static final int UNPROCESSABLE = 422;
@@ -118,6 +122,7 @@ public final class SchemaEncoder {
     private Lookup key = Lookup.NONE;
     private Lookup value = Lookup.NONE;
     private long workedNanos;
+    private long encodedBytes;
 
     Encoding(List<TypedRecord> given, SchemaFinder finder) {
       this.given = given;
@@ -186,11 +191,21 @@ public final class SchemaEncoder {
         if (!fits(key, record.key().schema()) || !fits(value, record.value().schema())) {
           break;
         }
-        done.add(
+        EncodedRecord encoded =
             encoded(
                 record,
                 record.key().schema() == null ? Lookup.NONE : key,
-                record.value().schema() == null ? Lookup.NONE : value));
+                record.value().schema() == null ? Lookup.NONE : value);
+        encodedBytes += encoded.record().bytes();
+        if (encodedBytes > ENCODED_BYTES_MAX) {
+          throw new HttpException(
+              TOO_LONG,
+              String.format(
+                  Locale.ROOT,
+                  "The encoded keys and values exceed %,d bytes in total: send fewer records per request",
+                  ENCODED_BYTES_MAX));
+        }
+        done.add(encoded);
         nanos = clock.nanoTime() - begun;
       }
       workedNanos += nanos;
@@ -241,6 +256,8 @@ public final class SchemaEncoder {
           .putInt(known.id())
           .put(value)
           .flip();
+    } catch (SchemaLimitException e) {
+      throw new HttpException(TOO_LONG, "a value is too large: " + e.getMessage());
     } catch (IOException | RuntimeException e) {
       throw new HttpException(
           UNPROCESSABLE,

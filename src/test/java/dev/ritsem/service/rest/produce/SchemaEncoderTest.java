@@ -3,6 +3,7 @@ package dev.ritsem.service.rest.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
@@ -11,11 +12,15 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.TypedRecord;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.schema.SchemaType;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -86,6 +91,46 @@ class SchemaEncoderTest {
     for (var request : requests) {
       assertThat(request.get(60, TimeUnit.SECONDS).get(0).record().value()).isEqualTo(avro(0));
     }
+  }
+
+  /** Two characters become the eight bytes of a double. */
+  @Test
+  void encodingEndsWhenTheValuesAreTooLargeToBeWritten() {
+    assertThatThrownBy(() -> encodeZeros(8, 200_000))
+        .hasMessageContaining("send fewer records per request");
+  }
+
+  @Test
+  void aValueWithTooManyElementsIsTooLargeAndNoMismatch() throws Exception {
+    assumeTrue(UntrustedJson.VALUE_TOKENS_MAX < 700_000, "a larger heap has room for all values");
+    assertThat(encodeZeros(1, 1_900_000).get(0).fault())
+        .hasMessageStartingWith("a value is too large");
+  }
+
+  private static List<EncodedRecord> encodeZeros(int records, int zeros) throws Exception {
+    RegistryReply doubles =
+        RegistryReply.json(
+            Map.of(
+                "subject", "rides-value", "schema", "{\"type\":\"array\",\"items\":\"double\"}"));
+    TypedRecord record =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.AVRO)
+            .typed(
+                new RecordToWrite(
+                    0, null, UTF_8.encode("[" + "0,".repeat(zeros) + "0]"), List.of(), null));
+    return new SchemaEncoder(
+            user ->
+                new RemoteRegistry(
+                    (broker, api, request, version) ->
+                        CompletableFuture.completedFuture(doubles.toEnvelope()),
+                    new BrokerId(1)),
+            new ManualClock(0))
+        .encode(
+            new RequestAccess(new SomeRequest("ada"), null),
+            "ada",
+            "rides",
+            Collections.nCopies(records, record))
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS);
   }
 
   /** Encodes the numbers from 0 on. */

@@ -1,0 +1,143 @@
+package dev.ritsem.wire.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Small values and schemas for which a library would take much time or memory. */
+class CostlyValuesTest {
+  private static final long TREE_BYTES = AvroSchema.UncachedReader.BYTES_MAX;
+
+  private static ParsedSchema parse(SchemaType type, String text) throws InvalidSchemaException {
+    return type.parse(text.replace('\'', '"'), List.of());
+  }
+
+  private static String each(long count, String separator, IntFunction<String> text) {
+    return IntStream.range(0, (int) count).mapToObj(text).collect(Collectors.joining(separator));
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void checkingAValueDoesNotReadItsNames() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.AVRO,
+            "{'type':'array','items':{'type':'record','name':'R','fields':[{'name':'%s','type':'null'}]}}"
+                .formatted("a".repeat(900_000)));
+
+    // 393,216 records.
+    assertThat(schema.problemOf(ByteBuffer.wrap(HexFormat.of().parseHex("80803000")))).isEmpty();
+  }
+
+  @Test
+  void theProblemOfAValueIsShort() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.PROTOBUF,
+            "message M { repeated N n = 1; } message N { required int32 %s = 1; }"
+                .formatted("a".repeat(900)));
+
+    assertThat(
+            schema.problemOf(ByteBuffer.wrap(HexFormat.of().parseHex("00" + "0a00".repeat(100)))))
+        .contains("missing required fields")
+        .hasSizeLessThan(400);
+  }
+
+  @Test
+  void avroJsonOfManyElementsIsTooLarge() throws Exception {
+    ParsedSchema schema =
+        parse(SchemaType.AVRO, "{'type':'array','items':{'type':'map','values':'int'}}");
+
+    assertThatThrownBy(() -> schema.bytesOf("[" + each(TREE_BYTES / 100, ",", i -> "{}") + "]"))
+        .isInstanceOf(SchemaLimitException.class);
+  }
+
+  @Test
+  void avroJsonOfManyUnknownMembersIsTooLarge() throws Exception {
+    ParsedSchema schema =
+        parse(SchemaType.AVRO, "{'type':'record','name':'R','fields':[{'name':'a','type':'int'}]}");
+    String json = "{" + each(TREE_BYTES / 400, ",", i -> "\"" + i + "\":0") + "}";
+
+    assertThatThrownBy(() -> schema.bytesOf(json)).isInstanceOf(SchemaLimitException.class);
+  }
+
+  @Test
+  void membersOfRecordsThatHaveEndedDoNotCount() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.AVRO,
+            "{'type':'array','items':{'type':'record','name':'R','fields':[{'name':'a','type':'int'}]}}");
+
+    assertThat(schema.bytesOf("[" + each(TREE_BYTES / 200, ",", i -> "{\"a\":0}") + "]"))
+        .isNotEmpty();
+  }
+
+  /** So that the reader's limit ends the work. */
+  @Test
+  void standardJsonIsWrittenWhileTheValueIsRead() throws Exception {
+    assertThat(
+            standardJsonBeforeFailure(
+                parse(SchemaType.AVRO, "{'type':'array','items':'int'}"), "0402"))
+        .startsWith("[1");
+    // The second duration is out of range.
+    ParsedSchema durations =
+        parse(
+            SchemaType.PROTOBUF,
+            "import 'google/protobuf/duration.proto'; message M { repeated google.protobuf.Duration d = 1; }");
+    assertThat(standardJsonBeforeFailure(durations, "000a000a0610ffffffff07")).contains("0s");
+  }
+
+  private static String standardJsonBeforeFailure(ParsedSchema schema, String hex)
+      throws IOException {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+      assertThatThrownBy(
+          () -> schema.writeStandardJson(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), json));
+    }
+    return text.toString();
+  }
+
+  @Test
+  void membersThatWaitToBeComparedCountAsSteps() throws Exception {
+    LinkedJsonSchema now = linked("{\"enum\":[1," + each(1_000, ",", i -> "0") + "]}");
+    LinkedJsonSchema before = linked("{\"enum\":[2," + each(1_000, ",", i -> "0") + "]}");
+    int[] steps = {0};
+
+    assertThat(
+            new JsonSchemaEquality(now, before, () -> steps[0]++)
+                .areSame(now.root(), before.root()))
+        .isFalse();
+    assertThat(steps[0]).isGreaterThan(1_000);
+  }
+
+  private static LinkedJsonSchema linked(String text) throws Exception {
+    return JsonSchemaLinker.link(JsonText.read(text), Map.of());
+  }
+
+  /** Each level of the comparison holds all names. */
+  @Test
+  void propertiesThatWaitToBeComparedCountAsSteps() throws Exception {
+    ParsedSchema now =
+        parse(
+            SchemaType.JSON,
+            "{'properties':{'a':{'$ref':'#'},%s}}"
+                .formatted(each(30_000, ",", i -> "'" + i + "':true")));
+    ParsedSchema before =
+        parse(SchemaType.JSON, "{'properties':{'a':".repeat(100) + "true" + "}}".repeat(100));
+
+    assertThat(now.problemsReading(before)).singleElement().asString().contains("500,000 steps");
+  }
+}

@@ -5,7 +5,6 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.base.limit.Limiter;
@@ -66,8 +65,8 @@ public final class NodeRegistry {
   static final int FORWARDED_OF_USER_MAX = 2;
 
   private final Parts parts;
-  private final FairExecutor threads =
-      FairExecutor.inOrder(IdleThreads.of("ritsem-registry", THREADS), THREADS);
+  private final RegistryWorkers threads =
+      new RegistryWorkers(IdleThreads.of("ritsem-registry", THREADS), THREADS);
   private final OpenCalls calls;
   private final RecentReplies recent;
   private final Limiter<Object> forwarded = new Limiter<>();

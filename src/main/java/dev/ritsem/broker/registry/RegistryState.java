@@ -13,6 +13,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,18 @@ public record RegistryState(
     return subjects.values().stream()
         .flatMap(subject -> subject.versions().values().stream())
         .filter(one -> one.usesOneOf(used) && !used.contains(one.place()));
+  }
+
+  /** Those of these versions that no other one uses, in order. */
+  Set<SubjectAndVersion> unusedOf(List<SubjectAndVersion> places) {
+    Set<SubjectAndVersion> unused = new TreeSet<>(places);
+    if (!unused.isEmpty()) {
+      subjects.values().stream()
+          .flatMap(subject -> subject.versions().values().stream())
+          .flatMap(user -> user.used().filter(used -> !used.equals(user.place())))
+          .forEach(unused::remove);
+    }
+    return unused;
   }
 
   PersistentMap<String, Setting> settings(SettingKind kind) {

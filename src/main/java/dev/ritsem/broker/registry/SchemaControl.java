@@ -8,6 +8,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +73,13 @@ final class SchemaControl {
             Map.of());
     List<RegistryEvent> events = new ArrayList<>();
     // The new version takes the place of those that were deleted.
-    same.stream()
-        .filter(one -> one.deleted() && one.version() != version.version())
-        .filter(one -> state.usersOf(Set.of(one.place())).findAny().isEmpty())
+    List<SubjectAndVersion> replaced =
+        same.stream()
+            .filter(one -> one.deleted() && one.version() != version.version())
+            .map(SchemaVersion::place)
+            .toList();
+    state
+        .unusedOf(replaced)
         .forEach(one -> events.add(new SchemaRemoved(one.subject(), one.version())));
     events.add(new SchemaStored(version));
     return new RegistryDecision<>(events, Optional.of(version));
@@ -228,11 +233,8 @@ final class SchemaControl {
         .findFirst()
         .ifPresent(
             user -> {
-              SchemaVersion used =
-                  removed.stream()
-                      .filter(one -> user.usesOneOf(Set.of(one.place())))
-                      .findFirst()
-                      .orElseThrow();
+              SubjectAndVersion used =
+                  user.used().filter(places::contains).min(Comparator.naturalOrder()).orElseThrow();
               throw RegistryException.stillUsed(used.subject(), used.version(), user.id());
             });
   }

@@ -239,9 +239,11 @@ final class SchemaReads {
             one ->
                 IntStream.range(0, keys.size())
                     .allMatch(
-                        i ->
-                            SubjectRules.property(one.content().metadata(), keys.get(i))
-                                .equals(values.get(i))))
+                        i -> {
+                          session.deadline().check();
+                          return SubjectRules.property(one.content().metadata(), keys.get(i))
+                              .equals(values.get(i));
+                        }))
         .reduce((before, after) -> after)
         .map(found -> RegistryReply.json(view(session, found)))
         .orElseThrow(() -> RegistryException.noSchema("no version has these properties"));

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A version of a subject.
@@ -43,11 +44,12 @@ public record SchemaVersion(
 
   /** Whether this refers to one of the versions. */
   boolean usesOneOf(Set<SubjectAndVersion> others) {
-    if (content.references().isEmpty()) {
-      return false;
-    }
+    return !content.references().isEmpty() && used().anyMatch(others::contains);
+  }
+
+  /** The versions that this refers to. */
+  Stream<SubjectAndVersion> used() {
     String context = SubjectName.of(subject).context();
-    return content.references().stream()
-        .anyMatch(reference -> others.contains(reference.place(context)));
+    return content.references().stream().map(reference -> reference.place(context));
   }
 }

@@ -63,4 +63,9 @@ class CallDeadlineTest {
         .formatted(version)
         .replace('\'', '"');
   }
+
+  @Test
+  void searchingTheMetadataOfAllVersionsTimesOut() {
+    assertThat(registry.get("/subjects/a/metadata?key=owner&value=ada")).startsWith(TIMED_OUT);
+  }
 }

@@ -1,0 +1,29 @@
+package dev.ritsem.broker.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class RegistryWorkersTest {
+  @Test
+  void aUserLeavesAThreadToTheOthers() {
+    Queue<Runnable> threads = new ArrayDeque<>();
+    RegistryWorkers workers = new RegistryWorkers(threads::add, 2);
+    List<String> done = new ArrayList<>();
+
+    workers.of("ada").execute(() -> done.add("first"));
+    workers.of("ada").execute(() -> done.add("second"));
+    assertThat(threads).hasSize(1);
+    workers.of("bob").execute(() -> done.add("other"));
+    assertThat(threads).hasSize(2);
+
+    while (!threads.isEmpty()) {
+      threads.remove().run();
+    }
+    assertThat(done).containsExactly("first", "other", "second");
+  }
+}

@@ -151,10 +151,7 @@ record ClusterRoutes(ServiceContext node) {
                     "in_sync_replica_ids",
                     ids(partition.isr())));
     return topic(call)
-        .thenApply(
-            topic ->
-                Entities.list(
-                    "KafkaPartition", self, topic.partitions().stream().map(described).toList()));
+        .thenApply(topic -> Entities.list("KafkaPartition", self, topic.partitions(), described));
   }
 
   Admin admin(HttpCall call) {
@@ -185,9 +182,8 @@ record ClusterRoutes(ServiceContext node) {
                 Entities.list(
                     "KafkaTopic",
                     url(call, prefix).with("topics"),
-                    topics.stream()
-                        .map(topic -> describe(url(call, prefix), TopicForm.of(topic)))
-                        .toList()));
+                    topics,
+                    topic -> describe(url(call, prefix), TopicForm.of(topic))));
   }
 
   private CompletionStage<HttpReply> create(HttpCall call, String prefix) {

@@ -71,7 +71,8 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
               return Entities.list(
                   "KafkaConsumerGroup",
                   url(call, prefix),
-                  shown.stream().map(group -> describe(call, prefix, group, Map.of())).toList());
+                  shown,
+                  group -> describe(call, prefix, group, Map.of()));
             });
   }
 
@@ -121,8 +122,8 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
                                 call.access()
                                     .allowsQuietly(
                                         AclOperation.DESCRIBE, ResourceType.TOPIC, one.topic()))
-                        .map(one -> describe(self, group, one))
-                        .toList()));
+                        .toList(),
+                    one -> describe(self, group, one)));
   }
 
   private Map<String, Object> describe(PublicUrl lags, GroupLag group, PartitionLag one) {

@@ -8,6 +8,7 @@ import dev.ritsem.service.rest.format.RecordText;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
+import dev.ritsem.wire.registryclient.SchemaPrefix;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
 import dev.ritsem.wire.schema.UntrustedJson;
@@ -16,9 +17,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -63,16 +64,17 @@ final class ConsumedRecords {
 
   /** Reads the schemas that some records need. The stage does not fail. */
   CompletionStage<Void> prepare(ReadRecords read) {
-    Set<Integer> missing = new HashSet<>();
-    if (schemas != null) {
-      for (ReadRecord one : read.records()) {
-        var unusedKey = schemas.decode(one.record().key(), missing);
-        var unusedValue = schemas.decode(one.record().value(), missing);
-      }
+    if (schemas == null) {
+      return CompletableFuture.completedFuture(null);
     }
-    return schemas == null || missing.isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : schemas.read(missing);
+    // Without decoding, which for all records takes far longer than for those that fit.
+    return schemas.read(
+        read.records().stream()
+            .flatMap(one -> Stream.of(one.record().key(), one.record().value()))
+            .map(SchemaPrefix::idOf)
+            .filter(id -> id != 0)
+            .distinct()
+            .toList());
   }
 
   /**

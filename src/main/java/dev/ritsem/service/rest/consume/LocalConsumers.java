@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
@@ -41,8 +42,22 @@ public final class LocalConsumers {
   /** Answers a request. Errors are responses, too. */
   public CompletionStage<Reply> answer(ConsumerCall call, RequestAccess user) {
     return CompletableFuture.completedFuture(call)
-        .thenComposeAsync(one -> ask(one, user), parts.threads())
+        .thenCompose(one -> one.body().isEmpty() ? askLater(one, user) : charged(one, user))
         .exceptionally(Reply::of);
+  }
+
+  /** A body waits for its consumer even after its client has left. */
+  private CompletionStage<Reply> charged(ConsumerCall call, RequestAccess user) {
+    return new UserMemory(parts.memory())
+        .during(
+            user.account(),
+            (long) Character.BYTES * call.body().length(),
+            () -> askLater(call, user));
+  }
+
+  private CompletionStage<Reply> askLater(ConsumerCall call, RequestAccess user) {
+    return CompletableFuture.completedFuture(call)
+        .thenComposeAsync(one -> ask(one, user), parts.threads());
   }
 
   private CompletionStage<Reply> ask(ConsumerCall call, RequestAccess user) {

@@ -1,0 +1,38 @@
+package dev.ritsem.service.rest.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import dev.ritsem.testing.ManualClock;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Requests that wait for a thread, and so never reach a consumer. */
+class LocalConsumersTest {
+  private final MemoryBudget memory = new MemoryBudget(1_000_000);
+
+  @SuppressWarnings("NullAway")
+  private final LocalConsumers consumers =
+      new LocalConsumers(
+          null, new HttpConsumers.Parts(null, memory, new ManualClock(0), null, task -> {}));
+
+  private CompletableFuture<Reply> commit(String user, String body) {
+    return consumers
+        .answer(
+            new ConsumerCall(ConsumerOperation.COMMIT, "group", "one", "", 0, body),
+            new RequestAccess(new SomeRequest(user), null))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void bodiesThatWaitAreCharged() {
+    assertThat(commit("ada", " ".repeat(300_000))).isNotDone();
+
+    assertThat(commit("ada", "{}")).isCompletedWithValueMatching(reply -> reply.status() == 429);
+    assertThat(commit("ada", "")).isNotDone();
+    assertThat(commit("bob", "{}")).isNotDone();
+  }
+}

@@ -585,6 +585,11 @@ public final class Log implements Checkpointed {
     return producers.expire(clock.nowMs(), config.producerIdExpirationMs(), isCrowded);
   }
 
+  /** See {@link ProducerStates#expireReplayed}. */
+  public void expireReplayedProducers() {
+    producers.expireReplayed(clock.nowMs(), config.producerIdExpirationMs());
+  }
+
   /** See {@link ProducerStates#shed}. For the writer's thread. */
   public void shedProducers(BooleanSupplier isCrowded) {
     producers.shed(isCrowded);
@@ -616,7 +621,7 @@ public final class Log implements Checkpointed {
                 clock.nowMs()));
   }
 
-  /** Whether a roll would add a segment that nobody was asked for: markers are never refused. */
+  /** Whether a roll would add a segment that was not admitted: markers are never refused. */
   boolean wouldRollOnlyMarkers() {
     return isEarlyToRoll() && appender.activeLacksRecords();
   }

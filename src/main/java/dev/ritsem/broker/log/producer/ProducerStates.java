@@ -53,6 +53,9 @@ public final class ProducerStates {
   /** How many more producers than a running log a replay holds before it removes some. */
   private static final int REPLAYED_SURPLUS_MAX = PRODUCERS_MAX / 5;
 
+  /** So many producers of a log that has just been opened count as active. */
+  private static final int LATEST_WRITERS = 16;
+
   /** How many ended transactions a replay tells apart. */
   private static final int REPLAYED_ENDED_MAX = 1_000;
 
@@ -364,17 +367,30 @@ public final class ProducerStates {
     }
     int surplus = producers.size() - openTransactions.size() - PRODUCERS_MAX - WITHOUT_RECORDS_MAX;
     if (surplus >= REPLAYED_SURPLUS_MAX) {
-      // A leader accepts no more, so at least as many had expired.
+      // A leader accepts no more, so at least as many had expired. Timestamps may be old.
       producers.values().stream()
           .filter(producer -> !producer.hasOpenTransaction())
-          .sorted(
-              Comparator.comparingLong(ProducerState::lastTimestamp)
-                  .thenComparingLong(ProducerState::lastOffset))
+          .sorted(Comparator.comparingLong(ProducerState::lastOffset))
           .limit(surplus)
           .toList()
           .forEach(producer -> producers.remove(producer.producerId()));
       withoutRecords.retainAll(producers.keySet());
     }
+  }
+
+  /**
+   * Like {@link #expire} when memory is short, in a log that has just been opened. No producer has
+   * had the time to show that it is active, so those that have written last stay.
+   */
+  public void expireReplayed(long nowMs, long expirationMs) {
+    lastOffsetAtExpiry =
+        producers.values().stream()
+            .map(ProducerState::lastOffset)
+            .sorted(Comparator.reverseOrder())
+            .skip(LATEST_WRITERS)
+            .findFirst()
+            .orElse(Long.MIN_VALUE);
+    expire(nowMs, expirationMs, /* isCrowded= */ true);
   }
 
   /** Ends a producer's open transaction whose batches and marker compaction has removed. */

@@ -86,7 +86,7 @@ final class LogMemory {
   void opened(Log log) {
     replayed(log);
     if (budget.isShort()) {
-      log.expireProducers(/* isCrowded= */ true);
+      log.expireReplayedProducers();
       follow(log);
     }
   }

@@ -24,6 +24,18 @@ class OpenedLogMemoryTest extends LogFixture {
     assertThat(log.producerCount()).isEqualTo(PRODUCERS + 1);
 
     new LogMemory(new MemoryBudget(30_000), List::of).opened(log);
-    assertThat(log.producerCount()).isOne();
+    assertThat(log.producerCount()).isEqualTo(16);
+  }
+
+  @Test
+  void aProducerOfOldRecordsCanRetryAfterARestart() {
+    long longAgoMs = clock.nowMs() - 7_200_000;
+    log.appendAsLeader(TestBatches.idempotent(1, 0, 0, longAgoMs, 1), 0);
+    killAndReopen();
+
+    new LogMemory(new MemoryBudget(100), List::of).opened(log);
+    log.appendAsLeader(TestBatches.idempotent(1, 0, 0, longAgoMs, 1), 0);
+
+    assertThat(log.view().logEndOffset()).isOne();
   }
 }

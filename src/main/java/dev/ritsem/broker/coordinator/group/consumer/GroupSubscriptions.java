@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -62,8 +62,8 @@ final class GroupSubscriptions {
   }
 
   /** The topics that members subscribe to; they need not exist. */
-  SortedSet<String> names() {
-    SortedSet<String> names = new TreeSet<>();
+  NavigableSet<String> names() {
+    NavigableSet<String> names = new TreeSet<>();
     state.members().stream()
         .map(member -> member.requireMetadata().subscribedTopicNames())
         .distinct()

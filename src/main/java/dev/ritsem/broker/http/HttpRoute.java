@@ -45,6 +45,11 @@ public record HttpRoute(
         method, template, about, options, login, isUnsafeGet, permission, body, bodies, answer);
   }
 
+  HttpRoute answering(Function<HttpCall, CompletionStage<HttpReply>> other) {
+    return new HttpRoute(
+        method, template, about, options, login, isUnsafeGet, permission, body, schemas, other);
+  }
+
   /**
    * The bodies that a path accepts.
    *

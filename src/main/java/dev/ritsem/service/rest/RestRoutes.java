@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.http.BodySchemas;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserMemory;
+import dev.ritsem.broker.http.UserTurns;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.client.internal.transport.NodeConnector;
@@ -35,6 +36,10 @@ final class RestRoutes {
   private final ClusterRoutes cluster;
   private final LagRoutes lags;
   private final TopicReader reader;
+  private final UserTurns topicTurns;
+
+  /** A reading of the lag can take seconds, which must not delay the requests about topics. */
+  private final UserTurns lagTurns;
 
   /**
    * @param threads make batches and responses
@@ -43,6 +48,8 @@ final class RestRoutes {
     UserTopics topics = new UserTopics(node);
     UserMemory memory = new UserMemory(node.memory());
     UserQuotas quotas = new UserQuotas(node);
+    this.topicTurns = new UserTurns(threads);
+    this.lagTurns = new UserTurns(threads);
     this.cluster = new ClusterRoutes(node);
     this.lags = new LagRoutes(cluster, node.newMonitor(threads));
     this.reader = new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata());
@@ -116,13 +123,17 @@ final class RestRoutes {
                 follow.below(prefix),
                 List.of(appendToKey.path(prefix), readKey.path(prefix)),
                 consume.below(prefix),
-                cluster.below(prefix),
-                configs.below(prefix),
-                new TopicRoutes(cluster, configs, reader).below(prefix),
-                lags.below(prefix),
+                inTurns(cluster.below(prefix), topicTurns),
+                inTurns(configs.below(prefix), topicTurns),
+                inTurns(new TopicRoutes(cluster, configs, reader).below(prefix), topicTurns),
+                inTurns(lags.below(prefix), lagTurns),
                 List.of(new StreamedRecords(produce, cluster).path(prefix)))
             .flatMap(List::stream)
             .toList();
     return new BodySchemas(RestRoutes.class, prefix).describe(routes);
+  }
+
+  private static List<HttpRoute> inTurns(List<HttpRoute> paths, UserTurns turns) {
+    return paths.stream().map(turns::of).toList();
   }
 }

@@ -5,6 +5,7 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserTurns;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.connect.ConnectRest;
 import dev.ritsem.client.internal.diagnostics.Connectors;
@@ -43,12 +44,8 @@ public final class ConsoleActions {
           .flatMap(List::stream)
           .toList();
 
-  private static final int READS_OF_USER_MAX = 2;
-  private static final int CHANGES_OF_USER_MAX = 4;
-
   private final Parts parts;
-  private final ActionTurns reads;
-  private final ActionTurns changes;
+  private final UserTurns turns = new UserTurns(IdleThreads.of("ritsem-console-turns", 1));
   private final ListedActions listed = new ListedActions();
 
   /**
@@ -69,9 +66,6 @@ public final class ConsoleActions {
 
   private ConsoleActions(Parts parts) {
     this.parts = parts;
-    Executor waited = IdleThreads.of("ritsem-console-turns", 1);
-    this.reads = new ActionTurns(READS_OF_USER_MAX, waited);
-    this.changes = new ActionTurns(CHANGES_OF_USER_MAX, waited);
   }
 
   /** The paths of all actions, and of what their pages have to know before. */
@@ -164,7 +158,7 @@ public final class ConsoleActions {
   private HttpRoute read(
       HttpRoute.Plan plan, BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading) {
     return plan.live(
-        call -> reads.run(plan, call, () -> reading.apply(call, cluster(call.access()))));
+        call -> turns.run(plan, call, () -> reading.apply(call, cluster(call.access()))));
   }
 
   private UserCluster cluster(RequestAccess user) {
@@ -174,7 +168,7 @@ public final class ConsoleActions {
   private HttpRoute path(ConsoleAction action) {
     return action
         .path()
-        .answerLater(call -> changes.run(action.path(), call, () -> run(action, call)));
+        .answerLater(call -> turns.run(action.path(), call, () -> run(action, call)));
   }
 
   private CompletionStage<HttpReply> run(ConsoleAction action, HttpCall call) {

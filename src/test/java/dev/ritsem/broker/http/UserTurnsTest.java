@@ -1,0 +1,67 @@
+package dev.ritsem.broker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+class UserTurnsTest {
+  private final UserTurns turns = new UserTurns(Runnable::run);
+  private final List<CompletableFuture<HttpReply>> begun = new ArrayList<>();
+  private final HttpRoute read = slow(HttpRoute.get("/topics", "Lists topics."));
+
+  @Test
+  void eachUserHasFewReadsAndChangesInWork() {
+    HttpRoute change = slow(HttpRoute.change(HttpMethod.DELETE, "/topics", "Deletes topics.", 0));
+
+    assertThat(send(read, "ada", 10)).hasSize(10);
+    assertThat(begun).hasSize(2);
+    assertThat(send(change, "ada", 10)).hasSize(10);
+    assertThat(begun).hasSize(2 + 4);
+    assertThat(send(read, "bob", 1)).hasSize(1);
+    assertThat(begun).hasSize(2 + 4 + 1);
+  }
+
+  @Test
+  void aRefusalEndsATurn() {
+    HttpRoute refusing =
+        turns.of(
+            HttpRoute.get("/missing", "Finds nothing.")
+                .answer(
+                    call -> {
+                      throw HttpException.notFound("it");
+                    }));
+    assertThat(send(read, "ada", 2)).hasSize(2);
+    List<CompletionStage<HttpReply>> waiting = send(refusing, "ada", 3);
+
+    begun.get(0).completeExceptionally(HttpException.notFound("it"));
+
+    assertThat(waiting).allSatisfy(reply -> assertThat(reply).isCompletedExceptionally());
+  }
+
+  private HttpRoute slow(HttpRoute.Plan plan) {
+    return turns.of(
+        plan.answerLater(
+            call -> {
+              begun.add(new CompletableFuture<>());
+              return begun.get(begun.size() - 1);
+            }));
+  }
+
+  private static List<CompletionStage<HttpReply>> send(HttpRoute path, String user, int times) {
+    RequestAccess access = new RequestAccess(new SomeRequest(user), null);
+    List<CompletionStage<HttpReply>> replies = new ArrayList<>();
+    for (int i = 0; i < times; i++) {
+      HttpCall call = new HttpCall(Map.of(), Map.of(), EmptyHttpHeaders.INSTANCE, access, false);
+      replies.add(path.answer().apply(call));
+    }
+    return replies;
+  }
+}

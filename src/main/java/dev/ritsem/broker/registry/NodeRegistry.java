@@ -64,12 +64,19 @@ public final class NodeRegistry {
    */
   static final int FORWARDED_OF_USER_MAX = 2;
 
+  /**
+   * The calls of one user that the leader has begun. Each can hold much more than its body: the
+   * schemas of its time, although they are deleted later, and a copy of one of them.
+   */
+  private static final int IN_WORK_OF_USER_MAX = 4;
+
   private final Parts parts;
   private final RegistryWorkers threads =
       new RegistryWorkers(IdleThreads.of("ritsem-registry", THREADS), THREADS);
   private final OpenCalls calls;
   private final RecentReplies recent;
   private final Limiter<Object> forwarded = new Limiter<>();
+  private final Limiter<Object> inWork = new Limiter<>();
 
   private final Lazy<List<RegistryOperation>> operations;
 
@@ -272,7 +279,12 @@ public final class NodeRegistry {
 
   private CompletionStage<RegistryReply> answerHere(
       RegistryCall call, RegistryOperation operation, RequestAccess user) {
-    return answerOnWorker(decide(RegistryDecision::of, true), call, operation, user);
+    Object owner = ownerOf(user);
+    return inWork
+        .acquireWhenFree(owner, IN_WORK_OF_USER_MAX, workers(user))
+        .thenCompose(
+            acquired -> answerOnWorker(decide(RegistryDecision::of, true), call, operation, user))
+        .whenComplete((reply, failure) -> inWork.release(owner, 1));
   }
 
   private CompletionStage<RegistryReply> answerOnWorker(

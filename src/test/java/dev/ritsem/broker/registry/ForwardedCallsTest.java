@@ -3,6 +3,7 @@ package dev.ritsem.broker.registry;
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.wire.record.NamedSchema;
@@ -94,6 +95,34 @@ class ForwardedCallsTest {
     }
     for (CompletionStage<RegistryReply> one : many) {
       assertThat(text(one)).isEqualTo("for ada");
+    }
+  }
+
+  /** Each holds the schemas of its time, also deleted ones, and may copy one of them. */
+  @Test
+  void fewCallsOfAUserGetTheStateAtATime() {
+    List<RegistryRequest<?>> asked = new CopyOnWriteArrayList<>();
+    NodeRegistry registry =
+        leader.registry(
+            new NoStates() {
+              @Override
+              public void tell(RegistryRequest<?> request) {
+                asked.add(request);
+              }
+            });
+
+    List<CompletionStage<RegistryReply>> calls = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      calls.add(registry.answerHere(SUBJECTS, ada));
+    }
+    assertThat(asked).hasSize(4);
+    calls.add(registry.answerHere(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null)));
+    assertThat(asked).hasSize(5);
+
+    for (int i = 0; i < calls.size(); i++) {
+      int next = i;
+      awaitAsserted(() -> assertThat(asked).hasSizeGreaterThan(next));
+      asked.get(i).reply().refuse(ErrorCode.NOT_COORDINATOR, null);
     }
   }
 

@@ -57,6 +57,11 @@ final class LeaderElsewhere {
 
   /** The registry of the node. */
   NodeRegistry registry() {
+    return registry(new NoStates());
+  }
+
+  /** The same with states, for calls that other nodes pass on. */
+  NodeRegistry registry(NoStates states) {
     Controller none =
         new Controller() {
           @Override
@@ -80,7 +85,7 @@ final class LeaderElsewhere {
     return new NodeRegistry(
         new NodeRegistry.Parts(
             new BrokerId(1),
-            new NoStates(),
+            states,
             new CoordinatorLocator(
                 new CoordinatorTopic(NodeRegistry.TOPIC, 1, 1, Map.of()), images, none, clock),
             images,

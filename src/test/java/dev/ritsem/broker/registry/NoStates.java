@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinators of a broker that leads no partition: nothing is asked of them. */
-final class NoStates implements Coordinators<RegistryRequest<?>, RegistryStateMachine> {
+class NoStates implements Coordinators<RegistryRequest<?>, RegistryStateMachine> {
   @Override
   public void tell(RegistryRequest<?> request) {
     throw new AssertionError("another broker leads");

@@ -32,6 +32,8 @@ public enum OperationLimit {
   PARSED_SCHEMA(12),
   /** A record's value as a tree. */
   PARSED_VALUE(16),
+  /** The metrics of one kind whose number is up to clients. They stay, and are not charged. */
+  METRICS_OF_CLIENTS(64),
   /** One reading of the lag of all groups. A node may run two. */
   LAG_READING(8);
 

@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /** How fast clients may connect to this broker: from each address (KIP-612), and all together. */
 public final class ConnectionRates {
+  private static final int ADDRESSES_MAX = 10_000;
+
   private static final Logger log = LoggerFactory.getLogger(ConnectionRates.class);
 
   private final QuotaSettings settings;
@@ -27,7 +29,7 @@ public final class ConnectionRates {
 
   private volatile Limits limits = new Limits(Map.of(), null);
 
-  /** In the order of their creation; at most {@link RateQuota#USAGES_MAX}. Guarded by this. */
+  /** In the order of their creation; at most {@link #ADDRESSES_MAX}. Guarded by this. */
   private final Map<InetAddress, QuotaUsage> byAddress = new LinkedHashMap<>();
 
   /**
@@ -88,7 +90,7 @@ public final class ConnectionRates {
   private synchronized QuotaUsage usage(InetAddress client, double limit, long nowMs) {
     QuotaUsage usage = byAddress.get(client);
     if (usage == null) {
-      if (byAddress.size() >= RateQuota.USAGES_MAX) {
+      if (byAddress.size() >= ADDRESSES_MAX) {
         Iterator<QuotaUsage> oldest = byAddress.values().iterator();
         oldest.next();
         oldest.remove();

@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.broker.Endpoint;
@@ -196,7 +197,8 @@ public final class QuotaPlugin implements AutoCloseable {
 
     @Override
     public @Nullable Limit find(KafkaPrincipal client, String clientId) {
-      Map<String, String> tags = callback.quotaMetricTags(type, client, clientId);
+      // The tags are kept, and often contain the id.
+      Map<String, String> tags = callback.quotaMetricTags(type, client, ClientNames.kept(clientId));
       Double perSecond = tags == null || tags.isEmpty() ? null : callback.quotaLimit(type, tags);
       return perSecond == null ? null : new Limit(tags, perSecond);
     }

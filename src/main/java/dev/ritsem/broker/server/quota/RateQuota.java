@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.quota;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.quota.QuotaLimits;
 import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.metrics.Metrics;
@@ -16,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The quotas of one type on this broker, like Kafka's ClientQuotaManager. Thread-safe. */
 final class RateQuota {
+  /** A usage with its samples, gauges and bean, for a long client id. */
+  private static final long USAGE_BYTES = 4_000;
+
   /** The maximum number of quotas in use, since clients choose their ids. Replaces the oldest. */
-  static final int USAGES_MAX = 10_000;
+  static final int USAGES_MAX =
+      (int) Math.min(10_000, OperationLimit.METRICS_OF_CLIENTS.bytes() / USAGE_BYTES);
 
   private static final long IDLE_MS_MAX = TimeUnit.HOURS.toMillis(1);
 

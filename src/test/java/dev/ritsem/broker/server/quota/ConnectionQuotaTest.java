@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
@@ -14,10 +15,13 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.protocol.ResponseEncoder;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -29,6 +33,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.junit.jupiter.api.Test;
 
 class ConnectionQuotaTest {
@@ -37,6 +42,52 @@ class ConnectionQuotaTest {
   private final ClientQuotas quotas =
       new ClientQuotas(new QuotaSettings(11, 1), metrics, clock, null);
   private ClusterImage image = ClusterImage.EMPTY;
+
+  @Test
+  void theQuotasInUseTakeASmallPartOfTheHeap() {
+    set(QuotaEntity.DEFAULT, "producer_byte_rate", 1_000);
+    Set<MetricName> shown = new HashSet<>();
+    metrics.observe(
+        new MetricsObserver() {
+          @Override
+          public void added(MetricName name, Kind kind, Supplier<? extends Number> value) {
+            if (name.attribute().equals("byte-rate")) {
+              shown.add(name);
+            }
+          }
+
+          @Override
+          public void removed(MetricName name) {}
+        });
+
+    for (int i = 0; i < 10_000; i++) {
+      assertThat(produce(connection("user-" + i), 1)).isZero();
+    }
+    quotas.sample();
+
+    assertThat(shown.size() * 4_000L).isBetween(1L, OperationLimit.METRICS_OF_CLIENTS.bytes());
+  }
+
+  @Test
+  void aPluginCannotKeepALongClientIdInItsTags() {
+    ClientQuotaCallback byClientId =
+        (ClientQuotaCallback)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClientQuotaCallback.class},
+                (proxy, method, arguments) ->
+                    switch (method.getName()) {
+                      case "quotaMetricTags" -> Map.of("client-id", arguments[2]);
+                      case "quotaLimit" -> 1.0;
+                      default -> false;
+                    });
+    ClientLimits limits =
+        Objects.requireNonNull(new QuotaPlugin(byClientId).update(image).get(QuotaType.PRODUCE));
+
+    ClientLimits.Limit found = limits.find(KafkaPrincipal.ANONYMOUS, "x".repeat(32_000));
+
+    assertThat(Objects.requireNonNull(found).tags().get("client-id")).hasSize(255);
+  }
 
   @Test
   void aConnectionDoesNotKeepALongClientId() {

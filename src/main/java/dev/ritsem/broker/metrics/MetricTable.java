@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metrics;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metrics.MetricsObserver.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,8 +26,12 @@ public final class MetricTable<R> {
   /** Names that clients choose get no rows if they are longer: each row has a copy. */
   public static final int LABEL_CHARACTERS_MAX = 255;
 
+  /** A bean with a long name. */
+  private static final long BEAN_BYTES = 2_000;
+
   /** Of a table with a row for each group: their number is up to clients. */
-  private static final int GROUP_BEANS_MAX = 10_000;
+  private static final int GROUP_BEANS_MAX =
+      (int) Math.min(10_000, OperationLimit.METRICS_OF_CLIENTS.bytes() / BEAN_BYTES);
 
   private static final Set<String> GROUP_KEYS = Set.of("group", "consumergroup");
 

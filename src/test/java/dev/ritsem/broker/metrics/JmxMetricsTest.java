@@ -3,6 +3,7 @@ package dev.ritsem.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.limit.OperationLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -117,7 +118,8 @@ class JmxMetricsTest {
                 .gauge(bean.tagged("name", "b"), id -> 1)));
 
     Set<ObjectName> names = server.queryNames(name("d:*"), null);
-    assertThat(names.size()).isEqualTo(10_000);
+    assertThat(names.size())
+        .isEqualTo(Math.min(10_000, OperationLimit.METRICS_OF_CLIENTS.bytes() / 2_000) / 2 * 2);
     assertThat(names).noneMatch(one -> one.toString().contains("xxx"));
   }
 }

@@ -71,6 +71,7 @@ class MetricsReferenceTest {
       - A coordinator reports at most 10,000 groups and 10,000 partition lags per node. It omits groups whose ID is
         longer than 255 characters.
       - The same length applies to share partitions, of which at most 2,500 per node have MBeans.
+      - With a heap below 1.3 GB, fewer groups, partition lags and share partitions have MBeans, in proportion to the heap.
       - `metric.reporters` plugins and Micrometer receive each metric for at most 1,000 topics, partitions or groups.
       - If nodes share a JVM, an MBean whose name is already taken gets the additional key `node`.
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ public final class GroupMetrics implements MetricsSource {
    * A group.
    *
    * @param withoutLag the number of partitions whose lag is not known here
-   * @param lags of the other ones
+   * @param lags of the other ones, as far as they are shown
    */
   private record GroupRow(
       String id, int members, double lag, double withoutLag, Map<TopicPartition, Long> lags) {}
@@ -71,6 +72,7 @@ public final class GroupMetrics implements MetricsSource {
   private final Metrics metrics;
   private final Coordinators<GroupRequest, GroupStateMachine> coordinators;
   private final Replicas replicas;
+  private final int lagsMax;
 
   private final List<MetricTable<?>> tables = List.of(ofGroups(), ofPartitions());
 
@@ -87,6 +89,15 @@ public final class GroupMetrics implements MetricsSource {
       Metrics metrics,
       Coordinators<GroupRequest, GroupStateMachine> coordinators,
       Replicas replicas) {
+    this(metrics, coordinators, replicas, LAGS_MAX);
+  }
+
+  GroupMetrics(
+      Metrics metrics,
+      Coordinators<GroupRequest, GroupStateMachine> coordinators,
+      Replicas replicas,
+      int lagsMax) {
+    this.lagsMax = lagsMax;
     this.metrics = metrics;
     this.coordinators = coordinators;
     this.replicas = replicas;
@@ -104,14 +115,7 @@ public final class GroupMetrics implements MetricsSource {
           if (groups == null) {
             log.debug("Failed to sample group metrics", failure);
           } else {
-            Map<String, GroupRow> rows = new LinkedHashMap<>();
-            groups.stream()
-                .filter(
-                    group -> group.listing().groupId().length() <= MetricTable.LABEL_CHARACTERS_MAX)
-                .limit(GROUPS_MAX)
-                .map(this::row)
-                .forEach(row -> rows.put(row.id(), row));
-            single = rows;
+            single = rows(groups);
             Map<MetricName, Long> counts = new LinkedHashMap<>();
             count(groups, counts);
             show(counts);
@@ -154,7 +158,6 @@ public final class GroupMetrics implements MetricsSource {
             group ->
                 group.lags().entrySet().stream()
                     .map(lag -> new LagRow(group.id(), lag.getKey(), lag.getValue())))
-        .limit(LAGS_MAX)
         .toList();
   }
 
@@ -198,7 +201,21 @@ public final class GroupMetrics implements MetricsSource {
         .count();
   }
 
-  private GroupRow row(GroupSample group) {
+  private Map<String, GroupRow> rows(List<GroupSample> groups) {
+    Map<String, GroupRow> rows = new LinkedHashMap<>();
+    int lagsLeft = lagsMax;
+    for (GroupSample group : groups) {
+      if (rows.size() < GROUPS_MAX
+          && group.listing().groupId().length() <= MetricTable.LABEL_CHARACTERS_MAX) {
+        GroupRow row = row(group, lagsLeft);
+        rows.put(row.id(), row);
+        lagsLeft -= row.lags().size();
+      }
+    }
+    return rows;
+  }
+
+  private GroupRow row(GroupSample group, int lagsLeft) {
     if (group.listing().type().equals(ShareGroup.TYPE)) {
       // Its progress is with the leaders of its partitions.
       return new GroupRow(
@@ -215,7 +232,9 @@ public final class GroupMetrics implements MetricsSource {
         group.members(),
         lags.values().stream().mapToLong(lag -> lag).sum(),
         group.offsets().size() - lags.size(),
-        lags);
+        lags.entrySet().stream()
+            .limit(lagsLeft)
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
   private OptionalLong end(TopicPartition partition) {

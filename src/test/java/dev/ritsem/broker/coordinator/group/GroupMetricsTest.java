@@ -50,6 +50,26 @@ class GroupMetricsTest {
   private final Seen seen = new Seen();
 
   @Test
+  void onlyTheLagsThatAreShownAreKept() {
+    FakeGroups groups = new FakeGroups();
+    TopicPartition here = new TopicPartition("t", 0);
+    groups.samples =
+        List.of(
+            sample("a", "Empty", ConsumerGroup.TYPE, 0, Map.of(here, 5L)),
+            sample("b", "Empty", ConsumerGroup.TYPE, 0, Map.of(here, 6L)));
+    GroupMetrics shown =
+        new GroupMetrics(new Metrics(), groups, new OneReplica(here, Role.LEADER, 12), 1);
+
+    shown.sample();
+
+    MetricTable.Rows<?> lags = shown.tables().get(1).rows();
+    assertThat(lags.find(List.of("a", "t", "0"))).isNotNull();
+    assertThat(lags.find(List.of("b", "t", "0"))).isNull();
+    assertThat(ofGroup(shown, "b", "lag")).isEqualTo(6L);
+    assertThat(ofGroup(shown, "b", "partitions-without-lag")).isEqualTo(0L);
+  }
+
+  @Test
   void countsWrittenRecordsButNotLoadedOnes() {
     GroupDriver group = new GroupDriver();
     group.metrics.observe(seen);

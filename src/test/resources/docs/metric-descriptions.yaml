@@ -303,7 +303,7 @@ cluster:
   kafka_consumergroup_lag_sum: The group's total lag in the topic, in offsets.
   kafka_consumergroup_members: Number of group members.
   kafka_consumergroup_unknown_lags:
-    Number of groups whose lag is unknown, plus one for each reason why further groups may be missing. Specific to Ritsem.
+    Number of groups whose lag is unknown or not shown per partition, plus one for each reason why further groups may be missing. Specific to Ritsem.
   kafka_topic_partition_current_offset: The partition's end offset.
   kafka_topic_partition_in_sync_replica: Number of in-sync replicas.
   kafka_topic_partition_leader: The leader's broker ID.

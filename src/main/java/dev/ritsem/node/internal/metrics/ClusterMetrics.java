@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
@@ -61,15 +62,16 @@ final class ClusterMetrics {
     /** All metrics with labels that may be shown. */
     PrometheusText text(BiPredicate<String, String> shown) {
       List<TopicLag> topics = ClusterMetrics.topics(lags.groups());
+      List<LagRow> rows = lagRows(state, topics);
       return new PrometheusText(shown)
           .add(brokers(state))
           .add(addresses(state))
           .add(ClusterMetrics.topics(state))
           .add(partitions(state, starts, ends))
-          .add(ClusterMetrics.lags(state, topics))
+          .add(ClusterMetrics.lags(rows))
           .add(sums(topics))
           .add(groups(lags.groups(), members))
-          .add(unknown(lags));
+          .add(unknown(lags, withoutRows(topics, rows)));
     }
   }
 
@@ -208,7 +210,7 @@ final class ClusterMetrics {
   }
 
   /** As kafka_exporter: all partitions of each topic in which the group has committed something. */
-  private static MetricTable<LagRow> lags(ClusterState state, List<TopicLag> topics) {
+  private static List<LagRow> lagRows(ClusterState state, List<TopicLag> topics) {
     List<LagRow> rows = new ArrayList<>();
     // If the rows are too many, the widest topics lose theirs.
     for (TopicLag read :
@@ -224,6 +226,20 @@ final class ClusterMetrics {
         }
       }
     }
+    return rows;
+  }
+
+  /** The groups that lack the rows of a topic. */
+  private static Set<String> withoutRows(List<TopicLag> topics, List<LagRow> rows) {
+    Set<List<String>> shown =
+        rows.stream().map(row -> List.of(row.group(), row.topic())).collect(Collectors.toSet());
+    return topics.stream()
+        .filter(read -> !shown.contains(List.of(read.group(), read.topic())))
+        .map(TopicLag::group)
+        .collect(Collectors.toSet());
+  }
+
+  private static MetricTable<LagRow> lags(List<LagRow> rows) {
     return table(
             List.of("consumergroup", "partition", "topic"),
             rows,
@@ -272,14 +288,16 @@ final class ClusterMetrics {
   }
 
   /** A missing series raises no alert, so this one says that some are missing. */
-  private static MetricTable<GroupLags> unknown(GroupLags lags) {
+  private static MetricTable<GroupLags> unknown(GroupLags lags, Set<String> withoutRows) {
     return MetricTable.ofOne(lags)
         .add(
             ofGroup("unknown_lags"),
             Kind.GAUGE,
             all ->
                 all.missing().size()
-                    + all.groups().stream().filter(one -> one.lag() == null).count());
+                    + all.groups().stream()
+                        .filter(one -> one.lag() == null || withoutRows.contains(one.group()))
+                        .count());
   }
 
   /** How long the transaction is open that holds a group; 0 if there is none. */

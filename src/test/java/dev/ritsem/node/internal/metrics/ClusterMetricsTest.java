@@ -6,8 +6,16 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
+import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.service.console.FaultyCluster;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class ClusterMetricsTest {
@@ -16,6 +24,33 @@ class ClusterMetricsTest {
       "kafka_topic_partitions_stopped_by_restarts{topic=\"orders\"} ";
 
   private final FaultyCluster cluster = new FaultyCluster();
+
+  @Test
+  void groupsWhoseRowsDoNotFitCountAsUnknown() {
+    List<ClusterState.Partition> partitions =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new ClusterState.Partition(i, 1, List.of(1), List.of(1)))
+            .toList();
+    ClusterState.Topic wide = new ClusterState.Topic("wide", new Uuid(1, 1), false, 1, partitions);
+    ClusterState state =
+        new ClusterState(
+            "c", 1, new TreeMap<>(), new TreeMap<>(Map.of("wide", wide)), List.of(), List.of());
+    List<PartitionLag> lags = List.of(new PartitionLag("wide", 0, 1, 2L, 1L, 1L));
+    List<GroupLag> groups =
+        IntStream.range(0, 203)
+            .mapToObj(
+                i -> new GroupLag("g" + i, "Empty", "classic", 1, 1L, 1L, 1L, lags, null, null))
+            .toList();
+
+    String text =
+        new ClusterMetrics.Reading(
+                state, Map.of(), Map.of(), new GroupLags(groups, List.of()), Map.of())
+            .text((label, value) -> !label.equals("topic"))
+            .toString();
+
+    assertThat(text.lines().filter(line -> line.startsWith("kafka_consumergroup_unknown_lags")))
+        .containsExactly("kafka_consumergroup_unknown_lags 3");
+  }
 
   @Test
   void nothingIsWrong() {

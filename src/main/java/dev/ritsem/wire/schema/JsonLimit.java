@@ -55,4 +55,9 @@ record JsonLimit(BigDecimal value, boolean isExcluded, boolean isMaximum) {
         && Math.abs((long) divisor.scale()) <= SCALE_MAX
         && number.remainder(divisor).signum() == 0;
   }
+
+  /** The digits that a division by or of this number works with. */
+  static long digitsOf(BigDecimal number) {
+    return number.precision() + Math.min(SCALE_MAX, Math.abs((long) number.scale()));
+  }
 }

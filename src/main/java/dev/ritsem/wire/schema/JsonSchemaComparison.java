@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonSchemaComparison {
   private static final int STEPS_MAX = 500_000;
+  private static final int READS_PER_STEP = 32;
   private static final int DEPTH_MAX = 120;
   private static final List<String> UNIONS = List.of("anyOf", "oneOf");
 
@@ -55,7 +56,9 @@ final class JsonSchemaComparison {
   /** By a copy that lacks a keyword, the schema of the writer that it was made from. */
   private final IdentityHashMap<JsonNode, JsonNode> originals = new IdentityHashMap<>();
 
-  private int steps;
+  /** The work so far, in parts of a step. */
+  private long reads;
+
   private int depth;
 
   private JsonSchemaComparison(
@@ -73,7 +76,7 @@ final class JsonSchemaComparison {
     JsonSchemaComparison comparison = new JsonSchemaComparison(reader, writer, policy);
     try {
       if (!comparison.areSame(reader.root(), writer.root())) {
-        comparison.steps = 0;
+        comparison.reads = 0;
         comparison.accepts(reader.root(), List.of(writer.root()), ValuePlace.ROOT);
       }
     } catch (SchemaLimitException e) {
@@ -89,6 +92,7 @@ final class JsonSchemaComparison {
           String.format(Locale.ROOT, "they are nested more than %,d levels deep", DEPTH_MAX));
     }
     step();
+    read(before.size());
     depth++;
     try {
       return acceptsAll(now, before, place);
@@ -99,7 +103,13 @@ final class JsonSchemaComparison {
 
   /** Counts a piece of work. */
   void step() {
-    if (++steps > STEPS_MAX) {
+    read(READS_PER_STEP);
+  }
+
+  /** Counts looking at the elements of a keyword or list, which is less work than a step each. */
+  void read(long elements) {
+    reads += elements;
+    if (reads > (long) STEPS_MAX * READS_PER_STEP) {
       throw new SchemaLimitException(
           String.format(Locale.ROOT, "the comparison exceeds %,d steps", STEPS_MAX));
     }
@@ -174,6 +184,7 @@ final class JsonSchemaComparison {
     Deque<JsonNode> open = new ArrayDeque<>(schemas);
     while (!open.isEmpty()) {
       JsonNode schema = open.remove();
+      read(1);
       if (!found.add(schema) || (schema.isBoolean() && schema.booleanValue())) {
         continue;
       }
@@ -329,6 +340,7 @@ final class JsonSchemaComparison {
 
   /** Whether two schemas say the same, wherever their references lead. */
   boolean areSame(@Nullable JsonNode now, @Nullable JsonNode before) {
+    read(1);
     return new JsonSchemaEquality(reader, writer, this::step).areSame(now, before);
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -15,6 +16,10 @@ final class JsonSchemaEquality {
   /** Keywords that accept and refuse nothing. */
   private static final Set<String> NOTES =
       Set.of("$comment", "$id", "$schema", "default", "description", "examples", "id", "title");
+
+  private static final int NAMES_PER_STEP = 32;
+  private static final int DIGITS_PER_STEP = 100;
+  private static final int CHARACTERS_PER_STEP = 1_000;
 
   /** What a node is. Only schemas have notes: a property or a constant may have any name. */
   private enum Kind {
@@ -96,6 +101,7 @@ final class JsonSchemaEquality {
       return false;
     }
     if (now.isObject() && before.isObject()) {
+      steps((now.size() + before.size()) / NAMES_PER_STEP);
       Set<String> names = new HashSet<>();
       for (JsonNode node : List.of(now, before)) {
         node.fieldNames().forEachRemaining(names::add);
@@ -120,6 +126,21 @@ final class JsonSchemaEquality {
       }
       return true;
     }
-    return !now.isContainerNode() && JsonText.key(now).equals(JsonText.key(before));
+    if (now.isNumber() && before.isNumber()) {
+      BigDecimal number = now.decimalValue();
+      BigDecimal old = before.decimalValue();
+      steps((number.precision() + old.precision()) / DIGITS_PER_STEP);
+      return number.compareTo(old) == 0;
+    }
+    if (now.isTextual() && before.isTextual()) {
+      steps((now.textValue().length() + before.textValue().length()) / CHARACTERS_PER_STEP);
+    }
+    return !now.isContainerNode() && now.equals(before);
+  }
+
+  private void steps(int count) {
+    for (int i = 0; i < count; i++) {
+      step.run();
+    }
   }
 }

@@ -22,6 +22,9 @@ final class JsonSchemaKeywordComparison {
   /** Numbers that are no integers. */
   private static final String FRACTION = "fractional number";
 
+  /** Dividing a number takes the square of its digits. */
+  private static final int SQUARED_DIGITS_PER_READ = 16;
+
   private static final List<String> TYPES =
       List.of("null", "boolean", "integer", FRACTION, "string", "array", "object");
 
@@ -58,11 +61,12 @@ final class JsonSchemaKeywordComparison {
     return JsonNodeFactory.instance.objectNode().put("type", name);
   }
 
-  private static Set<String> allowedTypes(JsonNode schema) {
+  private Set<String> allowedTypes(JsonNode schema) {
     JsonNode types = schema.path("type");
     if (types.isMissingNode()) {
       return new LinkedHashSet<>(TYPES);
     }
+    comparison.read(types.size());
     Set<String> allowed = new LinkedHashSet<>();
     for (JsonNode type : types.isArray() ? types : List.of(types)) {
       if (type.textValue().equals("number")) {
@@ -75,7 +79,7 @@ final class JsonSchemaKeywordComparison {
     return allowed;
   }
 
-  private static Set<String> commonTypes(List<JsonNode> schemas) {
+  private Set<String> commonTypes(List<JsonNode> schemas) {
     Set<String> common = new LinkedHashSet<>(TYPES);
     schemas.forEach(schema -> common.retainAll(allowedTypes(schema)));
     return common;
@@ -175,14 +179,19 @@ final class JsonSchemaKeywordComparison {
     if (now.has("multipleOf")) {
       BigDecimal divisor = now.get("multipleOf").decimalValue();
       boolean isKept =
-          (!hasFractions && JsonLimit.isMultiple(BigDecimal.ONE, divisor))
+          (!hasFractions && isMultiple(BigDecimal.ONE, divisor))
               || before.stream()
                   .map(schema -> schema.path("multipleOf"))
-                  .anyMatch(
-                      old -> old.isNumber() && JsonLimit.isMultiple(old.decimalValue(), divisor));
+                  .anyMatch(old -> old.isNumber() && isMultiple(old.decimalValue(), divisor));
       isAccepted &= isKept || problem(place, "multipleOf was added or changed");
     }
     return isAccepted;
+  }
+
+  private boolean isMultiple(BigDecimal value, BigDecimal divisor) {
+    long digits = JsonLimit.digitsOf(value) + JsonLimit.digitsOf(divisor);
+    comparison.read(digits * digits / SQUARED_DIGITS_PER_READ);
+    return JsonLimit.isMultiple(value, divisor);
   }
 
   private boolean limit(

@@ -59,10 +59,12 @@ final class JsonSchemaObjectComparison {
     Set<String> names = names(comparison.ofWriter(closed));
     // The comparison may be about one of the writer's alternatives only.
     names.retainAll(names(comparison.ofWriter(before)));
+    boolean isInner = false;
     for (JsonNode schema : comparison.ofReader(now, before, place)) {
-      if (schema.has("additionalProperties") || (schema.has(UNEVALUATED) && !schema.equals(now))) {
+      if (schema.has("additionalProperties") || (schema.has(UNEVALUATED) && isInner)) {
         return true;
       }
+      isInner = true;
       names.removeIf(name -> evaluates(schema, name));
     }
     for (String name : names) {
@@ -86,6 +88,7 @@ final class JsonSchemaObjectComparison {
 
   private boolean evaluates(JsonNode schema, String name) {
     comparison.step();
+    comparison.read(schema.path("patternProperties").size());
     return schema.path("properties").has(name)
         || schema.path("patternProperties").properties().stream()
             .anyMatch(pattern -> patterns.matches(pattern.getKey(), name));
@@ -115,12 +118,12 @@ final class JsonSchemaObjectComparison {
     boolean isNew = before.stream().noneMatch(schema -> schema.path("properties").has(name));
     List<JsonNode> allowed = new ArrayList<>();
     for (JsonNode schema : before) {
-      allowed.addAll(JsonSchemaParts.property(schema, name, patterns, false));
+      allowed.addAll(schemasOf(schema, name, false));
     }
     boolean wasAnything = allowed.stream().allMatch(schema -> schema.equals(BooleanNode.TRUE));
     boolean isGone = !now.path("properties").has(name);
     boolean isAccepted = true;
-    for (JsonNode schema : JsonSchemaParts.property(now, name, patterns, true)) {
+    for (JsonNode schema : schemasOf(now, name, true)) {
       boolean isForbidden = schema.equals(BooleanNode.FALSE);
       if (isLenient && ((isNew && wasAnything) || (isGone && isForbidden))) {
         continue;
@@ -142,6 +145,11 @@ final class JsonSchemaObjectComparison {
       }
     }
     return isAccepted;
+  }
+
+  private List<JsonNode> schemasOf(JsonNode schema, String name, boolean ofUnknown) {
+    comparison.read(1L + schema.path("patternProperties").size());
+    return JsonSchemaParts.property(schema, name, patterns, ofUnknown);
   }
 
   /** Properties that have no schema of their own on either side. */
@@ -195,6 +203,7 @@ final class JsonSchemaObjectComparison {
     boolean isAccepted = true;
     for (String keyword : List.of("dependencies", "dependentRequired", "dependentSchemas")) {
       for (Map.Entry<String, JsonNode> dependency : now.path(keyword).properties()) {
+        comparison.step();
         String name = dependency.getKey();
         if (before.stream()
             .noneMatch(

@@ -93,9 +93,7 @@ final class JsonSchemaValidator {
 
   private void countDigits(JsonNode number) {
     if (number.isBigDecimal() || number.isBigInteger()) {
-      BigDecimal value = number.decimalValue();
-      long digits =
-          value.precision() + Math.min(JsonLimit.SCALE_MAX, Math.abs((long) value.scale()));
+      long digits = JsonLimit.digitsOf(number.decimalValue());
       countSteps(digits * digits / SQUARED_DIGITS_PER_STEP);
     }
   }

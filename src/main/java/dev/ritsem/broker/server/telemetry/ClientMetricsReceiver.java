@@ -22,8 +22,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.shaded.com.google.protobuf.CodedInputStream;
+import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
+import org.apache.kafka.shaded.com.google.protobuf.Descriptors.FieldDescriptor;
 import org.apache.kafka.shaded.com.google.protobuf.DiscardUnknownFieldsParser;
 import org.apache.kafka.shaded.com.google.protobuf.Parser;
+import org.apache.kafka.shaded.com.google.protobuf.WireFormat;
 import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
@@ -45,6 +49,15 @@ public final class ClientMetricsReceiver {
 
   private static final int LABEL_CHARS_MAX = 200;
   private static final int INTERVALS_KEPT = 3;
+
+  /** Of one push: an empty message is two bytes long, and takes 80 or more when it is parsed. */
+  private static final int MESSAGES_MAX = 100_000;
+
+  /** If the settings allow larger pushes, those may have a message for so many bytes. */
+  private static final int BYTES_PER_MESSAGE = 10;
+
+  /** As in protobuf-java. */
+  private static final int DEPTH_MAX = 100;
 
   /** What a push, a series and a label take beside their characters. */
   private static final long PUSH_BYTES = 400;
@@ -191,10 +204,38 @@ public final class ClientMetricsReceiver {
         Compression.ofId(compression)
             .orElseThrow(() -> unreadable("unknown compression type " + compression));
     try (InputStream plain = codec.decompress(bytes.duplicate(), bytesMax)) {
-      return PARSER.parseFrom(plain.readAllBytes());
+      byte[] push = plain.readAllBytes();
+      int messagesMax = Math.max(MESSAGES_MAX, bytesMax / BYTES_PER_MESSAGE);
+      if (messages(MetricsData.getDescriptor(), CodedInputStream.newInstance(push), 0)
+          > messagesMax) {
+        throw unreadable("they consist of more than %s messages".formatted(messagesMax));
+      }
+      return PARSER.parseFrom(push);
     } catch (IOException e) {
       throw unreadable(e.getMessage());
     }
+  }
+
+  /** Counts a message and all that it contains, without building them. */
+  private static int messages(Descriptor type, CodedInputStream input, int depth)
+      throws IOException {
+    if (depth > DEPTH_MAX) {
+      throw unreadable("they are nested too deeply");
+    }
+    int count = 1;
+    for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+      FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (field != null
+          && field.getType() == FieldDescriptor.Type.MESSAGE
+          && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        int outer = input.pushLimit(input.readRawVarint32());
+        count += messages(field.getMessageType(), input, depth + 1);
+        input.popLimit(outer);
+      } else if (!input.skipField(tag)) {
+        throw unreadable("a group ends that has not begun");
+      }
+    }
+    return count;
   }
 
   private static WireException unreadable(@Nullable String reason) {

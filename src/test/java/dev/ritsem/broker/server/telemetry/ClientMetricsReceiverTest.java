@@ -46,6 +46,22 @@ class ClientMetricsReceiverTest {
   }
 
   @Test
+  void aPushOfCountlessEmptyMessagesIsRefusedBeforeItIsBuilt() {
+    ScopeMetrics.Builder scope = ScopeMetrics.newBuilder();
+    for (int i = 0; i < 500_000; i++) {
+      scope.addMetrics(Metric.getDefaultInstance());
+    }
+    byte[] bytes =
+        MetricsData.newBuilder()
+            .addResourceMetrics(ResourceMetrics.newBuilder().addScopeMetrics(scope))
+            .build()
+            .toByteArray();
+
+    assertThat(push(receiver(1 << 20, 10_000_000), "alice", CompressionType.NONE, bytes))
+        .isEqualTo(ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
   void unknownFieldsTakeNoMemory() {
     // Groups with the field number 15, nested 50 times.
     byte[] groups =

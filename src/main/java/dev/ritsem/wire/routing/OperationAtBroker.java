@@ -15,9 +15,20 @@ import org.apache.kafka.clients.admin.internals.AdminApiHandler.ApiResult;
 import org.apache.kafka.clients.admin.internals.AdminApiHandler.RequestAndKeys;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.requests.ListTransactionsResponse;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 
 /**
  * One operation of Kafka's admin client at one broker. The operation makes the requests and reads
@@ -46,12 +57,26 @@ record OperationAtBroker<K, V>(
         .thenApply(
             response ->
                 operation.handleResponse(
-                    brokers.node(broker),
-                    request.keys,
-                    AbstractResponse.parseResponse(
-                        api, MessageUtil.toByteBufferAccessor(response, version), version)))
+                    brokers.node(broker), request.keys, wrapped(api, response, version)))
         .exceptionally(failure -> failed(request.keys, CompletionCause.of(failure)))
         .thenCompose(result -> withRest(request, result));
+  }
+
+  /** Kafka's general way is through bytes, which makes two copies: not for large responses. */
+  private static AbstractResponse wrapped(ApiKeys api, ApiMessage response, short version) {
+    return switch (api) {
+      case CONSUMER_GROUP_DESCRIBE ->
+          new ConsumerGroupDescribeResponse((ConsumerGroupDescribeResponseData) response);
+      case DESCRIBE_GROUPS -> new DescribeGroupsResponse((DescribeGroupsResponseData) response);
+      case DESCRIBE_PRODUCERS ->
+          new DescribeProducersResponse((DescribeProducersResponseData) response);
+      case LIST_TRANSACTIONS ->
+          new ListTransactionsResponse((ListTransactionsResponseData) response);
+      case OFFSET_FETCH -> new OffsetFetchResponse((OffsetFetchResponseData) response, version);
+      default ->
+          AbstractResponse.parseResponse(
+              api, MessageUtil.toByteBufferAccessor(response, version), version);
+    };
   }
 
   private ApiResult<K, V> failed(Set<K> keys, Throwable cause) {

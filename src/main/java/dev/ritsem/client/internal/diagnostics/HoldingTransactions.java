@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -28,6 +29,9 @@ import org.apache.kafka.common.TopicPartition;
 final class HoldingTransactions {
   /** Partitions of one reading: a transaction holds many of them, and a few name it. */
   private static final int PARTITIONS_MAX = 50;
+
+  /** No further partition of a leader is read after this time. */
+  private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final ClusterReader reader;
   private final Clock clock;
@@ -82,12 +86,34 @@ final class HoldingTransactions {
 
   private CompletionStage<Map<TopicPartition, ProducerState>> producers(
       ClusterState state, Collection<TopicPartition> partitions) {
-    return reader
-        .askEach(
-            state.byLeader(partitions),
-            PARTITIONS_MAX,
-            () -> new DescribeProducersHandler(new DescribeProducersOptions(), ClusterReader.LOG))
-        .thenApply(HoldingTransactions::first);
+    return ClusterReader.merged(
+        state.byLeader(partitions).entrySet().stream()
+            .map(led -> producers(led.getKey().value(), led.getValue()))
+            .toList());
+  }
+
+  /** One partition at a time, because a response has all of its producers. */
+  private CompletionStage<Map<TopicPartition, ProducerState>> producers(
+      int leader, List<TopicPartition> partitions) {
+    long begin = clock.nanoTime();
+    CompletionStage<Map<TopicPartition, ProducerState>> all =
+        CompletableFuture.completedFuture(new HashMap<>());
+    for (TopicPartition partition : partitions) {
+      all =
+          all.thenCompose(
+              found ->
+                  clock.nanoTime() - begin > READING_NANOS_MAX
+                      ? CompletableFuture.completedFuture(found)
+                      : reader
+                          .askOne(
+                              leader,
+                              List.of(partition),
+                              new DescribeProducersHandler(
+                                  new DescribeProducersOptions(), ClusterReader.LOG))
+                          .thenAccept(producers -> found.putAll(first(producers)))
+                          .thenApply(added -> found));
+    }
+    return all;
   }
 
   private static Map<TopicPartition, ProducerState> first(

@@ -7,11 +7,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
@@ -41,6 +46,11 @@ final class NextRecordReader {
 
   /** By position: what the last readings found. */
   private volatile Map<Position, Known> known = Map.of();
+
+  /** By topic: a number that grows when the topic is first seen, and when it is searched. */
+  private final Map<String, Long> turns = new ConcurrentHashMap<>();
+
+  private final AtomicLong lastTurn = new AtomicLong();
 
   /**
    * Where a group continues.
@@ -99,7 +109,7 @@ final class NextRecordReader {
               Known found = kept.get(position);
               return found == null ? Long.MIN_VALUE : found.nanos() - now;
             }));
-    return search(state, searched.stream().limit(SEARCHES_MAX).toList(), kept)
+    return search(state, chosen(state, searched), kept)
         .thenApply(
             found -> {
               found.forEach((position, unread) -> kept.put(position, new Known(unread, now)));
@@ -116,6 +126,33 @@ final class NextRecordReader {
             });
   }
 
+  /**
+   * Alternately the most important position, and the most important one of the topic that has
+   * waited longest. So a user who keeps moving many positions does not get all searches.
+   */
+  private Collection<Position> chosen(ClusterState state, List<Position> positions) {
+    turns.keySet().retainAll(state.topics().keySet());
+    Map<String, Position> firstOfTopic = new HashMap<>();
+    for (Position position : positions) {
+      firstOfTopic.putIfAbsent(position.partition().topic(), position);
+      turns.computeIfAbsent(position.partition().topic(), added -> lastTurn.incrementAndGet());
+    }
+    Map<String, Long> order = new HashMap<>(turns);
+    Iterator<Position> waiting =
+        firstOfTopic.values().stream()
+            .sorted(Comparator.comparing(one -> order.getOrDefault(one.partition().topic(), 0L)))
+            .iterator();
+    Set<Position> chosen = new LinkedHashSet<>();
+    Iterator<Position> important = positions.iterator();
+    while (important.hasNext() && chosen.size() < SEARCHES_MAX) {
+      chosen.add(important.next());
+      if (waiting.hasNext() && chosen.size() < SEARCHES_MAX) {
+        chosen.add(waiting.next());
+      }
+    }
+    return chosen;
+  }
+
   private CompletionStage<Map<Position, NextRecord>> search(
       ClusterState state, Collection<Position> positions, Map<Position, Known> before) {
     return reader
@@ -129,6 +166,7 @@ final class NextRecordReader {
                     state,
                     positions,
                     position -> {
+                      turns.put(position.partition().topic(), lastTurn.incrementAndGet());
                       Known found = before.get(position);
                       long from =
                           Math.max(

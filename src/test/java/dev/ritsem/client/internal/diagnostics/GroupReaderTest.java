@@ -18,11 +18,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.internals.CoordinatorKey;
+import org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -54,6 +58,7 @@ class GroupReaderTest {
   private final Map<String, OffsetFetchResponseTopics> groups = new LinkedHashMap<>();
 
   private final List<CompletableFuture<ApiMessage>> fetches = new ArrayList<>();
+  private final List<Uuid> fetchedTopics = new ArrayList<>();
   private final ManualClock clock = new ManualClock(0);
   private final ClusterReader cluster =
       new ClusterReader(
@@ -138,6 +143,58 @@ class GroupReaderTest {
   }
 
   @Test
+  void manyPositionsInOneTopicDoNotKeepThoseInOthersFromBeingSearched() {
+    IntStream.range(0, 300).forEach(i -> commit("greedy-" + i, "wide", 1, i));
+    commit("billing", "narrow", 1, END - 1);
+
+    CompletableFuture<GroupLags> reading = read(10_000);
+    for (int i = 0; !reading.isDone(); i++) {
+      fetches.get(i).complete(new FetchResponseData());
+    }
+
+    assertThat(fetchedTopics.subList(0, 4)).contains(topic("narrow", 1).id());
+  }
+
+  @Test
+  void theProducersOfOnePartitionAreReadAtATime() {
+    List<Integer> asked = new ArrayList<>();
+    ClusterReader silent =
+        new ClusterReader(
+            (broker, api, request, version) -> {
+              ((DescribeProducersRequestData) request)
+                  .topics()
+                  .forEach(topic -> asked.addAll(topic.partitionIndexes()));
+              return new CompletableFuture<>();
+            },
+            new BrokerId(1),
+            Runnable::run);
+
+    assertThat(new HoldingTransactions(silent, clock).read(STATE, STATE.allPartitions()))
+        .isNotDone();
+
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void aLargeResponseIsNotCopiedForAnOperationOfTheAdminClient() {
+    metadata = "x".repeat(30_000);
+    Runnable describe =
+        () ->
+            assertThat(
+                    cluster
+                        .askOne(
+                            1,
+                            List.of(CoordinatorKey.byGroupId("g")),
+                            new DescribeConsumerGroupsHandler(false, ClusterReader.LOG))
+                        .toCompletableFuture()
+                        .join())
+                .hasSize(1);
+    describe.run();
+
+    assertThat(allocatedBy(describe)).isLessThan(10_000_000);
+  }
+
+  @Test
   void aReadingEndsSoonIfBatchesAreSlowToSearch() {
     IntStream.range(0, 20).forEach(i -> commit("group-" + i, "narrow", 1, i));
 
@@ -194,6 +251,7 @@ class GroupReaderTest {
     if (api == ApiKeys.FETCH) {
       CompletableFuture<ApiMessage> fetched = new CompletableFuture<>();
       fetches.add(fetched);
+      fetchedTopics.add(((FetchRequestData) request).topics().get(0).topicId());
       return fetched;
     }
     return CompletableFuture.completedFuture(

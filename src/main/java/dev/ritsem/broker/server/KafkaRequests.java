@@ -1,14 +1,39 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.WireException;
+import java.lang.reflect.Constructor;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 
 /** Access to Kafka's request classes, which know properties of an API's messages. */
 public final class KafkaRequests {
+  /** Many are private. Kafka's public way takes bytes, which means three copies of a request. */
+  private static final ClassValue<Constructor<? extends AbstractRequest>> CONSTRUCTORS =
+      new ClassValue<>() {
+        @Override
+        protected Constructor<? extends AbstractRequest> computeValue(Class<?> data) {
+          String simpleName =
+              data == OffsetForLeaderEpochRequestData.class
+                  ? OffsetsForLeaderEpochRequest.class.getSimpleName()
+                  : data.getSimpleName().replaceFirst("Data$", "");
+          String name = AbstractRequest.class.getPackageName() + "." + simpleName;
+          try {
+            Constructor<? extends AbstractRequest> constructor =
+                Class.forName(name)
+                    .asSubclass(AbstractRequest.class)
+                    .getDeclaredConstructor(data, short.class);
+            constructor.setAccessible(true);
+            return constructor;
+          } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot find the constructor of " + name, e);
+          }
+        }
+      };
+
   private KafkaRequests() {}
 
   /**
@@ -18,13 +43,14 @@ public final class KafkaRequests {
    */
   public static AbstractRequest parse(RequestContext context, ApiMessage request) {
     try {
-      return AbstractRequest.parseRequest(
-              context.api(),
-              context.version(),
-              MessageUtil.toByteBufferAccessor(request, context.version()))
-          .request;
-    } catch (IllegalArgumentException e) {
-      throw new InvalidRequestException(String.valueOf(e.getMessage()), e);
+      return CONSTRUCTORS.get(request.getClass()).newInstance(request, context.version());
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof IllegalArgumentException invalid) {
+        throw new InvalidRequestException(String.valueOf(invalid.getMessage()), e);
+      }
+      throw e.getCause() instanceof RuntimeException thrown
+          ? thrown
+          : new IllegalStateException("cannot instantiate a request for " + context.api(), e);
     }
   }
 

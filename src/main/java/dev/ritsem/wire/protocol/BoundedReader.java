@@ -39,6 +39,12 @@ final class BoundedReader implements Readable {
   /** The objects for one element of an array: in the request, its handling and its response. */
   private static final int ELEMENT_BYTES = 320;
 
+  /** What an invalid byte of a string becomes. */
+  private static final char REPLACEMENT = 0xFFFD;
+
+  /** Text outside of ASCII can use up its charge as a string, and a response may repeat it. */
+  private static final long ECHO_BYTES_PER_BYTE = 3;
+
   private static final int VARINT_BYTES_MAX = 5;
   private static final int VARLONG_BYTES_MAX = 10;
 
@@ -121,7 +127,11 @@ final class BoundedReader implements Readable {
 
   @Override
   public String readString(int length) {
-    return new String(readArray(length), StandardCharsets.UTF_8);
+    String text = new String(readArray(length), StandardCharsets.UTF_8);
+    if (text.length() != length || text.indexOf(REPLACEMENT) >= 0) {
+      reserve(ECHO_BYTES_PER_BYTE * length);
+    }
+    return text;
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -31,6 +32,23 @@ class RequestDecoderTest {
   private static final ApiVersionTable TABLE = ApiVersionTable.of(SERVED);
 
   private final RequestDecoder decoder = new RequestDecoder(TABLE, SystemClock.INSTANCE);
+
+  @Test
+  void invalidTextIsChargedForItsEchoToo() {
+    int length = 10_000;
+    ByteBuffer frame = ByteBuffer.allocate(16 + length);
+    frame.putShort(ApiKeys.METADATA.id).putShort((short) 1).putInt(1).putShort((short) -1);
+    frame.putInt(1).putShort((short) length);
+    while (frame.hasRemaining()) {
+      frame.put((byte) 0xFF);
+    }
+    AtomicLong charged = new AtomicLong();
+
+    new RequestDecoder(TABLE, SystemClock.INSTANCE, bytes -> charged.addAndGet(bytes) > 0)
+        .decode(frame.flip());
+
+    assertThat(charged.get()).isGreaterThan(5L * length);
+  }
 
   @Test
   void aColdNodeReadsThousandsOfAssignmentsButNotForever() {

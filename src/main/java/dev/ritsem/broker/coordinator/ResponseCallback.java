@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.MemoryBudget;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,27 @@ public interface ResponseCallback<R> {
       @Override
       public String account() {
         return payer;
+      }
+
+      @Override
+      public void refuse(ErrorCode error, @Nullable String message) {
+        original.refuse(error, message);
+      }
+    };
+  }
+
+  /** The same callback for a large response that is built only when it is sent. */
+  default ResponseCallback<Supplier<R>> lazily() {
+    ResponseCallback<R> original = this;
+    return new ResponseCallback<>() {
+      @Override
+      public void send(Supplier<R> response) {
+        original.send(response.get());
+      }
+
+      @Override
+      public String account() {
+        return original.account();
       }
 
       @Override

@@ -67,9 +67,26 @@ class LargeShareGroupTest {
         .isLessThan(200L * TOPICS * MEMBERS);
   }
 
-  private void join(String memberId, List<String> topics) {
+  /** Thousands of them may wait for one write. */
+  @Test
+  void responsesShareAnUnchangedAssignment() {
+    TopicId topic = new TopicId(4, 1);
+    image = GroupDriver.with(image, "t", topic);
+    driver.topics(image);
+    join("first", List.of("t"));
+    driver.tell(
+        new ShareStateInitialized(GROUP, Map.of(topic, Set.of(0)), Map.of(), new Answer<>()));
+    driver.advanceMs(1_000);
+    join("first", List.of("t"));
+
+    assertThat(join("first", List.of("t")).assignment())
+        .isNotEmpty()
+        .isSameAs(join("first", List.of("t")).assignment());
+  }
+
+  private ShareHeartbeatResult join(String memberId, List<String> topics) {
     Answer<ShareHeartbeatResult> answer = new Answer<>();
     driver.tell(new ShareHeartbeat(GROUP, memberId, 0, null, topics, "client", "host", answer));
-    answer.response();
+    return answer.response();
   }
 }

@@ -115,13 +115,15 @@ final class MemberHeartbeats {
         core.intervals()
             .intervalMs(core.timers().heartbeatIntervalMs(), core.state().size(), mayHold, nowMs);
     waiting.intervalSent(member.id(), nextMs);
+    // Thousands of responses may wait for one write.
     output.answer(
-        reply,
-        new ConsumerHeartbeatResult(
-            member.id(),
-            member.epoch(),
-            nextMs,
-            fullAssignment ? member.current().assigned().toSets() : null));
+        reply.lazily(),
+        () ->
+            new ConsumerHeartbeatResult(
+                member.id(),
+                member.epoch(),
+                nextMs,
+                fullAssignment ? member.current().assigned().toSets() : null));
   }
 
   /**

@@ -157,7 +157,9 @@ final class ShareHeartbeats {
       output.append(
           new ShareGroupCurrentMemberAssignment(
               core.groupId(), memberId, epoch, member.epoch(), next));
+      return next;
     }
-    return next;
+    // Not the copy: thousands of responses may wait for one write.
+    return member.assigned();
   }
 }

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Finds the accounts that keep an event loop from finishing its round of all connections: with many
  * requests that are each short, or with some that are slow to decode. Their next requests take
- * turns before they are decoded. Thread-safe.
+ * turns. Thread-safe.
  */
-final class LongRounds {
+public final class LongRounds {
   /** So much work is not attributed, which spares most requests the effort. */
   private static final long UNWATCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -23,7 +23,7 @@ final class LongRounds {
   private final Map<ScheduledExecutorService, Round> rounds = new ConcurrentHashMap<>();
 
   /** The present round of one event loop. Used on that loop. */
-  final class Round {
+  public final class Round {
     private final ScheduledExecutorService loop;
     private final Map<String, Long> nanosByAccount = new HashMap<>();
     private long nanos;
@@ -32,8 +32,8 @@ final class LongRounds {
       this.loop = loop;
     }
 
-    /** A request was decoded and dispatched. */
-    void worked(String account, long sinceNanos) {
+    /** A piece of work for the account has ended. */
+    public void worked(String account, long sinceNanos) {
       long now = clock.nanoTime();
       nanos += now - sinceNanos;
       if (nanos < UNWATCHED_NANOS) {
@@ -54,16 +54,16 @@ final class LongRounds {
     }
   }
 
-  LongRounds(Clock clock) {
+  public LongRounds(Clock clock) {
     this.clock = clock;
     this.culprits = new SlowClients(clock);
   }
 
-  Round of(ScheduledExecutorService loop) {
+  public Round of(ScheduledExecutorService loop) {
     return rounds.computeIfAbsent(loop, Round::new);
   }
 
-  SlowClients culprits() {
+  public SlowClients culprits() {
     return culprits;
   }
 }

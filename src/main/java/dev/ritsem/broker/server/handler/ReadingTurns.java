@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.SlowClients;
 import java.util.concurrent.TimeUnit;
 
@@ -13,19 +14,20 @@ import java.util.concurrent.TimeUnit;
 public final class ReadingTurns {
   private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final SlowClients slow;
+  private final LongRounds rounds;
   private final Clock clock;
   private final Connection connection;
   private long startNanos;
 
-  public ReadingTurns(SlowClients slow, Clock clock, Connection connection) {
-    this.slow = slow;
+  public ReadingTurns(LongRounds rounds, Clock clock, Connection connection) {
+    this.rounds = rounds;
     this.clock = clock;
     this.connection = connection;
   }
 
   /** Reads at once, or in the client's turn if it is slow. */
   public void take(Runnable reading) {
+    SlowClients slow = rounds.culprits();
     if (slow.contain(connection.account())) {
       Callbacks.logFailure(
           slow.nextTurn(connection, connection.account()).thenRun(() -> run(reading)));
@@ -37,7 +39,8 @@ public final class ReadingTurns {
   private void run(Runnable reading) {
     startNanos = clock.nanoTime();
     reading.run();
-    slow.worked(connection.account(), startNanos);
+    rounds.culprits().worked(connection.account(), startNanos);
+    rounds.of(connection.eventLoop()).worked(connection.account(), startNanos);
   }
 
   /** Whether the present reading should leave further partitions for the next request. */

@@ -32,6 +32,7 @@ import dev.ritsem.broker.server.handler.group.DescribeShareGroupOffsetsHandler;
 import dev.ritsem.broker.server.handler.group.MemberConnections;
 import dev.ritsem.broker.server.handler.group.ShareGroupDescribeHandler;
 import dev.ritsem.broker.server.handler.group.ShareGroupHeartbeatHandler;
+import dev.ritsem.broker.server.handler.record.FetchSettings;
 import dev.ritsem.broker.server.handler.share.ShareAcknowledgeHandler;
 import dev.ritsem.broker.server.handler.share.ShareAcknowledgements;
 import dev.ritsem.broker.server.handler.share.ShareFetchHandler;
@@ -216,6 +217,7 @@ public final class ShareFeature implements Feature {
                     sessions,
                     values,
                     acknowledgements,
+                    FetchSettings.of(node.settings()).responseBytesMax(),
                     node.blockingIo(),
                     node.clock())))
         .add(

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.broker.server.Connection;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,13 @@ public final class ClosableConnection implements Connection {
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-      throw new UnsupportedOperationException("there is no time here");
+      if (delay > 0) {
+        throw new UnsupportedOperationException("there is no time here");
+      }
+      EmbeddedChannel loop = new EmbeddedChannel();
+      ScheduledFuture<?> done = loop.eventLoop().schedule(task, 0, unit);
+      loop.runPendingTasks();
+      return done;
     }
 
     @Override

@@ -68,6 +68,7 @@ class ShareCostsTest {
   private static final TopicId TOPIC = new TopicId(1, 1);
   private static final String LONG_ID = "g".repeat(30_000);
   private static final int INFLATED_BYTES = 50 << 20;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
   private static final byte REJECT = 3;
   private static final byte RENEW = 4;
 
@@ -139,6 +140,7 @@ class ShareCostsTest {
             sessions,
             values,
             new ShareAcknowledgements(shares, partitions, values),
+            RESPONSE_BYTES_MAX,
             Runnable::run,
             clock));
   }
@@ -214,6 +216,19 @@ class ShareCostsTest {
   }
 
   @Test
+  void aResponseEndsAtTheBrokersLimit() {
+    log.append(Compression.NONE, RESPONSE_BYTES_MAX);
+    IntStream.range(0, 3).forEach(i -> share("g", i, "mallory"));
+    finishWork();
+
+    ShareFetchResponseData response = fetch(request(0, 0, 1, 2).setMaxBytes(Integer.MAX_VALUE));
+
+    assertThat(response.responses().iterator().next().partitions())
+        .filteredOn(part -> !part.acquiredRecords().isEmpty())
+        .hasSize(1);
+  }
+
+  @Test
   void theKeysOfFewInflatingBatchesAreReadAtATime() {
     configure("ritsem.key.order.enable", "true");
     IntStream.range(0, 6).forEach(i -> log.append(Compression.ZSTD, INFLATED_BYTES));
@@ -255,6 +270,7 @@ class ShareCostsTest {
                 sessions,
                 values,
                 new ShareAcknowledgements(shares, none, values),
+                RESPONSE_BYTES_MAX,
                 Runnable::run,
                 clock));
 

@@ -3,10 +3,10 @@ package dev.ritsem.broker.server.handler.record;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsSource;
+import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ReadingTurns;
@@ -32,7 +32,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
   private final FetchSessions sessions;
   private final ExpiredRecords expired;
   private final Executor blockingIo;
-  private final SlowClients slow;
+  private final LongRounds rounds;
 
   /**
    * @param blockingIo where old records are fetched from the disk, before the event loop sends them
@@ -50,7 +50,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     this.settings = settings;
     this.blockingIo = blockingIo;
     this.clock = clock;
-    this.slow = new SlowClients(clock);
+    this.rounds = new LongRounds(clock);
     this.expired = new ExpiredRecords(clock);
     this.sessions = new FetchSessions(settings.sessionsMax(), memory, random, clock);
   }
@@ -77,7 +77,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             fetch,
             settings,
             blockingIo,
-            new ReadingTurns(slow, clock, context.connection()));
+            new ReadingTurns(rounds, clock, context.connection()));
     operation.start();
   }
 }

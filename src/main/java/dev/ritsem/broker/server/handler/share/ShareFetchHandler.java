@@ -3,10 +3,10 @@ package dev.ritsem.broker.server.handler.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ReadingTurns;
 import dev.ritsem.broker.server.handler.ShareVersion;
@@ -34,11 +34,12 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
 
   private final ShareVersion version;
   private final Parts parts;
-  private final SlowClients slow;
+  private final LongRounds rounds;
 
   /**
    * What a {@link ShareFetchOperation} needs.
    *
+   * @param responseBytesMax the most that one response carries, except for one larger batch
    * @param blockingIo reads ahead what may not be in memory
    */
   public record Parts(
@@ -47,13 +48,14 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
       ShareSessions sessions,
       ShareGroupValues values,
       ShareAcknowledgements acknowledgements,
+      int responseBytesMax,
       Executor blockingIo,
       Clock clock) {}
 
   public ShareFetchHandler(ShareVersion version, Parts parts) {
     this.version = version;
     this.parts = parts;
-    this.slow = new SlowClients(parts.clock());
+    this.rounds = new LongRounds(parts.clock());
   }
 
   @Override
@@ -79,7 +81,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
               context,
               reply,
               parts,
-              new ReadingTurns(slow, parts.clock(), context.connection()));
+              new ReadingTurns(rounds, parts.clock(), context.connection()));
       operation.addPartitions();
       reply.hold((long) session.size() * WAITING_PARTITION_BYTES);
     } catch (WireException e) {

@@ -104,10 +104,9 @@ final class ShareFetchOperation {
     this.permissions = new TopicPermissions(context.access(), AclOperation.READ);
     this.coldReads = new ColdReads(parts.blockingIo(), context.connection().eventLoop());
     ConnectionQuota quota = context.connection().quota();
+    int wanted = Math.min(request.maxBytes(), parts.responseBytesMax());
     this.maxBytes =
-        quota == null
-            ? request.maxBytes()
-            : Math.min(request.maxBytes(), quota.fetchBytesMax(context.clientId()));
+        quota == null ? wanted : Math.min(wanted, quota.fetchBytesMax(context.clientId()));
     this.minBytes = Math.min(request.minBytes(), maxBytes);
   }
 

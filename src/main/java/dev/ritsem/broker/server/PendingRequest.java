@@ -10,6 +10,7 @@ import dev.ritsem.wire.transport.FrameSender;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -35,8 +36,8 @@ final class PendingRequest implements Reply, Runnable {
   private final boolean isAnsweredAlone;
   private final AtomicBoolean replied = new AtomicBoolean();
 
-  /** The frame's memory, if the handler keeps views of it. Released on the event loop. */
-  private @Nullable ByteBuf frame;
+  /** Releases the frame's memory, if the handler keeps views of it. Run on the event loop. */
+  private @Nullable Runnable frameRelease;
 
   // Written before `replied`, which publishes them to the event loop.
   private @Nullable ApiMessage response;
@@ -99,8 +100,8 @@ final class PendingRequest implements Reply, Runnable {
         false);
   }
 
-  void keep(ByteBuf holder) {
-    frame = holder.retain();
+  void keepFrameUntilReply(Runnable release) {
+    frameRelease = release;
   }
 
   @Override
@@ -175,9 +176,9 @@ final class PendingRequest implements Reply, Runnable {
   @Override
   public void run() {
     ready = true;
-    if (frame != null) {
-      frame.release();
-      frame = null;
+    if (frameRelease != null) {
+      frameRelease.run();
+      frameRelease = null;
     }
     connection.onReply(this);
   }
@@ -213,13 +214,13 @@ final class PendingRequest implements Reply, Runnable {
 
   /** The response has to wait for earlier ones. Returns what it takes. */
   // A response that cannot be encoded closes the connection when it is its turn.
-  long waitForEarlier() {
+  long waitForEarlier(LongPredicate fits) {
     ApiMessage waiting = response;
     try {
       waitingBytes =
           waiting == null || version == RAW_MESSAGE
               ? 0
-              : ResponseEncoder.bytesInMemory(waiting, version);
+              : ResponseEncoder.bytesInMemory(waiting, version, fits);
     } catch (RuntimeException e) {
       waitingBytes = 0;
     }
@@ -277,7 +278,7 @@ final class PendingRequest implements Reply, Runnable {
    *
    * @return its size in bytes
    */
-  long write(ApiMessage message, FrameSender sender) {
+  long write(ApiMessage message, FrameSender sender, LongPredicate fits) {
     if (version == RAW_MESSAGE) {
       SaslAuthenticateResponseData answer = (SaslAuthenticateResponseData) message;
       byte[] bytes = answer.authBytes();
@@ -289,7 +290,7 @@ final class PendingRequest implements Reply, Runnable {
       return 0;
     }
     EncodedResponse encoded =
-        ResponseEncoder.encode(api, version, correlationId, message, sender::space);
+        ResponseEncoder.encode(api, version, correlationId, message, sender::space, fits);
     int inlineBytes = encoded.inline().remaining();
     List<RecordsSlice> slices = encoded.slices();
     int done = 0;

@@ -3,10 +3,13 @@ package dev.ritsem.broker.server;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.ConnectionMemory;
+import dev.ritsem.wire.transport.FrameSender;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRequests {
   private final ArrayDeque<PendingRequest> oldestFirst = new ArrayDeque<>();
   private final ConnectionMemory memory;
+  private final LongPredicate fits;
   private final RequestMetrics.Recorders metrics;
   private final Clock clock;
   private final SharedBudget<String> budget;
@@ -32,6 +36,7 @@ final class PendingRequests {
 
   PendingRequests(ServerParts parts, ConnectionMemory memory, EventLoop loop) {
     this.memory = memory;
+    this.fits = memory::encoding;
     this.budget = parts.known();
     this.metrics = parts.requests().recordersOf(loop);
     this.clock = parts.clock();
@@ -95,7 +100,18 @@ final class PendingRequests {
   /** A response is there. It takes memory if it has to wait for earlier ones. */
   void answered(PendingRequest request) {
     if (oldestFirst.peekFirst() != request) {
-      memory.waiting(request.waitForEarlier());
+      long bytes = request.waitForEarlier(fits);
+      boolean unused = memory.encoding(0);
+      memory.waiting(bytes);
+    }
+  }
+
+  /** Encodes a response, which is charged meanwhile. Returns its size. */
+  long write(PendingRequest request, ApiMessage response, FrameSender sender) {
+    try {
+      return request.write(response, sender, fits);
+    } finally {
+      boolean unused = memory.encoding(0);
     }
   }
 
@@ -124,9 +140,11 @@ final class PendingRequests {
       PendingRequest oldest = oldestFirst.peekFirst();
       while (oldest != null && oldest.isReady()) {
         oldestFirst.removeFirst();
-        release(oldest);
+        releaseAllButObjects(oldest);
         oldest.leaves(clock.nanoTime());
         sender.accept(oldest);
+        // Only now, because the response may share them. They are not among the orphans.
+        boolean unused = memory.objects(-oldest.objectBytes());
         oldest = oldestFirst.peekFirst();
       }
     } finally {
@@ -156,10 +174,14 @@ final class PendingRequests {
   }
 
   private void release(PendingRequest request) {
+    releaseAllButObjects(request);
+    countObjects(-request.objectBytes());
+  }
+
+  private void releaseAllButObjects(PendingRequest request) {
     request.waitEnds();
     frameBytes -= request.frameBytes();
     memory.release(request.frameBytes());
     memory.waiting(-request.waitingBytes());
-    countObjects(-request.objectBytes());
   }
 }

@@ -85,6 +85,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final RequestDecoder decoder;
 
   private final PendingRequests pending;
+  private final RetainedBuffers buffers;
   private final List<Runnable> closeListeners = new ArrayList<>(2);
   private final List<Runnable> nextRequestListeners = new ArrayList<>(1);
   private volatile String account = "";
@@ -163,6 +164,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             this,
             this::onFault);
     this.pending = new PendingRequests(parts, memory, channel.eventLoop());
+    this.buffers = new RetainedBuffers(memory);
     this.decoder = new RequestDecoder(dispatcher.versions(), parts.clock(), pending::reserve);
     this.openedNanos = parts.clock().nanoTime();
     this.lastExchangeNanos = openedNanos;
@@ -488,7 +490,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     runAll(nextRequestListeners);
     PendingRequest answer = new PendingRequest(this, request, length);
     if (request.api().requiresDelayedAllocation) {
-      answer.keep(holder);
+      answer.keepFrameUntilReply(buffers.retain(holder, length));
     }
     pending.add(answer, lastExchangeNanos);
     RequestContext context =
@@ -610,7 +612,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         throttle.charge(answered, response);
       }
       if (response != null) {
-        bytesOut += answered.write(response, connection.sender());
+        bytesOut += pending.write(answered, response, connection.sender());
         connection.sender().flushIfLarge();
       }
     } catch (RuntimeException | Error e) {

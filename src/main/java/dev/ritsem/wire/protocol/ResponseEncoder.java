@@ -3,10 +3,10 @@ package dev.ritsem.wire.protocol;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /**
@@ -35,7 +35,7 @@ public final class ResponseEncoder {
   /** Like the long form, into a buffer on the heap. */
   public static EncodedResponse encode(
       ApiKeys api, short version, int correlationId, ApiMessage body) {
-    return encode(api, version, correlationId, body, ByteBuffer::allocate);
+    return encode(api, version, correlationId, body, ByteBuffer::allocate, bytes -> true);
   }
 
   /**
@@ -45,22 +45,26 @@ public final class ResponseEncoder {
    * @param body the response; its {@link WireRecords} belong to the result from here on
    * @param buffers called once; returns a buffer with the given number of bytes from its position
    *     to its limit
+   * @param fits is asked about the growing size of a large response before memory is taken for it;
+   *     if it denies, this throws
    */
   public static EncodedResponse encode(
       ApiKeys api,
       short version,
       int correlationId,
       ApiMessage body,
-      IntFunction<ByteBuffer> buffers) {
+      IntFunction<ByteBuffer> buffers,
+      LongPredicate fits) {
     boolean flexible = api.responseHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER;
     ObjectSerializationCache cache = new ObjectSerializationCache();
-    MessageSizeAccumulator size = new MessageSizeAccumulator();
+    ResponseSize size = new ResponseSize(fits);
     body.addSize(size, cache, version);
     int inlineBytes =
         LENGTH_AND_CORRELATION_BYTES
             + (flexible ? EMPTY_TAGS_BYTES : 0)
             + size.totalSize()
             - sliceBytes(body);
+    size.require(inlineBytes);
     FrameWriter writer = FrameWriter.notingSlices(buffers.apply(inlineBytes));
     writer.writeInt(0);
     writer.writeInt(correlationId);
@@ -71,9 +75,23 @@ public final class ResponseEncoder {
     return writer.finish();
   }
 
-  /** How many bytes a response takes until it is sent, roughly. Records in files take none. */
-  public static long bytesInMemory(ApiMessage body, short version) {
-    MessageSizeAccumulator size = new MessageSizeAccumulator();
+  /** Whether {@link #bytesInMemory} is above a limit. */
+  public static boolean exceeds(ApiMessage body, short version, long bytesMax) {
+    try {
+      return bytesInMemory(body, version, size -> (1 + OBJECT_BYTES_PER_BYTE) * size <= bytesMax)
+          > bytesMax;
+    } catch (ResponseSize.NoRoomException e) {
+      return true;
+    }
+  }
+
+  /**
+   * How many bytes a response takes until it is sent, roughly. Records in files take none.
+   *
+   * @param fits as for encoding
+   */
+  public static long bytesInMemory(ApiMessage body, short version, LongPredicate fits) {
+    ResponseSize size = new ResponseSize(fits);
     body.addSize(size, new ObjectSerializationCache(), version);
     AtomicInteger inFiles = new AtomicInteger();
     AtomicInteger inRecords = new AtomicInteger();

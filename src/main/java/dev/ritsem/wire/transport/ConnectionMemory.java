@@ -50,6 +50,7 @@ public final class ConnectionMemory {
   private long waitingBytes;
   private long objectBytes;
   private long claimedObjectBytes;
+  private long encodingBytes;
   private boolean ended;
 
   /**
@@ -191,6 +192,17 @@ public final class ConnectionMemory {
       claimedObjectBytes = needed;
     }
     return !claim.isLost();
+  }
+
+  /**
+   * A response that is being measured or encoded takes so much by now; 0 when that is done.
+   *
+   * @return as {@link #objects}
+   */
+  public boolean encoding(long bytes) {
+    long more = bytes - encodingBytes;
+    encodingBytes = bytes;
+    return more == 0 || objects(more);
   }
 
   /** Whether a frame should get no more memory than it needs at once. */

@@ -38,6 +38,9 @@ public final class FrameSender {
 
   private long unflushedBytes;
 
+  /** Whether many bytes have gone to the channel since {@link #flush} last charged them. */
+  private boolean hasFlushedEarly;
+
   /** Whether {@link #unsentBytes} will be corrected when the system has taken some. */
   private boolean measuring;
 
@@ -109,7 +112,7 @@ public final class FrameSender {
    * Between frames: a large one is charged to its connection at once, not at the end of the turn.
    */
   public void flushIfLarge() {
-    if (pending != null && pending.readableBytes() > UNFLUSHED_BYTES_MAX) {
+    if (hasFlushedEarly || (pending != null && pending.readableBytes() > UNFLUSHED_BYTES_MAX)) {
       flush();
     }
   }
@@ -119,6 +122,7 @@ public final class FrameSender {
     flushComes = false;
     handOver();
     unflushedBytes = 0;
+    hasFlushedEarly = false;
     if (unsentBytes > MEASURED_BYTES && !measuring) {
       measure();
     }
@@ -183,6 +187,7 @@ public final class FrameSender {
     if (unflushedBytes > UNFLUSHED_BYTES_MAX) {
       // With TLS only flushed bytes show that the client does not read.
       unflushedBytes = 0;
+      hasFlushedEarly = true;
       channel.flush();
     }
   }

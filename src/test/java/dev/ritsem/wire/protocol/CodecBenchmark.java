@@ -72,12 +72,13 @@ public class CodecBenchmark {
   @Benchmark
   public EncodedResponse encodeProduceResponse() {
     return ResponseEncoder.encode(
-        ApiKeys.PRODUCE, PRODUCE_VERSION, 1, produceResponse, this::space);
+        ApiKeys.PRODUCE, PRODUCE_VERSION, 1, produceResponse, this::space, bytes -> true);
   }
 
   @Benchmark
   public EncodedResponse encodeFetchResponse() {
-    return ResponseEncoder.encode(ApiKeys.FETCH, FETCH_VERSION, 1, fetchResponse, this::space);
+    return ResponseEncoder.encode(
+        ApiKeys.FETCH, FETCH_VERSION, 1, fetchResponse, this::space, bytes -> true);
   }
 
   private ByteBuffer space(int bytes) {

@@ -23,7 +23,7 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
 
   @Override
   public void send(ApiMessage response) {
-    if (api != ApiKeys.FETCH && ResponseEncoder.bytesInMemory(response, version) > BYTES_MAX) {
+    if (api != ApiKeys.FETCH && ResponseEncoder.exceeds(response, version, BYTES_MAX)) {
       WireRecords.releaseAll(response);
       closeConnection(
           "encoding the response for %s would take more than %s bytes, an eighth of the heap; request fewer items, or increase the heap"

@@ -6,8 +6,12 @@ package dev.ritsem.base.limit;
  * a small part of the JVM's heap, whatever the budget of a node in it.
  */
 public enum OperationLimit {
-  /** A batch that a follower receives. It holds one of each leader at once. */
-  REPLICATED_BATCH(8),
+  /** A batch in a log. A follower holds one of each leader at once, and a lookup reads it whole. */
+  STORED_BATCH(8),
+  /** The aborted transactions in the response to a fetch. */
+  ABORTED_TRANSACTIONS(32),
+  /** The metadata events since the last snapshot, which a recovery may hold all at once. */
+  REPLAYED_METADATA(16),
   /** A batch that is decompressed as a whole. */
   INFLATED_BATCH(8),
   /** A batch that is compressed again. */

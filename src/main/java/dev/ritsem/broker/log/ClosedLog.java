@@ -45,6 +45,11 @@ public record ClosedLog(
     return new ClosedLog(id, 0, 0, 0, 0, 0, LeaderEpochs.NONE);
   }
 
+  /** Whether the segments take much memory for the records that they have. */
+  public boolean hasSmallSegments() {
+    return sizeInBytes < (long) segmentCount * SEGMENT_BYTES_MIN;
+  }
+
   /** Whether the log has no files yet. */
   public boolean isUnwritten() {
     return segmentCount == 0;

@@ -115,6 +115,7 @@ public final class Log implements Checkpointed {
   private long tailOffset = NO_TAIL;
   private int tailPosition;
   private boolean changedSinceOpen;
+  private boolean isMemoryShort;
   private volatile boolean hasUnnotedFailedFlush;
   private volatile long endAtIdleCheck;
 
@@ -568,8 +569,8 @@ public final class Log implements Checkpointed {
 
   /**
    * Whether files wait for their removal, damage for a repair, copies for a comparison, or many
-   * producers or small segments for their expiry: the memory budget would lose sight of them in a
-   * closed log.
+   * producers or small segments for their expiry: a closed log would keep them for longer, and hide
+   * its producers from the memory budget after a restart.
    */
   private boolean awaitsAttention() {
     return !chain.deleted().isEmpty()
@@ -627,7 +628,13 @@ public final class Log implements Checkpointed {
   }
 
   boolean isEarlyToRoll() {
-    return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES && segmentsInMemory() > FEW_SEGMENTS;
+    return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES
+        && (isMemoryShort || segmentsInMemory() > FEW_SEGMENTS);
+  }
+
+  /** While memory is short, any number of segments counts as many. For the writer's thread. */
+  public void memoryIsShort(boolean isShort) {
+    isMemoryShort = isShort;
   }
 
   /** Whether a batch would add a producer. For the writer's thread. */

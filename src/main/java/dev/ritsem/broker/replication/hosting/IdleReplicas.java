@@ -220,10 +220,11 @@ final class IdleReplicas {
     return Set.copyOf(idle.keySet());
   }
 
-  /** Has the replicas started whose oldest records have expired. */
+  /** Has the replicas started whose oldest records have expired, and expires producers. */
   void startExpired() {
     long nowMs = clock.nowMs();
     for (ReplicaHandle replica : idle.values()) {
+      replica.expireIdleProducers(nowMs);
       IdleState state = replica.idle();
       if (state != null && state.log().hasExpired(replica.status().config(), nowMs)) {
         state.need();

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.replica;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -9,6 +10,8 @@ import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.directory.DiskReserve.Writer;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.wire.record.RecordBatch;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,20 +20,20 @@ import org.jspecify.annotations.Nullable;
  * the log's owner.
  */
 final class AppendAdmission {
-  /** A follower holds a whole batch of each leader at once, outside of its budget. */
-  private static final long REPLICATED_BYTES_MAX = OperationLimit.REPLICATED_BATCH.bytes();
+  /** Followers and readers within the node hold whole batches, outside of the budget. */
+  private static final long BATCH_BYTES_MAX = OperationLimit.STORED_BATCH.bytes();
 
-  private final ReplicaHandle partition;
   private final LogMemory memory;
+  private final Supplier<List<BrokerId>> followers;
   private final DiskReserve reserve;
   private final boolean isOfBrokers;
 
   /** Why an append is refused. */
   record Refusal(ErrorCode error, String message) {}
 
-  AppendAdmission(ReplicaHandle partition, LogMemory memory) {
-    this.partition = partition;
-    this.memory = memory;
+  AppendAdmission(ReplicaHandle partition, Supplier<List<BrokerId>> followers) {
+    this.memory = partition.logMemory();
+    this.followers = followers;
     this.reserve = partition.home().reserve();
     this.isOfBrokers = SystemTopics.isManagedByBrokers(partition.id().topic());
   }
@@ -39,14 +42,14 @@ final class AppendAdmission {
   @Nullable Refusal refusalOf(AppendRequest request, Log log) {
     RecordBatch first = request.firstBatch();
     String account = request.account();
-    if (first.sizeInBytes() > REPLICATED_BYTES_MAX && partition.status().replicas().size() > 1) {
+    if (first.sizeInBytes() > BATCH_BYTES_MAX) {
       return new Refusal(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "A batch of %s bytes is too large to replicate: the limit is %s, an eighth of the node's heap"
-              .formatted(first.sizeInBytes(), REPLICATED_BYTES_MAX));
+          "A batch of %s bytes is too large: the limit is %s, an eighth of the node's heap"
+              .formatted(first.sizeInBytes(), BATCH_BYTES_MAX));
     }
     if (!first.isControl() && (account != null || !isOfBrokers)) {
-      MemoryBudget.Refusal refusal = memory.admit(request, log).orElse(null);
+      MemoryBudget.Refusal refusal = memory.admit(request, log, followers).orElse(null);
       if (refusal != null) {
         return new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, refusal.message());
       }

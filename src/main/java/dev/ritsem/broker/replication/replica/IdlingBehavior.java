@@ -77,6 +77,7 @@ final class IdlingBehavior extends AbstractBehavior<LogOwnerCommand> {
     ReplicaHandle partition = request.target();
     IdleState state = new IdleState(closed, () -> request.listener().needed(partition));
     idle = state;
+    partition.logMemory().closed(log);
     actor.becomeIdle(state);
     // Requests that were sent before the replica was idle are in the mailbox before this.
     getContext().getSelf().tell(LogOwnerCommand.Idle.MESSAGE);

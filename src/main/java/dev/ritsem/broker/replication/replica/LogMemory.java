@@ -3,7 +3,9 @@ package dev.ritsem.broker.replication.replica;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +16,9 @@ import java.util.function.Supplier;
 
 /**
  * The charges for the producers and the segments of one log. The log does not know who has added
- * them, so all accounts shrink in proportion when some expire. Used by the log's owner.
+ * them, so all accounts shrink in proportion when some expire. An idle log keeps its charges,
+ * because any consumer can open it. Used by the log's owner, and by the supervisor while there is
+ * none.
  */
 final class LogMemory {
   private static final long PRODUCER_BYTES = 350;
@@ -27,11 +31,13 @@ final class LogMemory {
   private static final long RECORD_BYTES_PER_INDEX_BYTE = 3;
 
   private final MemoryBudget budget;
-  private final Supplier<List<BrokerId>> followers;
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
   private String lastWriter = MemoryBudget.NODE;
+
+  /** The newest timestamp of the producers of an idle log. */
+  private long newestProducerMs;
 
   /** Things of one size. */
   private final class Counted {
@@ -48,7 +54,8 @@ final class LogMemory {
       this.bytesEach = bytesEach;
     }
 
-    Optional<MemoryBudget.Refusal> admit(boolean addsOne, String account) {
+    Optional<MemoryBudget.Refusal> admit(
+        boolean addsOne, String account, Supplier<List<BrokerId>> followers) {
       return addsOne ? budget.admit(account, use, bytesEach, followers.get()) : Optional.empty();
     }
 
@@ -65,17 +72,19 @@ final class LogMemory {
     }
   }
 
-  LogMemory(MemoryBudget budget, Supplier<List<BrokerId>> followers) {
-    this.followers = followers;
+  LogMemory(MemoryBudget budget) {
     this.budget = budget;
   }
 
   /** Decides whether an append may add a producer or a segment; empty if it may. */
-  Optional<MemoryBudget.Refusal> admit(AppendRequest request, Log log) {
-    String account = request.account();
+  Optional<MemoryBudget.Refusal> admit(
+      AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {
+    log.memoryIsShort(budget.isShort());
+    String account = accountOf(request);
+    boolean addsProducer = request.account() != null && log.isNewProducer(request.firstBatch());
     return producers
-        .admit(account != null && log.isNewProducer(request.firstBatch()), accountOf(request))
-        .or(() -> segments.admit(log.wouldRollEarly(request.batches()), accountOf(request)));
+        .admit(addsProducer, account, followers)
+        .or(() -> segments.admit(log.wouldRollEarly(request.batches()), account, followers));
   }
 
   private static String accountOf(AppendRequest request) {
@@ -104,17 +113,43 @@ final class LogMemory {
 
   /** What has been added since, such as a remote segment, is charged to the last writer. */
   void follow(Log log) {
+    log.memoryIsShort(budget.isShort());
     log.shedProducers(budget::isCrowded);
     producers.follow(log.producerCount(), lastWriter);
-    // The first segment is a part of the replica's own charge.
-    long indexBytes =
-        Math.min(
-            (log.published().segmentCount() - 1) * INDEX_BYTES_MAX,
-            log.published().sizeInBytes() / RECORD_BYTES_PER_INDEX_BYTE);
-    segments.follow(log.segmentsInMemory() - 1 + (int) (indexBytes / SEGMENT_BYTES), lastWriter);
+    followSegments(
+        log.segmentsInMemory(), log.published().segmentCount(), log.published().sizeInBytes());
   }
 
-  /** The log is closed. */
+  /** The first segment is a part of the replica's own charge. */
+  private void followSegments(int all, int local, long localBytes) {
+    long indexBytes =
+        Math.min((local - 1) * INDEX_BYTES_MAX, localBytes / RECORD_BYTES_PER_INDEX_BYTE);
+    segments.follow(all - 1 + (int) (indexBytes / SEGMENT_BYTES), lastWriter);
+  }
+
+  /** The log was closed because it is not used. */
+  void closed(Log log) {
+    newestProducerMs =
+        log.producers().stream().mapToLong(ProducerListing::lastTimestamp).max().orElse(0);
+  }
+
+  /** The replica is idle. Large segments are not charged: the disk limits their number. */
+  void idle(ClosedLog log) {
+    if (log.hasSmallSegments()) {
+      followSegments(log.segmentCount(), log.segmentCount(), log.sizeInBytes());
+    } else {
+      segments.follow(0, MemoryBudget.NODE);
+    }
+  }
+
+  /** Releases the producers of an idle log if it would be opened without them. */
+  void expireIdle(long nowMs, long expirationMs) {
+    if (nowMs - newestProducerMs >= expirationMs) {
+      producers.follow(0, MemoryBudget.NODE);
+    }
+  }
+
+  /** The replica has ended. */
   void release() {
     producers.follow(0, MemoryBudget.NODE);
     segments.follow(0, MemoryBudget.NODE);

@@ -99,8 +99,8 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     this.partition = parts.partition();
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
     this.manifests = new ManifestReports(parts.parent());
-    this.memory = new LogMemory(partition.memory(), this::followers);
-    this.admission = new AppendAdmission(partition, memory);
+    this.memory = partition.logMemory();
+    this.admission = new AppendAdmission(partition, this::followers);
     this.role = new RoleSwitcher(this, parts, context.getSelf(), timers, tasks);
   }
 
@@ -587,7 +587,6 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     stash.clear();
     partition.becomeIdle(idle);
     role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The replica is idle");
-    memory.release();
     log = null;
     // A follower may wait for records that were being read.
     partition.waiters().fireNews();

@@ -67,6 +67,7 @@ public final class ReplicaHandle implements Partition {
 
   private final TopicIdPartition id;
   private final MemoryBudget memory;
+  private final LogMemory logMemory;
   private final SharedBudget<String>.Claim refusalMemory;
   private final LogHome home;
   private final LeadershipLease lease;
@@ -142,6 +143,7 @@ public final class ReplicaHandle implements Partition {
       @Nullable ReplicaExtension extension,
       RefusedBatches refusedBatches) {
     this.memory = memory;
+    this.logMemory = new LogMemory(memory);
     this.refusalMemory = memory.transients().claim(REFUSALS_ACCOUNT, 0, this::forgetRefusals);
     this.extension = extension;
     this.comparer = comparer;
@@ -306,6 +308,15 @@ public final class ReplicaHandle implements Partition {
 
   MemoryBudget memory() {
     return memory;
+  }
+
+  LogMemory logMemory() {
+    return logMemory;
+  }
+
+  /** For the supervisor, while the replica has no actors. */
+  public void expireIdleProducers(long nowMs) {
+    logMemory.expireIdle(nowMs, status().config().producerIdExpirationMs());
   }
 
   /** Claims the memory of refused batches, and of transactions that await their verification. */
@@ -645,6 +656,7 @@ public final class ReplicaHandle implements Partition {
 
   /** The replica has no actors, and no open log, until it is needed. */
   public void becomeIdle(IdleState state) {
+    logMemory.idle(state.log());
     lifecycle = lifecycle.idle(state);
   }
 
@@ -657,6 +669,10 @@ public final class ReplicaHandle implements Partition {
   public void goOffline(ErrorCode reason) {
     announce(lifecycle.offline(reason));
     refusalMemory.resize(0);
+    if (hasClosedLog()) {
+      // It has no owner that would do so.
+      logMemory.release();
+    }
   }
 
   /** Publishes another configuration. */

@@ -9,13 +9,18 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogAttachment;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.extension.PendingAppend;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.Batches;
+import dev.ritsem.broker.replication.role.LeaderAndIsr;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +32,12 @@ import org.junit.jupiter.api.Test;
 /** What a leader takes from its clients when memory is limited. */
 class AppendAdmissionTest extends LogOwnerFixture {
   private static final int PRODUCERS = 500;
+
+  /** Each append begins a segment, and none expires. */
+  private static final LogConfig ROLLING =
+      LogConfig.defaults()
+          .with(TopicSettings.SEGMENT_INDEX_BYTES, 4)
+          .with(TopicSettings.RETENTION_MS, -1L);
 
   private final MemoryBudget memory = new MemoryBudget(100_000);
   private @Nullable ReplicaExtension extension;
@@ -90,6 +101,80 @@ class AppendAdmissionTest extends LogOwnerFixture {
 
     assertThat(answers.next().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     assertThat(partition.view().leaderLog(-1).logEndOffset()).isZero();
+  }
+
+  @Test
+  void aHugeBatchIsRefusedWithoutFollowersToo() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    LeaderAndIsr alone = new LeaderAndIsr(EPOCH, partitionEpoch++, List.of(SELF), List.of(SELF));
+    owner(partition).tell(new LogOwnerCommand.Lead(alone, PartitionRecovery.NONE));
+    ValidatedBatches batches = Batches.of("a");
+    ByteBuffer header = batches.buffer();
+    header.putInt(header.position() + Long.BYTES, Integer.MAX_VALUE - 100);
+
+    partition.append(request(batches), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
+  @Test
+  void theFirstSegmentsAreRefusedIfMemoryIsShort() {
+    memory.followerIsShort(OTHER, false);
+    ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
+    partition.append(request(Batches.of("a")), answers);
+    assertThat(answers.next().isStored()).isTrue();
+    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
+
+    partition.append(request(Batches.of("b")), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  @Test
+  void anIdleLogKeepsItsChargesUntilItsReplicaEnds() {
+    ReplicaHandle partition = idleWithThreeProducers();
+    assertThat(memory.used(MemoryUse.PRODUCERS)).isPositive();
+    assertThat(memory.used(MemoryUse.SEGMENTS)).isPositive();
+    assertThat(memory.heaviest(2)).extracting(MemoryBudget.Holder::owner).containsOnly("mallory");
+
+    partition.goOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void theProducersOfAnIdleLogAreChargedUntilTheyExpire() {
+    ReplicaHandle partition = idleWithThreeProducers();
+    long writtenMs = Batches.of(0, 0, "a").maxTimestamp();
+
+    partition.expireIdleProducers(writtenMs + ROLLING.producerIdExpirationMs() - 1);
+    assertThat(memory.used(MemoryUse.PRODUCERS)).isPositive();
+    partition.expireIdleProducers(writtenMs + ROLLING.producerIdExpirationMs());
+    assertThat(memory.used(MemoryUse.PRODUCERS)).isZero();
+  }
+
+  private ReplicaHandle idleWithThreeProducers() {
+    memory.followerIsShort(OTHER, false);
+    ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
+    for (int id = 0; id < 3; id++) {
+      partition.append(request(Batches.of(id, 0, "a")), answers);
+      assertThat(answers.next().isStored()).isTrue();
+    }
+    ReplicaListener nobody =
+        (ReplicaListener)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ReplicaListener.class},
+                (proxy, method, arguments) -> null);
+    Patience.await(
+        "the replica is idle",
+        () -> {
+          partition.maintain(LogOwnerCommand.Maintenance.RETENTION);
+          partition.tellOwner(new LogOwnerCommand.BecomeIdle(partition, nobody));
+          return partition.isIdle();
+        });
+    parent.expectTerminated(owner(partition));
+    return partition;
   }
 
   @Test

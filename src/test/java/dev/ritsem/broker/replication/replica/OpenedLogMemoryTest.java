@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OpenedLogMemoryTest extends LogFixture {
@@ -20,10 +19,10 @@ class OpenedLogMemoryTest extends LogFixture {
     log.appendAsLeader(TestBatches.idempotent(PRODUCERS, 0, 0, clock.nowMs(), 1), 0);
     killAndReopen();
 
-    new LogMemory(MemoryBudget.unlimited(), List::of).opened(log);
+    new LogMemory(MemoryBudget.unlimited()).opened(log);
     assertThat(log.producerCount()).isEqualTo(PRODUCERS + 1);
 
-    new LogMemory(new MemoryBudget(30_000), List::of).opened(log);
+    new LogMemory(new MemoryBudget(30_000)).opened(log);
     assertThat(log.producerCount()).isEqualTo(16);
   }
 
@@ -33,7 +32,7 @@ class OpenedLogMemoryTest extends LogFixture {
     log.appendAsLeader(TestBatches.idempotent(1, 0, 0, longAgoMs, 1), 0);
     killAndReopen();
 
-    new LogMemory(new MemoryBudget(100), List::of).opened(log);
+    new LogMemory(new MemoryBudget(100)).opened(log);
     log.appendAsLeader(TestBatches.idempotent(1, 0, 0, longAgoMs, 1), 0);
 
     assertThat(log.view().logEndOffset()).isOne();

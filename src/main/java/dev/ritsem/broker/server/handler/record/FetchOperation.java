@@ -5,6 +5,7 @@ import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.read.LogView;
@@ -24,6 +25,7 @@ import dev.ritsem.broker.server.handler.ReadingTurns;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
 import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -58,6 +60,9 @@ final class FetchOperation implements Runnable {
   private static final long UNKNOWN_OFFSET = -1;
   private static final WireRecords NO_RECORDS = new WireRecords(RecordsSlice.EMPTY);
 
+  /** An entry for an aborted transaction takes about 90 bytes until the response is encoded. */
+  private static final long ABORTED_MAX = OperationLimit.ABORTED_TRANSACTIONS.bytes() / 90;
+
   private final RequestContext context;
   private final Reply reply;
   private final PartitionLookup partitions;
@@ -90,6 +95,7 @@ final class FetchOperation implements Runnable {
   /** What the last reading found. */
   private long bytesRead;
 
+  private long abortedRead;
   private boolean answerAtOnce;
   private boolean isTimeUp;
 
@@ -266,6 +272,7 @@ final class FetchOperation implements Runnable {
   private void readAll() {
     parts.clear();
     bytesRead = 0;
+    abortedRead = 0;
     answerAtOnce = false;
     isTimeUp = false;
     for (FetchedPartition wanted : fetch.partitions()) {
@@ -306,6 +313,8 @@ final class FetchOperation implements Runnable {
   private void read(FetchedPartition wanted, PartitionView view, PartitionData part) {
     int limit = Math.min(responseBytesMax, ExpiredRecords.responseBytesMax(view.config()));
     int room = isTimeUp ? 0 : (int) Math.max(0, limit - bytesRead);
+    int wantedBytes = Math.min(room, Math.max(0, wanted.maxBytes()));
+    int maxBytes = (int) Math.min(wantedBytes, roomForAborted());
     PartitionRead read =
         PartitionRead.of(
             view,
@@ -313,7 +322,7 @@ final class FetchOperation implements Runnable {
                 wanted.fetchOffset(),
                 wanted.currentLeaderEpoch(),
                 wanted.lastFetchedEpoch(),
-                Math.min(room, Math.max(0, wanted.maxBytes())),
+                maxBytes,
                 bytesRead == 0 && !isTimeUp,
                 readCommitted,
                 // A client that can be redirected to another replica may itself fetch from a
@@ -330,12 +339,26 @@ final class FetchOperation implements Runnable {
     // More than the topic's limit would never come.
     answerAtOnce |=
         limit < responseBytesMax && bytesRead + part.records().sizeInBytes() > limit / 2;
+    // Nor would the records that were left out for their aborted transactions.
+    answerAtOnce |=
+        maxBytes < wantedBytes
+            && bytesRead + part.records().sizeInBytes() > 0
+            && read.log().upToOffset() < read.lastStableOffset();
     OffsetAndEpoch divergence = read.divergence();
     if (divergence != null) {
       answerAtOnce = true;
       part.divergingEpoch().setEpoch(divergence.leaderEpoch()).setEndOffset(divergence.offset());
     }
     part.setAbortedTransactions(readCommitted && divergence == null ? aborted(view, read) : null);
+  }
+
+  /**
+   * The bytes that can still be read, if each of the smallest batches is an aborted transaction.
+   */
+  private long roomForAborted() {
+    return readCommitted
+        ? Math.max(0, ABORTED_MAX - abortedRead) * RecordBatch.HEADER_BYTES
+        : Long.MAX_VALUE;
   }
 
   /**
@@ -372,7 +395,7 @@ final class FetchOperation implements Runnable {
             });
   }
 
-  private static List<FetchResponseData.AbortedTransaction> aborted(
+  private List<FetchResponseData.AbortedTransaction> aborted(
       PartitionView view, PartitionRead read) {
     if (read.log().isEmpty()) {
       return List.of();
@@ -386,6 +409,7 @@ final class FetchOperation implements Runnable {
               .setProducerId(aborted.producerId())
               .setFirstOffset(aborted.firstOffset()));
     }
+    abortedRead += result.size();
     return result;
   }
 

@@ -6,6 +6,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -22,12 +23,16 @@ import dev.ritsem.broker.server.handler.SteppedLoop;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -39,6 +44,7 @@ import org.junit.jupiter.api.Test;
 class FetchOperationTest {
   private static final byte READ_COMMITTED = 1;
 
+  private final LedPartition led = new LedPartitions().add(new TopicId(1, 1), "t", 0);
   private final AtomicInteger released = new AtomicInteger();
   private final ManualClock clock = new ManualClock(0);
   private final SteppedLoop loop = new SteppedLoop();
@@ -56,8 +62,6 @@ class FetchOperationTest {
   /** A segment may be deleted between the two reads; its file is closed with the last reference. */
   @Test
   void recordsAreReleasedIfTheirAbortedTransactionsCannotBeRead() {
-    LedPartition led = new LedPartitions().add(new TopicId(1, 1), "t", 0);
-    PartitionView view = led.view();
     RecordsSlice records =
         Replaced.methods(
             RecordsSlice.class,
@@ -74,6 +78,41 @@ class FetchOperationTest {
                 all -> {
                   throw new WireException(ErrorCode.KAFKA_STORAGE_ERROR, "the segment is deleted");
                 }));
+
+    FetchResponseData response = fetchCommitted(log, 1, 1_000);
+
+    assertThat(response.responses().get(0).partitions().get(0).errorCode())
+        .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR.code());
+    assertThat(released).hasValue(1);
+  }
+
+  @Test
+  void aResponseEndsBeforeItsAbortedTransactionsFillTheHeap() {
+    List<Integer> requestedBytes = new ArrayList<>();
+    AbortedTransaction aborted = new AbortedTransaction(1, 0, 1, 2);
+    LogView log =
+        Replaced.methods(
+            LogView.class,
+            slowLog.partition().view().leaderLog(-1),
+            Map.of(
+                "read",
+                all -> {
+                  requestedBytes.add((int) all[1]);
+                  return slowLog.partition().view().leaderLog(-1).read(0, 1_000, true, 1);
+                },
+                "abortedTransactions",
+                all -> Collections.nCopies(1_000, aborted)));
+
+    fetchCommitted(log, 2, Integer.MAX_VALUE);
+
+    assertThat(requestedBytes.get(0)).isLessThan((int) (Runtime.getRuntime().maxMemory() / 32));
+    assertThat(requestedBytes.get(1))
+        .isEqualTo(requestedBytes.get(0) - 1_000 * RecordBatch.HEADER_BYTES);
+  }
+
+  /** From partitions that all have this log. */
+  private FetchResponseData fetchCommitted(LogView log, int partitions, int maxBytes) {
+    PartitionView view = led.view();
     Partition partition =
         Replaced.methods(
             Partition.class,
@@ -85,31 +124,24 @@ class FetchOperationTest {
                         view.role(), view.leaderEpoch(), log, view.config(), ErrorCode.NONE, 0)));
     Replicas replicas =
         Replaced.methods(Replicas.class, new LedPartitions(), Map.of("find", all -> partition));
-
-    FetchResponseData response =
-        HandlerCalls.call(
-            new FetchHandler(
-                new PartitionLookup(replicas, new ImagePublisher()),
-                new FetchSettings(1_000, 0, false),
-                Runnable::run,
-                MemoryBudget.unlimited(),
-                new ManualClock(0),
-                new Random(1)),
-            12,
-            new FetchRequestData()
-                .setIsolationLevel(READ_COMMITTED)
-                .setTopics(
-                    List.of(
-                        new FetchTopic()
-                            .setTopic("t")
-                            .setPartitions(
-                                List.of(new FetchPartition().setPartitionMaxBytes(1_000))))),
-            FetchResponseData.class,
-            new ClosableConnection());
-
-    assertThat(response.responses().get(0).partitions().get(0).errorCode())
-        .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR.code());
-    assertThat(released).hasValue(1);
+    List<FetchPartition> wanted =
+        IntStream.range(0, partitions)
+            .mapToObj(i -> new FetchPartition().setPartition(i).setPartitionMaxBytes(maxBytes))
+            .toList();
+    return HandlerCalls.call(
+        new FetchHandler(
+            new PartitionLookup(replicas, new ImagePublisher()),
+            new FetchSettings(maxBytes, 0, false),
+            Runnable::run,
+            MemoryBudget.unlimited(),
+            new ManualClock(0),
+            new Random(1)),
+        12,
+        new FetchRequestData()
+            .setIsolationLevel(READ_COMMITTED)
+            .setTopics(List.of(new FetchTopic().setTopic("t").setPartitions(wanted))),
+        FetchResponseData.class,
+        new ClosableConnection());
   }
 
   @Test

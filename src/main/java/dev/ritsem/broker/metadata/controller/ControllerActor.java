@@ -9,9 +9,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
+import akka.persistence.typed.SnapshotCompleted;
 import akka.persistence.typed.SnapshotFailed;
 import akka.persistence.typed.javadsl.CommandHandlerWithReply;
 import akka.persistence.typed.javadsl.Effect;
+import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
@@ -21,6 +23,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.quorum.ObserverStatus;
@@ -57,6 +60,10 @@ public final class ControllerActor
   static final int WAITING_MAX = 4_096;
 
   private static final int SNAPSHOTS_KEPT = 2;
+
+  /** A replay does not wait for the actor, so all of its events can be in the mailbox. */
+  private static final long REPLAYED_BYTES_MAX = OperationLimit.REPLAYED_METADATA.bytes();
+
   private static final Duration RESTART_DELAY_MIN = Duration.ofMillis(200);
 
   /** Short, so that the controller starts soon after a majority of voters is back. */
@@ -136,6 +143,12 @@ public final class ControllerActor
 
   /** The remaining writes of the current decision; null if there is none. */
   private @Nullable RemainingWrites remaining;
+
+  /** The size of the events that were written or replayed since the last attempt at a snapshot. */
+  private long bytesSinceSnapshot;
+
+  /** The sequence number of the last event of the newest write. */
+  private long endOfWrite;
 
   /**
    * Creates the controller. The caller ensures that a cluster has only one.
@@ -221,6 +234,20 @@ public final class ControllerActor
         .withDeleteEventsOnSnapshot();
   }
 
+  /**
+   * Adds snapshots after large events. Only at the end of a write: an earlier one would take the
+   * place of a snapshot of the retention, which also deletes events.
+   */
+  @Override
+  public boolean shouldSnapshot(ClusterImage image, MetadataEvent event, long sequenceNr) {
+    return sequenceNr == endOfWrite && bytesSinceSnapshot > REPLAYED_BYTES_MAX;
+  }
+
+  private EffectBuilder<MetadataEvent, ClusterImage> persist(List<MetadataEvent> write) {
+    endOfWrite = lastSequenceNumber(context) + write.size();
+    return Effect().persist(write);
+  }
+
   @Override
   public ClusterImage emptyState() {
     return ClusterImage.EMPTY;
@@ -228,24 +255,29 @@ public final class ControllerActor
 
   @Override
   public EventHandler<ClusterImage, MetadataEvent> eventHandler() {
-    return ClusterImage::apply;
+    return (image, event) -> {
+      bytesSinceSnapshot += EventWrites.sizeOf(event);
+      return image.apply(event);
+    };
   }
 
   @Override
   public SignalHandler<ClusterImage> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecoveryCompleted)
-        .onSignal(
-            SnapshotFailed.class,
-            (image, failed) ->
-                context
-                    .getLog()
-                    .warn(
-                        "Metadata snapshot at version {} was not saved; the journal still has all"
-                            + " events",
-                        image.version(),
-                        failed.failure()))
+        .onSignal(SnapshotCompleted.class, (image, completed) -> bytesSinceSnapshot = 0)
+        .onSignal(SnapshotFailed.class, this::onSnapshotFailed)
         .build();
+  }
+
+  private void onSnapshotFailed(ClusterImage image, SnapshotFailed failed) {
+    bytesSinceSnapshot = 0;
+    context
+        .getLog()
+        .warn(
+            "Metadata snapshot at version {} was not saved; the journal still has all events",
+            image.version(),
+            failed.failure());
   }
 
   @Override
@@ -461,8 +493,7 @@ public final class ControllerActor
       return Effect().reply(ask.replyTo(), reply(ask, result.reply(), image));
     }
     if (writes.size() == 1) {
-      return Effect()
-          .persist(writes.get(0))
+      return persist(writes.get(0))
           .thenRun(after -> commits.committed(writes.get(0), after))
           .thenReply(ask.replyTo(), after -> reply(ask, result.reply(), after));
     }
@@ -512,8 +543,7 @@ public final class ControllerActor
     List<MetadataEvent> write = rest.writes().get(0);
     List<List<MetadataEvent>> later = rest.writes().subList(1, rest.writes().size());
     if (later.isEmpty()) {
-      return Effect()
-          .persist(write)
+      return persist(write)
           .thenRun(
               after -> {
                 remaining = null;
@@ -524,8 +554,7 @@ public final class ControllerActor
           .thenNoReply()
           .thenUnstashAll();
     }
-    return Effect()
-        .persist(write)
+    return persist(write)
         .thenRun(
             after -> {
               remaining = new RemainingWrites(later, rest.whenDone());

@@ -9,6 +9,7 @@ import akka.actor.typed.eventstream.EventStream;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
+import akka.persistence.testkit.javadsl.SnapshotTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
@@ -16,6 +17,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.MetadataSerializer;
@@ -33,6 +35,7 @@ import dev.ritsem.broker.metadata.feature.SupportedFeatures;
 import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.producer.ProducerIdControl;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ConfirmVersion;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
@@ -41,6 +44,7 @@ import dev.ritsem.broker.metadata.quorum.QuorumNode;
 import dev.ritsem.broker.metadata.quota.MutationQuotas;
 import dev.ritsem.broker.metadata.topic.NewPartitions;
 import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -67,6 +71,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -205,6 +210,46 @@ class ControllerActorTest {
 
     assertThat(TopicsImage.of(republished.current())).isEqualTo(TopicsImage.of(before));
     assertThat(republished.current().version()).isGreaterThan(before.version());
+  }
+
+  @Test
+  @Tag("pre-merge")
+  void largeEventsAreFollowedByASnapshotBeforeTheirReplayWouldFillTheHeap() throws Exception {
+    TopicId id = new TopicId(1, 1);
+    // Each counts as three tenths of the limit.
+    String value = "x".repeat((int) (OperationLimit.REPLAYED_METADATA.bytes() / 10));
+    List<MetadataEvent> events =
+        List.of(
+            new TopicCreated(
+                new TopicImage(
+                    "a",
+                    id,
+                    List.of(PartitionRegistration.initial(List.of(NODE), List.of(NODE))),
+                    Map.of("large", value))),
+            new TopicDeleted(id));
+    SubjectControl churn =
+        decisions ->
+            decisions.on(Slow.class, (image, request) -> new ControllerResult<>(events, 1));
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), churn));
+    ActorRef<ControllerActor.Command> first =
+        spawnIn(deployment(), ClusterFixture.settings(), core, publisher);
+    Controller controller = new ControllerProxy(first, actors.system(), publisher);
+    for (int i = 0; i < 5; i++) {
+      answer(controller.ask(new Slow()));
+    }
+    long block = answer(controller.ask(new ReserveProducerIds()));
+    stop(first);
+
+    assertThat(
+            SnapshotTestKit.create(actors.system())
+                .persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
+        .hasSize(1);
+    ImagePublisher republished = new ImagePublisher();
+    Controller again = new ControllerProxy(spawn(1_000, republished), actors.system(), republished);
+    // After the usual timeout, a retry during the slow recovery would take another block.
+    assertThat(answer(again.ask(new ReserveProducerIds(), Duration.ofSeconds(ANSWER_MAX_S))))
+        .isEqualTo(block + 1_000);
+    assertThat(TopicsImage.of(republished.current()).find("a")).isNull();
   }
 
   @Test

@@ -1,19 +1,14 @@
 package dev.ritsem.broker.metadata.quorum;
 
 import dev.ritsem.broker.log.disk.AtomicFile;
-import dev.ritsem.broker.log.disk.BadSectors;
 import dev.ritsem.broker.log.disk.Disk;
-import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.disk.Removal;
-import dev.ritsem.broker.metadata.quorum.VoterSegment.Found;
 import dev.ritsem.broker.metadata.quorum.VoterSegment.Name;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,18 +56,15 @@ final class SetAsideFiles {
     disk.forceDirectory(journal);
   }
 
-  /** The intact entries of the segments here, by the end of the log that each one continues. */
-  Map<LogEnd, Found> intactEntries() throws IOException {
-    Map<LogEnd, Found> entries = new HashMap<>();
+  /** The intact entries of the segments here. */
+  SetAsideEntries intactEntries() throws IOException {
+    SetAsideEntries entries = new SetAsideEntries();
     List<Disk.Entry> files = disk.exists(directory) ? disk.list(directory) : List.of();
     // Oldest first: a later file has the entries that replaced uncommitted ones.
     for (Disk.Entry file : files.stream().sorted(Comparator.comparing(Disk.Entry::name)).toList()) {
       Name name = Name.of(file.name().substring(file.name().indexOf('.') + 1));
       if (name != null) {
-        try (DiskFile segment = disk.openForReading(file.path())) {
-          VoterSegment.intactEntries(name, BadSectors.readAll(segment))
-              .forEach(found -> entries.put(found.previous(), found));
-        }
+        entries.add(disk, file.path(), name);
       }
     }
     return entries;

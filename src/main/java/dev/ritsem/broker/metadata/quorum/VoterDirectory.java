@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ final class VoterDirectory {
       VoterState state,
       LogStartFile.Content start,
       List<Intact> segments,
-      Map<LogEnd, Found> setAside) {}
+      SetAsideEntries setAside) {}
 
   private final Disk disk;
   private final Path directory;
@@ -86,7 +85,7 @@ final class VoterDirectory {
         onDamage(tooShort(), List.of());
       }
       // Also without damage: a crash may have interrupted a repair before its last entries.
-      Map<LogEnd, Found> entries = setAside.intactEntries();
+      SetAsideEntries entries = setAside.intactEntries();
       VoterState known = state == null ? newIncarnation(ids, entries) : state;
       stateFile.restore(known);
       return new Recovered(known, start, segments, entries);
@@ -99,11 +98,8 @@ final class VoterDirectory {
   }
 
   /** After damage it never reports an empty log, which could start a cluster without metadata. */
-  private VoterState newIncarnation(IdSource ids, Map<LogEnd, Found> entries) {
-    LogEnd flushed =
-        entries.values().stream()
-            .map(found -> LogEnd.of(found.entry()))
-            .reduce(damaged ? LogEnd.NOT_EMPTY : LogEnd.EMPTY, LogEnd::max);
+  private VoterState newIncarnation(IdSource ids, SetAsideEntries entries) {
+    LogEnd flushed = entries.newest().max(damaged ? LogEnd.NOT_EMPTY : LogEnd.EMPTY);
     return VoterState.empty(ids.nextUuid()).withFlushed(flushed);
   }
 

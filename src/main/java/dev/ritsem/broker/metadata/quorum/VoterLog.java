@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,7 @@ final class VoterLog implements AutoCloseable {
   private long committedOnDisk;
 
   /** The intact entries of damaged files; dropped when the log is complete again. */
-  private Map<LogEnd, Found> setAside = Map.of();
+  private SetAsideEntries setAside = new SetAsideEntries();
 
   /** The number of calls of {@link #verifyNextSegment}. */
   private int verified;
@@ -243,7 +242,7 @@ final class VoterLog implements AutoCloseable {
    */
   void refill(Map<LogEnd, QuorumEntry> offered) throws IOException {
     while (isIncomplete() && lastIndex() < flushedEnd().index()) {
-      Found own = setAside.get(end());
+      Found own = setAside.after(end(), disk);
       QuorumEntry next = own == null ? offered.get(end()) : own.entry();
       if (next == null || next.epoch() > flushedEnd().epoch()) {
         break;
@@ -251,13 +250,16 @@ final class VoterLog implements AutoCloseable {
       append(List.of(next), own == null ? 0 : own.committed());
     }
     // Entries that this voter had not confirmed yet may have been committed by the others.
-    while (!isIncomplete() && setAside.containsKey(end())) {
-      Found unconfirmed = Objects.requireNonNull(setAside.get(end()));
+    while (!isIncomplete()) {
+      Found unconfirmed = setAside.after(end(), disk);
+      if (unconfirmed == null) {
+        break;
+      }
       append(List.of(unconfirmed.entry()), unconfirmed.committed());
     }
     force();
     if (!isIncomplete()) {
-      setAside = Map.of();
+      setAside = new SetAsideEntries();
     }
   }
 

@@ -75,6 +75,25 @@ class VoterLogTest {
   }
 
   @Test
+  void theRecoveryDoesNotKeepEntriesThatAreSetAsideInMemory() throws IOException {
+    int entryBytes = 100_000;
+    try (VoterLog log = open()) {
+      for (long index = 1; index <= 20; index++) {
+        log.append(
+            List.of(new QuorumEntry(index, 1, Kind.WHOLE, ByteBuffer.allocate(entryBytes))), index);
+      }
+      log.force();
+    }
+    disk.corrupt(DIRECTORY.resolve(new VoterSegment.Name(0, 1).toString()), 30);
+
+    VoterDirectory.Recovered recovered =
+        new VoterDirectory(disk, DIRECTORY, new VoterStateFile(disk, DIRECTORY), OnDamage.REPAIR)
+            .recover(ids);
+
+    assertThat(HeapSize.of(recovered.setAside())).isBetween(1_000L, (long) entryBytes);
+  }
+
+  @Test
   void entriesThatAreSetAsideSurviveAPowerLoss() throws IOException {
     VoterLog log = open();
     append(log, 1, 1, 30);

@@ -235,7 +235,7 @@ public final class LocalReplicas implements Replicas {
                         directory,
                         parts.disk(),
                         parts.clock(),
-                        FairExecutor.inOrder(blockingIo, openersMax).of(directory),
+                        FairExecutor.inOrder(blockingIo, openersMax),
                         parts.directories().stream().filter(one -> one != directory).toList(),
                         !parts.offlineDirectories().isEmpty()))
             .toList();

@@ -4,6 +4,7 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Checkpointed;
 import dev.ritsem.broker.log.ClosedLog;
@@ -60,8 +61,11 @@ final class ReplicaDirectory implements LogHome {
   private final Disk disk;
   private final Clock clock;
 
-  /** Opens and reads, as many at a time as the directory has threads. */
-  private final Executor openers;
+  /**
+   * Opens and reads, as many at a time as the directory has threads. Each topic's openings take
+   * turns with the other work.
+   */
+  private final FairExecutor openers;
 
   private final FlushRounds flushes = new FlushRounds();
   private final DiskReserve reserve = new DiskReserve();
@@ -116,7 +120,7 @@ final class ReplicaDirectory implements LogHome {
       LogDirectory directory,
       Disk disk,
       Clock clock,
-      Executor openers,
+      FairExecutor openers,
       List<LogDirectory> others,
       boolean othersOffline) {
     this.others = List.copyOf(others);
@@ -255,7 +259,8 @@ final class ReplicaDirectory implements LogHome {
 
   @Override
   public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
-    return CompletableFuture.supplyAsync(() -> openNow(partition, decided), openers);
+    return CompletableFuture.supplyAsync(
+        () -> openNow(partition, decided), openers.of(partition.id().topicId()));
   }
 
   /**
@@ -561,7 +566,7 @@ final class ReplicaDirectory implements LogHome {
 
   /** Sets the files of a stray partition aside, on another thread. */
   CompletionStage<Void> setAsideLater(PartitionDirectory stray) {
-    return CompletableFuture.runAsync(() -> setAside(stray), openers);
+    return CompletableFuture.runAsync(() -> setAside(stray), openers.of(directory));
   }
 
   /** Once per directory: by then another topic of the same name may live in its place. */
@@ -643,7 +648,7 @@ final class ReplicaDirectory implements LogHome {
 
   @Override
   public Executor reads() {
-    return openers;
+    return openers.of(directory);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.TestLogDirectories;
@@ -61,6 +62,7 @@ class DirectoryProbesTest {
                 IdSource.from(Seeds.random(1)),
                 clock)
             .get(0);
-    return new ReplicaDirectory(opened, disk, clock, Runnable::run, List.of(), false);
+    return new ReplicaDirectory(
+        opened, disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false);
   }
 }

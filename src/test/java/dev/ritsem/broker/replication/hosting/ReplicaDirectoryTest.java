@@ -11,6 +11,7 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.ActiveFile;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.SimulatedDisk;
@@ -39,13 +40,17 @@ import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +79,38 @@ class ReplicaDirectoryTest {
     assertThat(home.holds(new TopicIdPartition(OLD, NAME))).isTrue();
     assertThat(home.holds(new TopicIdPartition(NEW, NAME))).isFalse();
     assertThat(open(home, OLD).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void topicsTakeTurnsInOpeningTheirLogs() {
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    ReplicaDirectory home =
+        new ReplicaDirectory(
+            directory(disk, "/data"),
+            disk,
+            clock,
+            FairExecutor.inOrder(tasks::add),
+            List.of(),
+            false);
+    Function<TopicIdPartition, CompletionStage<Log>> open =
+        id ->
+            home.open(
+                new ReplicaHandle(
+                    id,
+                    LogConfig.defaults(),
+                    home,
+                    LeadershipLease.ALWAYS,
+                    BrokerTopicMetrics.ofAllTopics()),
+                ReplicaState.INITIAL);
+    for (int partition = 0; partition < 10; partition++) {
+      var unused = open.apply(new TopicIdPartition(OLD, "many", partition));
+    }
+    CompletionStage<Log> other = open.apply(new TopicIdPartition(NEW, NAME));
+
+    tasks.remove().run();
+    tasks.remove().run();
+
+    assertThat(other).isCompleted();
   }
 
   @Test
@@ -238,7 +275,12 @@ class ReplicaDirectoryTest {
     ReplicaDirectory home = home("/data");
     ReplicaDirectory from =
         new ReplicaDirectory(
-            directory(disk, "/other"), full.disk(), clock, Runnable::run, List.of(), false);
+            directory(disk, "/other"),
+            full.disk(),
+            clock,
+            FairExecutor.inOrder(Runnable::run),
+            List.of(),
+            false);
     Log log = open(from, NEW);
     log.appendAsLeader(Batches.of("new"), 0);
     LogMove move = from.beginMove(log, home);
@@ -450,7 +492,13 @@ class ReplicaDirectoryTest {
   @Test
   void aLogThatMayBeInAnOfflineDirectoryIsNotCreatedAgain() {
     ReplicaDirectory home =
-        new ReplicaDirectory(directory(disk, "/data"), disk, clock, Runnable::run, List.of(), true);
+        new ReplicaDirectory(
+            directory(disk, "/data"),
+            disk,
+            clock,
+            FairExecutor.inOrder(Runnable::run),
+            List.of(),
+            true);
     assertThatThrownBy(() -> open(home, OLD, FOLLOWER)).hasMessageContaining("offline");
     assertThat(open(home, NEW, ReplicaState.INITIAL).view().logEndOffset()).isZero();
   }
@@ -464,7 +512,12 @@ class ReplicaDirectoryTest {
     List<LogDirectory> opened = openAll(paths);
     ReplicaDirectory home =
         new ReplicaDirectory(
-            opened.get(0), disk, clock, Runnable::run, opened.subList(1, 2), false);
+            opened.get(0),
+            disk,
+            clock,
+            FairExecutor.inOrder(Runnable::run),
+            opened.subList(1, 2),
+            false);
 
     home.hasOnlyCopy(new TopicIdPartition(OLD, NAME), false);
     assertThatThrownBy(() -> open(home, OLD, FOLLOWER))
@@ -558,7 +611,10 @@ class ReplicaDirectoryTest {
   void aNewLogNamesItsTopicTwiceBeforeItHasRecords() {
     LogDirectory directory = directory(disk, "/data");
     disk.createDirectories(Path.of("/data/ritsem-decisions"));
-    open(new ReplicaDirectory(directory, disk, clock, Runnable::run, List.of(), false), OLD)
+    open(
+            new ReplicaDirectory(
+                directory, disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false),
+            OLD)
         .appendAsLeader(Batches.of("first"), 0);
     disk.killProcess();
     disk.lose(METADATA);
@@ -650,7 +706,8 @@ class ReplicaDirectoryTest {
     LogDirectory directory = directory(disk, "/data");
     disk.createDirectories(Path.of("/data/ritsem-decisions"));
     ReplicaDirectory home =
-        new ReplicaDirectory(directory, disk, clock, Runnable::run, List.of(), false);
+        new ReplicaDirectory(
+            directory, disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false);
     Log log = open(home, topicId);
     log.appendAsLeader(Batches.of("old"), 0);
     log.close();
@@ -687,7 +744,7 @@ class ReplicaDirectoryTest {
 
   private ReplicaDirectory home(SimulatedDisk disk, String path) {
     return new ReplicaDirectory(
-        directory(disk, path), disk, clock, Runnable::run, List.of(), false);
+        directory(disk, path), disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false);
   }
 
   private LogDirectory directory(SimulatedDisk disk, String path) {

@@ -51,6 +51,9 @@ public final class FairExecutor {
     /** When it came, compared with others. */
     private long number;
 
+    /** Whether the task continues one that has run. */
+    private boolean continues;
+
     /** Whether the task has begun, or is not wanted any more. */
     private boolean used;
 
@@ -81,7 +84,8 @@ public final class FairExecutor {
   private FairExecutor(Executor target, int parallelismMax, Comparator<Place> order) {
     this.target = target;
     this.parallelismMax = parallelismMax;
-    this.order = order;
+    this.order =
+        Comparator.<Place, Boolean>comparing(place -> !place.continues).thenComparing(order);
   }
 
   /**
@@ -113,6 +117,18 @@ public final class FairExecutor {
   /** An executor for any number of tasks of one owner. */
   public Executor of(Object owner) {
     return task -> place(owner).execute(task);
+  }
+
+  /**
+   * The same for the further steps of long work. Other owners have their turns between the steps,
+   * but the owner's other tasks wait.
+   */
+  public Executor continuing(Object owner) {
+    return task -> {
+      Place place = place(owner);
+      place.continues = true;
+      place.execute(task);
+    };
   }
 
   /**

@@ -42,6 +42,17 @@ class FairExecutorTest {
   }
 
   @Test
+  void longWorkLetsOtherOwnersPassButNotItsOwn() {
+    FairExecutor inOrder = FairExecutor.inOrder(handedOn::add, 1);
+    inOrder.of("one").execute(() -> inOrder.continuing("one").execute(() -> done.add("step 2")));
+    inOrder.of("one").execute(() -> done.add("later work"));
+    inOrder.of("other").execute(() -> done.add("other"));
+    runAll();
+
+    assertThat(done).containsExactly("other", "step 2", "later work");
+  }
+
+  @Test
   void theOldestTaskIsFirstWhereResponsesLeaveInOrder() {
     FairExecutor inOrder = FairExecutor.inOrder(Runnable::run, 1);
     inOrder

@@ -16,14 +16,17 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TopicPermissions;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -75,11 +78,11 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   public void handle(ListOffsetsRequestData request, RequestContext context, Reply reply) {
     if (readsFiles(request)) {
       RequestTask.run(
-          lookups.of(reply.account()), context, reply, () -> answer(request, context, reply));
+          lookups.of(reply.account()), context, reply, () -> search(request, context, reply));
     } else {
       // A fetch before this request may still wait. An end offset read now could be older than its
       // records, and the consumer would compute a negative lag. There are no searches to wait for.
-      reply.sendLazily(() -> answer(request, context, List.of()));
+      reply.sendLazily(() -> answer(request, context));
     }
   }
 
@@ -94,25 +97,74 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     return false;
   }
 
-  private void answer(ListOffsetsRequestData request, RequestContext context, Reply reply) {
-    List<CompletableFuture<Void>> searches = new ArrayList<>();
-    ListOffsetsResponseData response = answer(request, context, searches);
-    if (searches.isEmpty()) {
-      reply.send(response);
-    } else {
-      Callbacks.logFailure(
-          CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new))
-              .thenRun(() -> reply.send(response)));
+  private void search(ListOffsetsRequestData request, RequestContext context, Reply reply) {
+    Queue<Lookup> left = new ArrayDeque<>();
+    ListOffsetsResponseData response = prepare(request, context, left::add);
+    new Search(request, context, reply, response, left).step();
+  }
+
+  /** One partition of a request, and its part of the response. */
+  private record Lookup(
+      String topic, ListOffsetsPartition wanted, ListOffsetsPartitionResponse result) {}
+
+  /** Searches one partition in each turn of its account, because each may take long. */
+  private final class Search {
+    private final ListOffsetsRequestData request;
+    private final RequestContext context;
+    private final Reply reply;
+    private final ListOffsetsResponseData response;
+    private final Queue<Lookup> left;
+
+    /** Those that wait for a log or for the remote storage; none fails. */
+    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+
+    Search(
+        ListOffsetsRequestData request,
+        RequestContext context,
+        Reply reply,
+        ListOffsetsResponseData response,
+        Queue<Lookup> left) {
+      this.request = request;
+      this.context = context;
+      this.reply = reply;
+      this.response = response;
+      this.left = left;
+    }
+
+    void step() {
+      Executor turns = lookups.continuing(reply.account());
+      Lookup next = left.poll();
+      if (next != null) {
+        CompletableFuture<Void> found = find(next, request, context.version(), turns);
+        if (!found.isDone()) {
+          waiting.add(found);
+        }
+      }
+      if (!left.isEmpty()) {
+        RequestTask.run(turns, context, reply, this::step);
+      } else if (waiting.isEmpty()) {
+        reply.send(response);
+      } else {
+        Callbacks.logFailure(
+            CompletableFuture.allOf(waiting.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> reply.send(response)));
+      }
     }
   }
 
+  /** Responds to a request that needs no search. */
+  private ListOffsetsResponseData answer(ListOffsetsRequestData request, RequestContext context) {
+    return prepare(
+        request,
+        context,
+        lookup -> Callbacks.logFailure(find(lookup, request, context.version(), Runnable::run)));
+  }
+
   /**
-   * @param searches gets those that have not ended; none fails
+   * @param allowed gets the partitions that are not refused, to fill in their results
    */
-  private ListOffsetsResponseData answer(
-      ListOffsetsRequestData request,
-      RequestContext context,
-      List<CompletableFuture<Void>> searches) {
+  private ListOffsetsResponseData prepare(
+      ListOffsetsRequestData request, RequestContext context, Consumer<Lookup> allowed) {
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
     ListOffsetsResponseData response = new ListOffsetsResponseData();
     Set<TopicPartition> repeated = repeatedPartitions(request);
@@ -131,11 +183,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         } else if (twice) {
           result.setErrorCode(ErrorCode.INVALID_REQUEST.code());
         } else {
-          CompletableFuture<Void> search =
-              find(topic.name(), partition, request, context.version(), result);
-          if (!search.isDone()) {
-            searches.add(search);
-          }
+          allowed.accept(new Lookup(topic.name(), partition, result));
         }
       }
     }
@@ -160,14 +208,13 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
 
   // A fault in one log is that partition's answer, and a request always gets one.
   private CompletableFuture<Void> find(
-      String topic,
-      ListOffsetsPartition wanted,
-      ListOffsetsRequestData request,
-      short version,
-      ListOffsetsPartitionResponse result) {
+      Lookup lookup, ListOffsetsRequestData request, short version, Executor turns) {
+    String topic = lookup.topic();
+    ListOffsetsPartition wanted = lookup.wanted();
+    ListOffsetsPartitionResponse result = lookup.result();
     CompletionStage<Optional<TimestampAndOffset>> found;
     try {
-      found = find(topic, wanted, request, version);
+      found = find(topic, wanted, request, version, turns);
     } catch (RuntimeException e) {
       found = CompletableFuture.failedFuture(e);
     }
@@ -195,7 +242,11 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   }
 
   private CompletionStage<Optional<TimestampAndOffset>> find(
-      String topic, ListOffsetsPartition wanted, ListOffsetsRequestData request, short version) {
+      String topic,
+      ListOffsetsPartition wanted,
+      ListOffsetsRequestData request,
+      short version,
+      Executor turns) {
     if (!isKnown(wanted.timestamp(), version)) {
       throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unsupported timestamp");
     }
@@ -207,13 +258,12 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     boolean searches = wanted.timestamp() >= 0 || wanted.timestamp() == MAX_TIMESTAMP;
     CompletableFuture<Void> opening = searches ? view.opening(view.logStartOffset()) : null;
     if (opening != null) {
-      return opening.thenComposeAsync(
-          open -> find(topic, wanted, request, version), lookups.of(topic));
+      return opening.thenComposeAsync(open -> find(topic, wanted, request, version, turns), turns);
     }
     boolean readCommitted = request.isolationLevel() == READ_COMMITTED;
     long end = readCommitted ? view.lastStableOffset() : view.highWatermark();
     return (wanted.timestamp() >= 0
-            ? view.offsetForTimestamp(wanted.timestamp(), request.timeoutMs(), lookups.of(topic))
+            ? view.offsetForTimestamp(wanted.timestamp(), request.timeoutMs(), turns)
                 .thenApply(found -> found.filter(record -> record.offset() < end))
             : CompletableFuture.completedFuture(
                 named(view, wanted.timestamp(), end, partition.config().isTiered())))

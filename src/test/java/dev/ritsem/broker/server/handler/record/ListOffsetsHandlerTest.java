@@ -1,21 +1,33 @@
 package dev.ritsem.broker.server.handler.record;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.testing.QuietLogs;
+import dev.ritsem.testing.Replaced;
 import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -45,6 +57,43 @@ class ListOffsetsHandlerTest {
                     new SomeConnection(
                         "PLAINTEXT", null, RequestServices.NONE.with(failingAuthorizer()))))
         .hasMessageContaining("closed: ListOffsets failed");
+  }
+
+  @Test
+  void eachPartitionIsSearchedInATurnOfItsOwn() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    LedPartition led = new LedPartitions().add(new TopicId(1, 1), "t", 0);
+    AtomicInteger searched = new AtomicInteger();
+    Replicas replicas =
+        Replaced.methods(
+            Replicas.class,
+            new LedPartitions(),
+            Map.of(
+                "find",
+                all -> {
+                  searched.incrementAndGet();
+                  return led;
+                }));
+    ListOffsetsTopic topic = new ListOffsetsTopic().setName("t");
+    for (int i = 0; i < 5; i++) {
+      topic.partitions().add(new ListOffsetsPartition().setPartitionIndex(i).setTimestamp(5));
+    }
+
+    CompletableFuture<ApiMessage> response =
+        HandlerCalls.start(
+                new ListOffsetsHandler(
+                    new PartitionLookup(replicas, new ImagePublisher()), turns::add),
+                7,
+                new ListOffsetsRequestData().setTopics(List.of(topic)),
+                new ClosableConnection())
+            .sent();
+
+    for (int turn = 1; !turns.isEmpty(); turn++) {
+      turns.remove().run();
+      assertThat(searched).hasValueLessThanOrEqualTo(turn);
+    }
+    assertThat(searched).hasValue(5);
+    assertThat(response).isCompleted();
   }
 
   private static Authorizer failingAuthorizer() {

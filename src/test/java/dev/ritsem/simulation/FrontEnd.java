@@ -8,6 +8,7 @@ import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.ClockAndRandomness;
+import dev.ritsem.broker.coordinator.CoordinatorLoads;
 import dev.ritsem.broker.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.broker.metadata.config.EffectiveSettings;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -124,6 +125,7 @@ final class FrontEnd {
             parts.memory(),
             ClockAndRandomness.of(cluster.mutation().frontEndClock(machine), cluster.random())),
         parts.system(),
+        new CoordinatorLoads(NodeContext.blockingIoOf(parts.system())),
         cluster.mutation().seenByFrontEnd(parts.replicas()),
         new MetadataMemory(
             parts.memory(), parts.images(), parts.replicas(), cluster.scenario()::settings),

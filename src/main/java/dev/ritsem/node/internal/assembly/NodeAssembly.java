@@ -17,6 +17,7 @@ import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.SystemActors;
+import dev.ritsem.broker.coordinator.CoordinatorLoads;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
@@ -344,6 +345,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control.lease()),
             new NodeContext.Machine(loops.executors().size(), disk, heap, memory, sources),
             system,
+            new CoordinatorLoads(NodeContext.blockingIoOf(system)),
             replicas,
             metadataMemory,
             server::clients,

@@ -15,6 +15,7 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.Timers;
+import dev.ritsem.broker.coordinator.CoordinatorLoads;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorRuntime;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
@@ -52,6 +53,7 @@ public record NodeContext(
     Cluster cluster,
     Machine machine,
     ActorSystem<?> system,
+    CoordinatorLoads coordinatorLoads,
     Replicas replicas,
     MetadataMemory metadataMemory,
     Supplier<List<ClientConnection>> clients,
@@ -125,6 +127,11 @@ public record NodeContext(
 
   /** Runs what reads or writes files. An error ends one task; Akka would end the node. */
   public Executor blockingIo() {
+    return blockingIoOf(system);
+  }
+
+  /** The same before there is a context. */
+  public static Executor blockingIoOf(ActorSystem<?> system) {
     Executor dispatcher =
         system.dispatchers().lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_IO));
     return task ->
@@ -178,7 +185,7 @@ public record NodeContext(
         replicas,
         cluster.lease(),
         clock(),
-        blockingIo(),
+        coordinatorLoads.of(use),
         partition -> ActorDispatchers.eventLoopOf(partition, machine.eventLoops()),
         memory(),
         use);

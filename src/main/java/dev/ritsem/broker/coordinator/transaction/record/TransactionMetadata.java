@@ -2,9 +2,7 @@ package dev.ritsem.broker.coordinator.transaction.record;
 
 import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.base.TopicPartition;
-import java.util.Collections;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The logged state of a transactional id, like Kafka's TransactionMetadata. Immutable; each change
@@ -52,10 +50,7 @@ public record TransactionMetadata(
   private static final long NOT_STARTED = -1L;
 
   public TransactionMetadata {
-    partitions =
-        partitions.isEmpty()
-            ? Set.of()
-            : Collections.unmodifiableSortedSet(new TreeSet<>(partitions));
+    partitions = partitions.isEmpty() ? Set.of() : TransactionPartitions.of(partitions);
     if (producerId < 0 || producerEpoch < 0) {
       throw new IllegalArgumentException(
           "invalid transaction: producer " + producerId + ", epoch " + producerEpoch);
@@ -128,8 +123,7 @@ public record TransactionMetadata(
   /** Adds partitions; the first ones start the transaction. */
   public TransactionMetadata adding(Set<TopicPartition> more, int clientVersion, long nowMs) {
     require(state.isClosed() || state == TransactionState.ONGOING, TransactionState.ONGOING);
-    Set<TopicPartition> all = new TreeSet<>(partitions);
-    all.addAll(more);
+    Set<TopicPartition> all = TransactionPartitions.union(partitions, more);
     return new TransactionMetadata(
         producerId,
         producerId,

@@ -13,6 +13,9 @@ import java.util.TreeMap;
  * @param subtopologyId chosen by the client
  */
 public record TaskId(String subtopologyId, int partition) implements Comparable<TaskId> {
+  /** Tasks are compared by their subtopology's ID. Kafka Streams uses numbers. */
+  public static final int ID_LENGTH_MAX = 255;
+
   private static final Comparator<TaskId> ORDER =
       Comparator.comparing(TaskId::subtopologyId).thenComparingInt(TaskId::partition);
 

@@ -11,9 +11,11 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -28,6 +30,9 @@ final class StreamsEndpoints {
 
   private Assignment current = Assignment.NONE;
   private int epoch;
+
+  /** Of the current subtopologies; see {@link #inputsOf}. */
+  private Map<String, List<String>> inputs = Map.of();
 
   private record Server(Endpoint endpoint, AssignedTasks tasks) {}
 
@@ -58,7 +63,11 @@ final class StreamsEndpoints {
   List<EndpointPartitions> update(StreamsGroupCore core) {
     Assignment now = assignmentOf(core.state());
     epoch += now.equals(current) ? 0 : 1;
+    if (!now.subtopologies().equals(current.subtopologies())) {
+      inputs = inputsOf(now.subtopologies());
+    }
     current = now;
+    Map<String, List<String>> read = inputs;
     TopicsImage topics = core.topics();
     return new AbstractList<>() {
       @Override
@@ -68,8 +77,8 @@ final class StreamsEndpoints {
         copies.addAll(server.tasks().warmup());
         return new EndpointPartitions(
             server.endpoint(),
-            partitions(now, topics, server.tasks().active()),
-            partitions(now, topics, copies));
+            partitions(read, topics, server.tasks().active()),
+            partitions(read, topics, copies));
       }
 
       @Override
@@ -97,17 +106,27 @@ final class StreamsEndpoints {
             group == null ? 0 : group.metadataHash());
   }
 
+  /**
+   * The input topics by subtopology. Kafka Streams reads a topic in one subtopology only. If
+   * several name it, it counts for the first, so that a partition is listed once for each copy of
+   * one task.
+   */
+  private static Map<String, List<String>> inputsOf(List<Subtopology> subtopologies) {
+    Map<String, List<String>> inputs = new HashMap<>();
+    Set<String> seen = new HashSet<>();
+    for (Subtopology subtopology : subtopologies) {
+      inputs.put(subtopology.id(), subtopology.inputs().stream().filter(seen::add).toList());
+    }
+    return inputs;
+  }
+
   /** The partitions of the input topics that belong to the tasks. */
   private static SortedMap<String, SortedSet<Integer>> partitions(
-      Assignment assignment, TopicsImage topics, SortedSet<TaskId> tasks) {
+      Map<String, List<String>> inputs, TopicsImage topics, SortedSet<TaskId> tasks) {
     SortedMap<String, SortedSet<Integer>> partitions = new TreeMap<>();
-    Map<String, List<Integer>> bySubtopology = TaskId.bySubtopology(tasks);
-    for (Subtopology subtopology : assignment.subtopologies()) {
-      List<Integer> numbers = bySubtopology.get(subtopology.id());
-      if (numbers == null) {
-        continue;
-      }
-      for (String name : new HashSet<>(subtopology.inputs())) {
+    for (Map.Entry<String, List<Integer>> subtopology : TaskId.bySubtopology(tasks).entrySet()) {
+      List<Integer> numbers = subtopology.getValue();
+      for (String name : inputs.getOrDefault(subtopology.getKey(), List.of())) {
         TopicImage topic = topics.find(name);
         int count = topic == null ? 0 : topic.partitions().size();
         numbers.stream()

@@ -6,6 +6,7 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.CopartitionGroup;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
+import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,9 +42,6 @@ final class TopologyResolver {
   /** An assignment has several objects for each task. */
   private static final int TASKS_MAX = 100_000;
 
-  /** Tasks are compared by it. Kafka Streams uses numbers. */
-  private static final int ID_LENGTH_MAX = 255;
-
   private final StreamsTopology topology;
   private final ToIntFunction<String> existing;
   private final SortedMap<String, Integer> decided = new TreeMap<>();
@@ -68,8 +66,8 @@ final class TopologyResolver {
     Set<String> ids = new HashSet<>();
     for (Subtopology subtopology : topology.subtopologies()) {
       refuseIf(
-          subtopology.id().length() > ID_LENGTH_MAX,
-          "A subtopology id has more than " + ID_LENGTH_MAX + " characters.");
+          subtopology.id().length() > TaskId.ID_LENGTH_MAX,
+          "A subtopology id has more than " + TaskId.ID_LENGTH_MAX + " characters.");
       refuseIf(
           !ids.add(subtopology.id()), "Subtopology " + subtopology.id() + " is defined twice.");
       refuseIf(

@@ -246,6 +246,11 @@ public final class StreamsGroupHeartbeatHandler
   private static Collection<TaskId> taskIds(List<StreamsGroupHeartbeatRequestData.TaskIds> tasks) {
     List<TaskId> ids = new ArrayList<>();
     for (StreamsGroupHeartbeatRequestData.TaskIds some : tasks) {
+      if (some.subtopologyId().length() > TaskId.ID_LENGTH_MAX) {
+        throw new WireException(
+            ErrorCode.INVALID_REQUEST,
+            "A subtopology id has more than %s characters.".formatted(TaskId.ID_LENGTH_MAX));
+      }
       some.partitions().forEach(n -> ids.add(taskId(some.subtopologyId(), n)));
     }
     GroupLimits.checkCount(ids, GroupLimits.SUBSCRIPTION_MAX, "tasks");

@@ -42,6 +42,25 @@ class ExpensiveTopologiesTest {
   }
 
   @Test
+  void anInputOfSeveralSubtopologiesHasOneActiveEndpoint() {
+    group.topic("in", 1);
+    StreamsTopology both =
+        new StreamsTopology(
+            0,
+            List.of(
+                reading("0", 1).subtopologies().get(0), reading("1", 1).subtopologies().get(0)));
+    group.tell(Beat.join("m", "p").running(both).querying(new Endpoint("host", 1), 0));
+    var second = group.tell(Beat.join("n", "q").running(both).querying(new Endpoint("host", 2), 0));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    group.beat("m", 1, null);
+
+    var endpoints =
+        Objects.requireNonNull(group.beat("n", second.response().memberEpoch(), null).endpoints());
+
+    assertThat(endpoints).hasSize(2).filteredOn(one -> !one.active().isEmpty()).hasSize(1);
+  }
+
+  @Test
   void theSubscribedTopicsAreCollectedOnceForADeletionOfOffsets() {
     group.topic("in", 1);
     group.tell(Beat.join("m", "p").running(reading("0", 10_000)));

@@ -47,6 +47,20 @@ class StreamsGroupHeartbeatHandlerTest {
     assertThat(errorOf(beat().setActiveTasks(List.of(task)))).isEqualTo(ErrorCode.INVALID_REQUEST);
   }
 
+  @Test
+  void tasksWithLongIdsAreRefusedBeforeTheyAreSorted() {
+    answer(null);
+    TaskIds task = new TaskIds().setSubtopologyId("0".repeat(256)).setPartitions(List.of(0));
+    assertThat(
+            errorOf(
+                beat()
+                    .setInstanceId("static")
+                    .setActiveTasks(List.of(task))
+                    .setStandbyTasks(List.of())
+                    .setWarmupTasks(List.of())))
+        .isEqualTo(ErrorCode.INVALID_REQUEST);
+  }
+
   /** The Java client keeps the statuses that it knows if it receives null. */
   @Test
   void aResponseWithoutStatusesHasAnEmptyList() {

@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -63,23 +65,24 @@ final class AssignmentBalancer {
     List<TopicId> topics = new ArrayList<>(subscribers.keySet());
     topics.sort(Comparator.comparingInt(topic -> subscribersOf(topic).size()));
     for (TopicId topic : topics) {
-      int count = group.partitions().getOrDefault(topic, 0);
-      for (int partition = 0; partition < count; partition++) {
-        if (!draft.isOwned(topic, partition)) {
-          draft.give(lightest(subscribersOf(topic)), topic, partition);
-        }
-      }
+      assignUnowned(topic);
     }
   }
 
-  private String lightest(List<String> members) {
-    String lightest = members.get(0);
-    for (String member : members) {
-      if (draft.load(member) < draft.load(lightest)) {
-        lightest = member;
+  private void assignUnowned(TopicId topic) {
+    Queue<String> lightest =
+        new PriorityQueue<>(Comparator.<String>comparingInt(draft::load).thenComparing(id -> id));
+    int count = group.partitions().getOrDefault(topic, 0);
+    for (int partition = 0; partition < count; partition++) {
+      if (!draft.isOwned(topic, partition)) {
+        if (lightest.isEmpty()) {
+          lightest.addAll(subscribersOf(topic));
+        }
+        String member = lightest.remove();
+        draft.give(member, topic, partition);
+        lightest.add(member);
       }
     }
-    return lightest;
   }
 
   private List<String> heaviestFirst() {

@@ -43,6 +43,16 @@ final class StickyTaskAssignor {
   /** A task is offered to so many of the members with the fewest tasks. */
   private static final int CANDIDATES_MAX = 100;
 
+  /** How many tags are compared to find racks for all standby tasks; a few seconds of work. */
+  private static final long RACK_STEPS = 20_000_000;
+
+  private static final Comparator<Slot> LEAST_LOADED_FIRST =
+      Comparator.comparingInt(Slot::load).thenComparing(slot -> slot.member.id());
+
+  private static final Comparator<Instance> FEWEST_STANDBYS_FIRST =
+      Comparator.<Instance>comparingInt(process -> process.standbys / process.slots.size())
+          .thenComparing(process -> process.slots.get(0).member.processId());
+
   private static final Comparator<Slot> LIGHTEST_FIRST =
       Comparator.<Slot>comparingInt(slot -> slot.active.size())
           .thenComparing(slot -> slot.member.id());
@@ -105,6 +115,10 @@ final class StickyTaskAssignor {
   private static final class Instance {
     final List<Slot> slots = new ArrayList<>();
     final SortedSet<Slot> lightest = new TreeSet<>(LIGHTEST_FIRST);
+
+    /** The members while standby tasks are placed. */
+    final SortedSet<Slot> leastLoaded = new TreeSet<>(LEAST_LOADED_FIRST);
+
     final Set<TaskId> before = new HashSet<>();
     final Set<TaskId> copies = new HashSet<>();
     int standbys;
@@ -254,10 +268,8 @@ final class StickyTaskAssignor {
   private void placeStandbys(List<TaskId> tasks) {
     int replicas = Math.min(input.standbyReplicas(), processes.size() - 1);
     int perSlot = divideUp(tasks.size() * replicas, slots.size());
-    for (int replica = 0; replica < replicas; replica++) {
-      for (TaskId task : tasks) {
-        placeStandby(task, perSlot);
-      }
+    if (replicas > 0 && !tasks.isEmpty()) {
+      new Standbys(tasks, replicas, perSlot).placeAll();
     }
     Placement now = new Placement(slot -> slot.standby, perSlot);
     Placement before = new Placement(slot -> slot.member.previous().standby(), perSlot);
@@ -319,31 +331,97 @@ final class StickyTaskAssignor {
     }
   }
 
-  private void placeStandby(TaskId task, int perSlot) {
-    List<Instance> holders =
-        processes.values().stream().filter(process -> process.copies.contains(task)).toList();
-    Instance process =
-        processes.values().stream()
-            .filter(candidate -> !candidate.copies.contains(task))
-            .min(
-                Comparator.<Instance>comparingInt(candidate -> sharedTags(candidate, holders))
-                    .thenComparing(
-                        candidate -> candidate.standbys >= perSlot * candidate.slots.size())
-                    .thenComparing(candidate -> !candidate.before.contains(task))
-                    .thenComparingInt(candidate -> candidate.standbys / candidate.slots.size()))
-            .orElseThrow();
-    Slot slot =
-        process.slots.stream()
-            .min(
-                Comparator.<Slot, Boolean>comparing(
-                        one ->
-                            !(one.member.previous().standby().contains(task)
-                                && one.standby.size() < perSlot))
-                    .thenComparingInt(Slot::load))
-            .orElseThrow();
-    slot.standby.add(task);
-    process.standbys++;
-    process.copies.add(task);
+  /** Places the standby tasks, without visiting each member for each of them. */
+  private final class Standbys {
+    private final List<TaskId> tasks;
+    private final int replicas;
+    private final int perSlot;
+
+    /** So many processes are asked for another rack; in all but huge groups that is each one. */
+    private final long candidatesMax;
+
+    private final SortedSet<Instance> fewest = new TreeSet<>(FEWEST_STANDBYS_FIRST);
+    private final Map<TaskId, List<Instance>> holders = new HashMap<>();
+    private final Map<TaskId, List<Slot>> previous = new HashMap<>();
+
+    /** A process, and in how many tags it is like those with a copy. */
+    private record Offer(Instance process, int sharedTags) {}
+
+    Standbys(List<TaskId> tasks, int replicas, int perSlot) {
+      this.tasks = tasks;
+      this.replicas = replicas;
+      this.perSlot = perSlot;
+      long steps = (long) tasks.size() * replicas * replicas * Math.max(1, input.rackTags().size());
+      this.candidatesMax = Math.max(1, RACK_STEPS / steps);
+      fewest.addAll(processes.values());
+      for (Slot slot : slots) {
+        slot.process.leastLoaded.add(slot);
+        slot.active.forEach(task -> holdersOf(task).add(slot.process));
+        for (TaskId task : slot.member.previous().standby()) {
+          previous.computeIfAbsent(task, id -> new ArrayList<>(1)).add(slot);
+        }
+      }
+    }
+
+    private List<Instance> holdersOf(TaskId task) {
+      return holders.computeIfAbsent(task, id -> new ArrayList<>(1));
+    }
+
+    void placeAll() {
+      for (int replica = 0; replica < replicas; replica++) {
+        tasks.forEach(this::place);
+      }
+    }
+
+    private void place(TaskId task) {
+      Instance process = processFor(task);
+      Slot slot =
+          previous.getOrDefault(task, List.of()).stream()
+              .filter(one -> one.process.equals(process) && one.standby.size() < perSlot)
+              .min(LEAST_LOADED_FIRST)
+              .orElseGet(process.leastLoaded::first);
+      fewest.remove(process);
+      process.leastLoaded.remove(slot);
+      slot.standby.add(task);
+      process.standbys++;
+      process.leastLoaded.add(slot);
+      fewest.add(process);
+      process.copies.add(task);
+      holdersOf(task).add(process);
+    }
+
+    private Instance processFor(TaskId task) {
+      return offers(task).stream()
+          .min(
+              Comparator.comparingInt(Offer::sharedTags)
+                  .thenComparing(
+                      offer -> offer.process.standbys >= perSlot * offer.process.slots.size())
+                  .thenComparing(offer -> !offer.process.before.contains(task))
+                  .thenComparing(Offer::process, FEWEST_STANDBYS_FIRST))
+          .orElseThrow()
+          .process();
+    }
+
+    /** Those with the fewest standby tasks up to one in another rack, and those that had a copy. */
+    private List<Offer> offers(TaskId task) {
+      List<Instance> others = holdersOf(task);
+      List<Offer> offers = new ArrayList<>();
+      for (Instance process : fewest) {
+        if (!others.contains(process)) {
+          Offer offer = new Offer(process, sharedTags(process, others));
+          offers.add(offer);
+          if (offer.sharedTags() == 0 || offers.size() >= candidatesMax) {
+            break;
+          }
+        }
+      }
+      for (Instance process : previousHolders.getOrDefault(task, List.of())) {
+        if (!others.contains(process)) {
+          offers.add(new Offer(process, sharedTags(process, others)));
+        }
+      }
+      return offers;
+    }
   }
 
   /** In how many tags the candidate has the same value as a process with a copy. */

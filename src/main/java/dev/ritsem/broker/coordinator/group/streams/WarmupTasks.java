@@ -3,8 +3,10 @@ package dev.ritsem.broker.coordinator.group.streams;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.TaskAssignmentInput.Member;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +29,9 @@ final class WarmupTasks {
   /** The tasks of which a process has a usable copy. */
   private final Map<String, Set<TaskId>> copies = new HashMap<>();
 
+  /** The members with a standby of each task in the assignment without delays. */
+  private final Map<TaskId, List<Member>> standbys = new HashMap<>();
+
   private int started;
 
   /** The tasks of a member. */
@@ -39,6 +44,8 @@ final class WarmupTasks {
       tasks.put(
           member.id(),
           new Tasks(new TreeSet<>(next.active()), new TreeSet<>(next.standby()), new TreeSet<>()));
+      next.standby()
+          .forEach(task -> standbys.computeIfAbsent(task, id -> new ArrayList<>(1)).add(member));
       AssignedTasks previous = member.previous();
       previous.active().forEach(task -> owners.put(task, member));
       Set<TaskId> ofProcess = copies.computeIfAbsent(member.processId(), id -> new HashSet<>());
@@ -90,7 +97,7 @@ final class WarmupTasks {
   /** A process has at most one copy of a task. */
   private boolean removeStandby(String processId, TaskId task) {
     boolean removed = false;
-    for (Member member : input.members()) {
+    for (Member member : standbys.getOrDefault(task, List.of())) {
       removed |= member.processId().equals(processId) && of(member).standby().remove(task);
     }
     return removed;

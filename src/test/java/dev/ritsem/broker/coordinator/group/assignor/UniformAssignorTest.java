@@ -9,9 +9,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class UniformAssignorTest {
   private final PartitionAssignor assignor = new UniformAssignor();
@@ -181,5 +183,24 @@ class UniformAssignorTest {
         loads[member]--;
       }
     }
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aPartitionIsNotOfferedToEachOfManyMembers() {
+    TopicId topic = new TopicId(1, 1);
+    List<MemberSubscription> members = new ArrayList<>();
+    for (int i = 0; i <= 50_000; i++) {
+      members.add(
+          new MemberSubscription("m" + i, null, i == 0 ? Set.of() : Set.of(topic), Map.of()));
+    }
+
+    var assigned =
+        new UniformAssignor()
+            .assign(new GroupSubscription(members, new TreeMap<>(Map.of(topic, 100_000))));
+
+    assertThat(assigned.values().stream().flatMap(topics -> topics.values().stream()))
+        .hasSize(50_000)
+        .allMatch(partitions -> partitions.size() == 2);
   }
 }

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,6 +208,41 @@ class StickyTaskAssignorTest {
 
     assertThat(StickyTaskAssignor.assign(input(30_000, 30_000, 0, List.of(), members)).values())
         .allMatch(tasks -> tasks.active().size() == 3);
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aStandbyIsNotOfferedToEachOfManyProcesses() {
+    assertStandbysAreEven(i -> member("m" + i, "p" + i, "x"));
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aStandbyIsNotOfferedToEachMemberOfAProcess() {
+    assertStandbysAreEven(i -> member("m" + i, "p" + i % 2, "x"));
+  }
+
+  private static void assertStandbysAreEven(IntFunction<Member> member) {
+    List<Member> members = IntStream.range(0, 50_000).mapToObj(member).toList();
+
+    assertThat(StickyTaskAssignor.assign(input(0, 100_000, 1, List.of("rack"), members)).values())
+        .allMatch(tasks -> Math.abs(tasks.standby().size() - 2) <= 1);
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aDelayedMoveDoesNotVisitEachMember() {
+    TaskAssignmentInput alone = input(0, 100_000, 0, List.of(), List.of(member("a", "p", "x")));
+    List<Member> members = continued(alone.members(), StickyTaskAssignor.assign(alone));
+    for (int i = 0; i < 50_000; i++) {
+      members.add(new Member("m" + i, "p" + i, Map.of(), AssignedTasks.NONE, true, Set.of()));
+    }
+
+    var assigned =
+        StickyTaskAssignor.assign(
+            new TaskAssignmentInput(alone.tasks(), STATEFUL, 0, List.of(), 2, members));
+
+    assertThat(assigned.getOrDefault("a", AssignedTasks.NONE).active()).hasSize(100_000);
   }
 
   private static List<Member> continued(

@@ -10,13 +10,13 @@ import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +36,11 @@ public final class ShareStatePruning implements Runnable {
 
   /** Records for each share partition that are worth keeping. */
   private static final int RECORDS_PER_STATE = 10;
+
+  /** Coordinators refuse requests if too many wait, or too many bytes. */
+  private static final int REWRITES_MAX = 100;
+
+  private static final CompletionStage<Void> NOTHING = CompletableFuture.allOf();
 
   private final Coordinators<ShareStateRequest, ShareStateMachine> states;
   private final Function<LogView, Set<String>> stored;
@@ -65,7 +70,7 @@ public final class ShareStatePruning implements Runnable {
   public void run() {
     if (isRunning.compareAndSet(false, true)) {
       Callbacks.onComplete(
-          CompletableFuture.runAsync(() -> led().forEach(this::prune), blockingIo),
+          CompletableFuture.supplyAsync(this::led, blockingIo).thenCompose(this::pruneInTurn),
           (done, fault) -> {
             isRunning.set(false);
             if (fault != null) {
@@ -82,41 +87,65 @@ public final class ShareStatePruning implements Runnable {
         .toList();
   }
 
-  private void prune(Partition partition) {
+  private CompletionStage<Void> pruneInTurn(List<? extends Partition> partitions) {
+    CompletionStage<Void> all = NOTHING;
+    for (Partition partition : partitions) {
+      all = all.thenComposeAsync(done -> prune(partition), blockingIo);
+    }
+    return all;
+  }
+
+  private CompletionStage<Void> prune(Partition partition) {
     LogView log = partition.view().log();
     if (log == null || log.highWatermark() - log.logStartOffset() < RECORDS_MIN) {
-      return;
+      return NOTHING;
     }
     Set<String> keys = stored.apply(log);
     long end = log.highWatermark();
-    if (end - log.logStartOffset() >= (long) RECORDS_PER_STATE * keys.size()) {
-      rewrite(keys, () -> delete(partition, end));
+    if (end - log.logStartOffset() < (long) RECORDS_PER_STATE * keys.size()) {
+      return NOTHING;
     }
+    return rewrite(keys.iterator())
+        .thenAccept(
+            isWhole -> {
+              // Otherwise the records stay until the next time.
+              if (isWhole) {
+                delete(partition, end);
+              }
+            });
   }
 
-  private void rewrite(Set<String> keys, Runnable next) {
-    AtomicInteger open = new AtomicInteger(keys.size());
-    if (keys.isEmpty()) {
-      next.run();
+  /**
+   * Rewrites a few states at a time, until one is refused. Completes with whether all are written.
+   */
+  private CompletionStage<Boolean> rewrite(Iterator<String> keys) {
+    CompletionStage<Boolean> some = CompletableFuture.completedFuture(true);
+    for (int i = 0; i < REWRITES_MAX && keys.hasNext(); i++) {
+      some = some.thenCombine(rewrite(keys.next()), Boolean::logicalAnd);
     }
-    for (String key : keys) {
-      states.tell(
-          new RewriteShareState(
-              SharePartitionKey.parse(key),
-              new ResponseCallback<>() {
-                @Override
-                public void send(ErrorCode response) {
-                  if (response == ErrorCode.NONE && open.decrementAndGet() == 0) {
-                    next.run();
-                  }
-                }
+    return some.thenComposeAsync(
+        isWhole ->
+            isWhole && keys.hasNext() ? rewrite(keys) : CompletableFuture.completedFuture(isWhole),
+        blockingIo);
+  }
 
-                @Override
-                public void refuse(ErrorCode error, @Nullable String message) {
-                  // The records stay until the next time.
-                }
-              }));
-    }
+  private CompletionStage<Boolean> rewrite(String key) {
+    CompletableFuture<Boolean> isWritten = new CompletableFuture<>();
+    states.tell(
+        new RewriteShareState(
+            SharePartitionKey.parse(key),
+            new ResponseCallback<>() {
+              @Override
+              public void send(ErrorCode response) {
+                isWritten.complete(response == ErrorCode.NONE);
+              }
+
+              @Override
+              public void refuse(ErrorCode error, @Nullable String message) {
+                isWritten.complete(false);
+              }
+            }));
+    return isWritten;
   }
 
   private void delete(Partition partition, long before) {

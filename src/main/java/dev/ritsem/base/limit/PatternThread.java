@@ -2,6 +2,7 @@ package dev.ritsem.base.limit;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import java.lang.management.ManagementFactory;
 import java.util.Collection;
@@ -10,23 +11,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Matches the patterns of clients on one thread without other work, so that an expensive one delays
- * only other patterns. Thread-safe; does not block.
+ * only other patterns. Accounts take turns. Thread-safe; does not block.
  */
 public final class PatternThread {
-  /** Patterns that wait for the thread; further ones are rejected with a retriable error. */
+  /** Patterns that wait for the thread; beyond that, the account with the most loses one. */
   private static final int WAITING_MAX = 1_000;
 
   /** Enough for the deepest recursion of a pattern of the maximum size. */
   private static final long STACK_BYTES = 64L << 20;
 
-  private final Executor thread;
+  private final FairExecutor turns;
   private final LongSupplier cpuNanos;
 
   /**
@@ -34,7 +34,7 @@ public final class PatternThread {
    * @param cpuNanos processor time of the current thread
    */
   public PatternThread(Executor thread, LongSupplier cpuNanos) {
-    this.thread = thread;
+    this.turns = FairExecutor.inOrder(thread);
     this.cpuNanos = cpuNanos;
   }
 
@@ -52,20 +52,20 @@ public final class PatternThread {
    *     malformed or too expensive, COORDINATOR_NOT_AVAILABLE if too many patterns wait
    */
   public <T> CompletionStage<List<T>> select(
-      String regex, Collection<T> from, Function<? super T, String> text) {
-    return run(() -> ClientPattern.compile(regex).select(from, text, cpuNanos));
+      String account, String regex, Collection<T> from, Function<? super T, String> text) {
+    return run(account, () -> ClientPattern.compile(regex).select(from, text, cpuNanos));
   }
 
   /** Runs a task that belongs to a pattern, such as checks of permissions for what it matches. */
-  public <T> CompletionStage<T> run(Supplier<T> task) {
-    try {
-      return CompletableFuture.supplyAsync(task, thread);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(
-          new CompletionException(
-              new WireException(
-                  ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                  "Too many patterns are waiting to be matched")));
-    }
+  public <T> CompletionStage<T> run(String account, Supplier<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Runnable refuse =
+        () ->
+            result.completeExceptionally(
+                new CompletionException(
+                    new WireException(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "Too many patterns are waiting to be matched")));
+    return result.completeAsync(task, work -> turns.executeOrShed(account, work, refuse));
   }
 }

@@ -10,7 +10,9 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -166,10 +168,35 @@ class ClientPatternTest {
             () -> 0);
 
     assertThatThrownBy(
-            () -> busy.select("a", List.of("a"), Function.identity()).toCompletableFuture().join())
+            () ->
+                busy.select("ada", "a", List.of("a"), Function.identity())
+                    .toCompletableFuture()
+                    .join())
         .isInstanceOf(CompletionException.class)
         .extracting(fault -> ((WireException) CompletionCause.of(fault)).error())
         .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
+  @Test
+  void anotherAccountIsServedSoonAlthoughOneHasFilledTheQueue() {
+    Queue<Runnable> queue = new ArrayBlockingQueue<>(10);
+    PatternThread thread =
+        new PatternThread(
+            task -> {
+              if (!queue.offer(task)) {
+                throw new RejectedExecutionException("full");
+              }
+            },
+            () -> 0);
+    for (int i = 0; i < 20; i++) {
+      var unused = thread.run("eve", () -> "slow");
+    }
+
+    var other = thread.run("ada", () -> "quick");
+    queue.remove().run();
+    queue.remove().run();
+
+    assertThat(other).isCompletedWithValue("quick");
   }
 
   private static void assertInvalid(ThrowingCallable call) {

@@ -93,7 +93,7 @@ class ConsoleLoadTest {
     assertThat(pattern).isNotNull();
     assertThat(
             new PatternThread(Runnable::run, () -> 0)
-                .select(pattern, List.of("a.B\\e", "x\na.b\\E-1", "axb\\E"), id -> id)
+                .select("ada", pattern, List.of("a.B\\e", "x\na.b\\E-1", "axb\\E"), id -> id)
                 .toCompletableFuture()
                 .join())
         .containsExactly("a.B\\e", "x\na.b\\E-1");

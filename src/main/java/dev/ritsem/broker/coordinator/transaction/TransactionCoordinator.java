@@ -135,7 +135,7 @@ public final class TransactionCoordinator {
    *     PatternThread#select} does
    */
   public CompletionStage<List<TransactionListing>> list(
-      TransactionFilter filter, Predicate<String> mayDescribe) {
+      String account, TransactionFilter filter, Predicate<String> mayDescribe) {
     CompletionStage<List<TransactionListing>> visible =
         coordinators
             .<TransactionListing>collect(TransactionStateMachine::listing)
@@ -148,6 +148,7 @@ public final class TransactionCoordinator {
     return pattern == null || pattern.isEmpty()
         ? visible
         : visible.thenCompose(
-            listings -> patterns.select(pattern, listings, TransactionListing::transactionalId));
+            listings ->
+                patterns.select(account, pattern, listings, TransactionListing::transactionalId));
   }
 }

@@ -202,7 +202,7 @@ final class ConsumerRequests {
    * polls.
    */
   private Supplier<CompletionStage<Set<String>>> matching(String pattern, RequestAccess user) {
-    MatchingTopics matching = new MatchingTopics(pattern, parts.patterns());
+    MatchingTopics matching = new MatchingTopics(pattern, user.account(), parts.patterns());
     return () ->
         matching
             .among(parts.consumers().metadata().topicNames())

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MatchingTopics {
   private final String pattern;
+  private final String account;
   private final PatternThread thread;
 
   /** Null before the first use. Guarded by this, as those that match. */
@@ -20,7 +21,8 @@ final class MatchingTopics {
 
   private CompletionStage<List<String>> matching = CompletableFuture.completedFuture(List.of());
 
-  MatchingTopics(String pattern, PatternThread thread) {
+  MatchingTopics(String pattern, String account, PatternThread thread) {
+    this.account = account;
     this.pattern = pattern;
     this.thread = thread;
   }
@@ -33,7 +35,7 @@ final class MatchingTopics {
   synchronized CompletionStage<List<String>> among(List<String> topics) {
     if (!topics.equals(known)) {
       known = topics;
-      matching = thread.select(pattern, topics, Function.identity());
+      matching = thread.select(account, pattern, topics, Function.identity());
     }
     return matching;
   }

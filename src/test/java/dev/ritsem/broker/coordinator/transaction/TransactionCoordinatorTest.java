@@ -144,7 +144,7 @@ class TransactionCoordinatorTest {
   }
 
   private List<TransactionListing> list(TransactionFilter filter) {
-    return coordinator.list(filter, id -> true).toCompletableFuture().join();
+    return coordinator.list("ada", filter, id -> true).toCompletableFuture().join();
   }
 
   @Test
@@ -155,7 +155,7 @@ class TransactionCoordinatorTest {
 
     assertThat(
             coordinator
-                .list(filter(Set.of(), Set.of(), -1, ".*"), id -> false)
+                .list("ada", filter(Set.of(), Set.of(), -1, ".*"), id -> false)
                 .toCompletableFuture()
                 .join())
         .isEmpty();
@@ -163,7 +163,7 @@ class TransactionCoordinatorTest {
 
   @Test
   void anInvalidPatternIsRejected() {
-    assertThat(coordinator.list(filter(Set.of(), Set.of(), -1, "("), id -> true))
+    assertThat(coordinator.list("ada", filter(Set.of(), Set.of(), -1, "("), id -> true))
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .havingRootCause()

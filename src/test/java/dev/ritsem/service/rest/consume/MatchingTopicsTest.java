@@ -20,7 +20,7 @@ class MatchingTopicsTest {
 
   @Test
   void heartbeatsMatchOnlyOtherTopicsThanBefore() {
-    MatchingTopics matching = new MatchingTopics("ord.*", thread);
+    MatchingTopics matching = new MatchingTopics("ord.*", "ada", thread);
 
     assertThat(matching.among(List.of("orders", "rides"))).isCompletedWithValue(List.of("orders"));
     assertThat(matching.among(List.of("orders", "rides"))).isCompletedWithValue(List.of("orders"));
@@ -33,7 +33,7 @@ class MatchingTopicsTest {
   @Test
   void aPatternThatWouldFillTheMemoryIsRefused() {
     MatchingTopics matching =
-        new MatchingTopics("((((((((x{9}){9}){9}){9}){9}){9}){9}){9})", thread);
+        new MatchingTopics("((((((((x{9}){9}){9}){9}){9}){9}){9}){9})", "ada", thread);
 
     assertThatThrownBy(() -> matching.among(List.of()).toCompletableFuture().join())
         .hasMessageContaining("too large");

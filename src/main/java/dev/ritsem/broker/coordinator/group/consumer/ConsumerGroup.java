@@ -155,7 +155,8 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
       pattern = member == null ? "" : member.pattern();
     }
     if (!pattern.isEmpty()) {
-      core.matchable(heartbeat.mayDescribe());
+      core.matchable(
+          new TopicMatcher.Subscriber(heartbeat.reply().account(), heartbeat.mayDescribe()));
       if (nowMs - patternsMatchedMs >= regexRefreshIntervalMs) {
         onTopics(nowMs, output);
       }

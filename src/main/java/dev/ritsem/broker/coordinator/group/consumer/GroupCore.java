@@ -5,6 +5,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
+import dev.ritsem.broker.coordinator.group.consumer.TopicMatcher.Subscriber;
 import dev.ritsem.broker.coordinator.group.modern.MemberTimers;
 import dev.ritsem.broker.coordinator.group.modern.ModernGroupCore;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupCurrentMemberAssignment;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +50,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
    * The topics that patterns can match: those that the client of the last heartbeat with a pattern
    * may describe, as in Kafka. Null before the first one; until then patterns keep their topics.
    */
-  private @Nullable Predicate<String> matchable;
+  private @Nullable Subscriber matchable;
 
   private ClusterImage image = ClusterImage.EMPTY;
 
@@ -76,8 +76,8 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     return classicTimers;
   }
 
-  void matchable(Predicate<String> topics) {
-    matchable = topics;
+  void matchable(Subscriber subscriber) {
+    matchable = subscriber;
   }
 
   boolean knowsMatchable() {
@@ -266,26 +266,26 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
 
   /** Starts to match all patterns again, if the permissions of a client are known. */
   void matchPatterns(TopicMatcher matcher, StateMachineOutput<GroupEvent> output) {
-    Predicate<String> permissions = matchable;
+    Subscriber subscriber = matchable;
     Set<String> patterns = subscriptions().patterns();
-    if (permissions != null && !patterns.isEmpty()) {
-      output.answer(new Matching(matcher, groupId(), patterns, permissions), patterns);
+    if (subscriber != null && !patterns.isEmpty()) {
+      output.answer(new Matching(matcher, groupId(), patterns, subscriber), patterns);
     }
   }
 
   /** Matches patterns after the group's present decision. */
   private record Matching(
-      TopicMatcher matcher, String groupId, Set<String> patterns, Predicate<String> permissions)
+      TopicMatcher matcher, String groupId, Set<String> patterns, Subscriber subscriber)
       implements ResponseCallback<Set<String>> {
     @Override
     public void send(Set<String> same) {
-      matcher.match(groupId, patterns, permissions);
+      matcher.match(groupId, patterns, subscriber);
     }
 
     /** The result of an earlier append may be unknown: then the group is still here. */
     @Override
     public void refuse(ErrorCode error, @Nullable String message) {
-      matcher.match(groupId, patterns, permissions);
+      matcher.match(groupId, patterns, subscriber);
     }
   }
 

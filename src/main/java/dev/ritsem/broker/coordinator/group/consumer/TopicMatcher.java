@@ -7,10 +7,16 @@ import java.util.function.Predicate;
 @FunctionalInterface
 public interface TopicMatcher {
   /**
-   * Matches a group's patterns again, because topics or permissions may have changed. Responds with
-   * {@link PatternsMatched}.
+   * The client for which patterns are matched.
    *
+   * @param account whose turn the work takes
    * @param mayDescribe the topics that the patterns can match
    */
-  void match(String groupId, Set<String> patterns, Predicate<String> mayDescribe);
+  record Subscriber(String account, Predicate<String> mayDescribe) {}
+
+  /**
+   * Matches a group's patterns again, because topics or permissions may have changed. Responds with
+   * {@link PatternsMatched}.
+   */
+  void match(String groupId, Set<String> patterns, Subscriber subscriber);
 }

@@ -40,13 +40,16 @@ public final class TopicPatterns implements TopicMatcher {
   private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
   /** The newest matches, all of the same topics. Guarded by itself. */
-  private final LruCache<String, CompletionStage<List<TopicImage>>> recent =
+  private final LruCache<Asked, CompletionStage<List<TopicImage>>> recent =
       new LruCache<>(RECENT_MAX);
 
   /** Guarded by {@code recent}. */
   private @Nullable TopicsImage recentTopics;
 
   private record Sender(String groupId, String memberId) {}
+
+  /** Accounts share no matches: each waits for its own turn. */
+  private record Asked(String account, String regex) {}
 
   /**
    * @param images the newest metadata image
@@ -73,7 +76,8 @@ public final class TopicPatterns implements TopicMatcher {
     CompletionStage<ConsumerHeartbeat> ready =
         regex == null
             ? CompletableFuture.completedStage(heartbeat)
-            : match(regex, heartbeat.mayDescribe()).thenApply(heartbeat::with);
+            : match(heartbeat.reply().account(), regex, heartbeat.mayDescribe())
+                .thenApply(heartbeat::with);
     CompletableFuture<Void> passedOn = new CompletableFuture<>();
     CompletableFuture<Void> before = waiting.put(sender, passedOn);
     Callbacks.onComplete(
@@ -90,9 +94,14 @@ public final class TopicPatterns implements TopicMatcher {
   }
 
   @Override
-  public void match(String groupId, Set<String> patterns, Predicate<String> mayDescribe) {
+  public void match(String groupId, Set<String> patterns, Subscriber subscriber) {
     List<CompletableFuture<PatternMatch>> matches =
-        patterns.stream().map(regex -> match(regex, mayDescribe).toCompletableFuture()).toList();
+        patterns.stream()
+            .map(
+                regex ->
+                    match(subscriber.account(), regex, subscriber.mayDescribe())
+                        .toCompletableFuture())
+            .toList();
     Callbacks.logFailure(
         CompletableFuture.allOf(matches.toArray(CompletableFuture<?>[]::new))
             .thenRun(
@@ -102,12 +111,14 @@ public final class TopicPatterns implements TopicMatcher {
                             groupId, matches.stream().map(CompletableFuture::join).toList()))));
   }
 
-  private CompletionStage<PatternMatch> match(String regex, Predicate<String> mayDescribe) {
+  private CompletionStage<PatternMatch> match(
+      String account, String regex, Predicate<String> mayDescribe) {
     ClusterImage image = images.get();
-    return matching(regex, TopicsImage.of(image))
+    return matching(new Asked(account, regex), TopicsImage.of(image))
         .thenCompose(
             topics ->
                 thread.run(
+                    account,
                     () -> topics.stream().map(TopicImage::name).filter(mayDescribe).toList()))
         .handle(
             (topics, failure) ->
@@ -119,18 +130,16 @@ public final class TopicPatterns implements TopicMatcher {
   /** The topics whose whole name matches, in order; including internal ones, as in Kafka. */
   // Compares references: images share the parts that did not change.
   @SuppressWarnings("ReferenceEquality")
-  private CompletionStage<List<TopicImage>> matching(String regex, TopicsImage topics) {
+  private CompletionStage<List<TopicImage>> matching(Asked asked, TopicsImage topics) {
     synchronized (recent) {
       if (recentTopics != topics) {
         recent.clear();
         recentTopics = topics;
       }
-      CompletionStage<List<TopicImage>> known = recent.find(regex);
-      if (known == null) {
-        known = thread.select(regex, topics.all(), TopicImage::name);
-        if (!known.toCompletableFuture().isCompletedExceptionally()) {
-          recent.put(regex, known);
-        }
+      CompletionStage<List<TopicImage>> known = recent.find(asked);
+      if (known == null || known.toCompletableFuture().isCompletedExceptionally()) {
+        known = thread.select(asked.account(), asked.regex(), topics.all(), TopicImage::name);
+        recent.put(asked, known);
       }
       return known;
     }

@@ -44,6 +44,7 @@ public final class ListTransactionsHandler implements RequestHandler<ListTransac
     RequestAccess access = context.access();
     ResponseSender.sendWhenDone(
         transactions.list(
+            access.account(),
             filter,
             id -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)),
         listings -> response(filter, listings),

@@ -100,7 +100,8 @@ class TopicPatternsTest {
 
   @Test
   void patternsAreMatchedAgainOnDemand() {
-    patterns.match("group", Set.of("orders-.*", "other"), topic -> true);
+    patterns.match(
+        "group", Set.of("orders-.*", "other"), new TopicMatcher.Subscriber("ada", topic -> true));
     runAll();
 
     assertThat(((PatternsMatched) received.get(0)).matches())

@@ -13,6 +13,7 @@ import java.util.Set;
  * @param partitions at least one
  * @param number identifies the decision: before transaction version 2 the next one may be equal in
  *     all other fields
+ * @param account of the producer, as far as it is known; accounts take turns
  */
 public record PendingMarkers(
     String transactionalId,
@@ -22,7 +23,8 @@ public record PendingMarkers(
     int coordinatorEpoch,
     int transactionVersion,
     Set<TopicPartition> partitions,
-    long number) {
+    long number,
+    String account) {
   public PendingMarkers {
     partitions = Set.copyOf(partitions);
   }

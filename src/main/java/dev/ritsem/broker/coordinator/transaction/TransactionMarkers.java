@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionMetadata;
@@ -30,11 +31,17 @@ final class TransactionMarkers {
   private @Nullable MarkerHandover handover;
 
   private long lastNumber;
+  private String account = MemoryBudget.NODE;
 
   TransactionMarkers(String transactionalId, int coordinatorEpoch, MarkerSender sender) {
     this.transactionalId = transactionalId;
     this.coordinatorEpoch = coordinatorEpoch;
     this.sender = sender;
+  }
+
+  /** Later markers take the turns of this account. */
+  void belongTo(String producer) {
+    account = producer;
   }
 
   /** Sends all markers of a decision once all appends so far are committed. */
@@ -68,7 +75,8 @@ final class TransactionMarkers {
             coordinatorEpoch,
             prepared.transactionVersion(),
             partitions,
-            started.number()));
+            started.number(),
+            account));
     output.schedule(TransactionStateMachine.MARKERS_TIMER, RETRY_MS);
   }
 

@@ -96,10 +96,12 @@ public final class TransactionStateMachine
     }
     try {
       if (request instanceof InitTransaction init) {
+        markers.belongTo(init.reply().account());
         initialize(init, nowMs, output);
       } else if (request instanceof AddPartitions add) {
         addOrVerify(add, nowMs, output);
       } else if (request instanceof EndTransaction end) {
+        markers.belongTo(end.reply().account());
         end(end, nowMs, output);
       } else if (request instanceof MarkersWritten written) {
         markersWritten(written, nowMs, output);

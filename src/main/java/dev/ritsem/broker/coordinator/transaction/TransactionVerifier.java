@@ -28,12 +28,14 @@ public interface TransactionVerifier {
   /**
    * Adds or verifies all partitions of one request together.
    *
+   * @param account of the producer; accounts take turns
    * @param partitions at least one
    * @param verifyOnly whether the client has added the partitions itself (before
    *     transaction.version 2); otherwise missing ones are added
    * @return never fails; has a result for each partition
    */
   CompletionStage<Map<TopicPartition, ErrorCode>> addOrVerify(
+      String account,
       String transactionalId,
       long producerId,
       short producerEpoch,

@@ -33,6 +33,7 @@ public final class TransactionVerification {
    */
   // The guards must be completed in any case, because waiting requests block their connections.
   public void ask(
+      String account,
       String transactionalId,
       ProducerIdAndEpoch producer,
       boolean adds,
@@ -44,6 +45,7 @@ public final class TransactionVerification {
     try {
       verdicts =
           verifier.addOrVerify(
+              account,
               transactionalId,
               producer.producerId(),
               producer.producerEpoch(),

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -34,6 +35,9 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   /** The maximum number of transactions that wait for their coordinators; more are rejected. */
   private static final int WAITING_MAX = 10_000;
 
+  /** An account with fewer is not rejected, so that another cannot take all places. */
+  private static final int ALWAYS_ALLOWED = 100;
+
   /** So a request has at most 200 transactions, 100 KB of IDs, and about 4,000 partitions. */
   private static final int WEIGHT_MIN = 5;
 
@@ -43,6 +47,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   private final CoordinatorLocator coordinators;
   private final BrokerClient brokers;
   private final AtomicInteger waitingCount = new AtomicInteger();
+  private final Map<String, Integer> waitingByAccount = new ConcurrentHashMap<>();
 
   /** Guarded by the collection's own lock. */
   private final BrokerBatches<Question> batches =
@@ -55,6 +60,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
 
   /** One transaction of a request. */
   private record Question(
+      String account,
       AddPartitionsToTxnTransaction transaction,
       Set<TopicPartition> partitions,
       CompletableFuture<Map<TopicPartition, ErrorCode>> answer) {
@@ -105,6 +111,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
 
   @Override
   public CompletionStage<Map<TopicPartition, ErrorCode>> addOrVerify(
+      String account,
       String transactionalId,
       long producerId,
       short producerEpoch,
@@ -124,7 +131,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       }
       topic.partitions().add(partition.partition());
     }
-    Question question = new Question(transaction, partitions, new CompletableFuture<>());
+    Question question = new Question(account, transaction, partitions, new CompletableFuture<>());
     return coordinators
         .locate(transactionalId)
         .thenCompose(coordinator -> ask(coordinator.id(), question))
@@ -133,16 +140,23 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
 
   private CompletionStage<Map<TopicPartition, ErrorCode>> ask(
       BrokerId coordinator, Question question) {
-    if (waitingCount.incrementAndGet() > WAITING_MAX) {
-      waitingCount.decrementAndGet();
+    int own = waitingByAccount.merge(question.account(), 1, Integer::sum);
+    if (waitingCount.incrementAndGet() > WAITING_MAX && own > ALWAYS_ALLOWED) {
+      release(question);
       question.answer(ErrorCode.COORDINATOR_NOT_AVAILABLE);
       return question.answer();
     }
     synchronized (batches) {
-      batches.offer(coordinator, question);
+      batches.offer(coordinator, question.account(), question);
     }
     sendWaiting();
     return question.answer();
+  }
+
+  private void release(Question question) {
+    waitingCount.decrementAndGet();
+    waitingByAccount.computeIfPresent(
+        question.account(), (account, own) -> own == 1 ? null : own - 1);
   }
 
   private void sendWaiting() {
@@ -162,7 +176,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
           synchronized (batches) {
             batches.ended(batch);
           }
-          waitingCount.addAndGet(-batch.items().size());
+          batch.items().forEach(this::release);
           answer(batch.items(), response);
           sendWaiting();
         });

@@ -9,12 +9,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
  * Collects items into requests. An item is sent at once while few requests to its broker are in
- * flight; after that, items wait and share the next request. Not thread-safe.
+ * flight; after that, items wait and share the next request, for which accounts take turns. Not
+ * thread-safe.
  *
  * @param <T> items
  */
@@ -27,7 +29,10 @@ final class BrokerBatches<T> {
 
   private final ToIntFunction<T> size;
   private final Predicate<T> wanted;
-  private final Map<BrokerId, Deque<T>> waiting = new LinkedHashMap<>();
+
+  /** By broker and account, the next account first; no queue is empty. */
+  private final Map<BrokerId, Map<String, Deque<T>>> waiting = new LinkedHashMap<>();
+
   private final Map<BrokerId, Integer> inFlight = new HashMap<>();
 
   /**
@@ -42,16 +47,19 @@ final class BrokerBatches<T> {
   /** The items of one request, at least one. */
   record Batch<T>(BrokerId to, List<T> items) {}
 
-  void offer(BrokerId to, T item) {
-    waiting.computeIfAbsent(to, first -> new ArrayDeque<>()).add(item);
+  void offer(BrokerId to, String account, T item) {
+    waiting
+        .computeIfAbsent(to, first -> new LinkedHashMap<>())
+        .computeIfAbsent(account, first -> new ArrayDeque<>())
+        .add(item);
   }
 
   /** Takes what can be sent now. {@link #ended} must follow for each batch. */
   List<Batch<T>> take() {
     List<Batch<T>> taken = new ArrayList<>();
-    Iterator<Map.Entry<BrokerId, Deque<T>>> queues = waiting.entrySet().iterator();
+    Iterator<Map.Entry<BrokerId, Map<String, Deque<T>>>> queues = waiting.entrySet().iterator();
     while (queues.hasNext()) {
-      Map.Entry<BrokerId, Deque<T>> queue = queues.next();
+      Map.Entry<BrokerId, Map<String, Deque<T>>> queue = queues.next();
       takeFrom(queue.getKey(), queue.getValue(), taken);
       if (queue.getValue().isEmpty()) {
         queues.remove();
@@ -60,9 +68,9 @@ final class BrokerBatches<T> {
     return taken;
   }
 
-  private void takeFrom(BrokerId to, Deque<T> queue, List<Batch<T>> taken) {
+  private void takeFrom(BrokerId to, Map<String, Deque<T>> accounts, List<Batch<T>> taken) {
     while (inFlight.getOrDefault(to, 0) < IN_FLIGHT_MAX) {
-      List<T> items = nextItems(queue);
+      List<T> items = nextItems(accounts);
       if (items.isEmpty()) {
         return;
       }
@@ -71,10 +79,13 @@ final class BrokerBatches<T> {
     }
   }
 
-  private List<T> nextItems(Deque<T> queue) {
+  private List<T> nextItems(Map<String, Deque<T>> accounts) {
     List<T> items = new ArrayList<>();
     int sum = 0;
-    for (T item = queue.peek(); item != null; item = queue.peek()) {
+    while (!accounts.isEmpty()) {
+      String account = accounts.keySet().iterator().next();
+      Deque<T> queue = Objects.requireNonNull(accounts.get(account));
+      T item = queue.element();
       if (wanted.test(item)) {
         sum += size.applyAsInt(item);
         if (sum > SIZE_MAX && !items.isEmpty()) {
@@ -83,6 +94,10 @@ final class BrokerBatches<T> {
         items.add(item);
       }
       queue.remove();
+      accounts.remove(account);
+      if (!queue.isEmpty()) {
+        accounts.put(account, queue);
+      }
     }
     return items;
   }

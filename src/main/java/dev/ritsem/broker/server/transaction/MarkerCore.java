@@ -264,7 +264,8 @@ final class MarkerCore {
   private void offer(Pending one, BrokerId leader, List<TopicPartition> led) {
     for (int from = 0; from < led.size(); from += BrokerBatches.SIZE_MAX) {
       int to = Math.min(led.size(), from + BrokerBatches.SIZE_MAX);
-      batches.offer(leader, new Marker(one, List.copyOf(led.subList(from, to))));
+      batches.offer(
+          leader, one.markers.account(), new Marker(one, List.copyOf(led.subList(from, to))));
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.ProducerIdAndEpoch;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionState;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ class EndTransactionTest {
                 id.coordinatorEpoch(),
                 2,
                 t(0),
-                id.sentMarkers().number()));
+                id.sentMarkers().number(),
+                MemoryBudget.NODE));
     id.markersWritten();
     id.add(SECOND, t(1));
     assertThat(producer(id.abort(SECOND).response()).producerEpoch()).isEqualTo((short) 2);
@@ -66,7 +68,8 @@ class EndTransactionTest {
                   id.coordinatorEpoch(),
                   0,
                   t(0, 1),
-                  id.sentMarkers().number()));
+                  id.sentMarkers().number(),
+                  MemoryBudget.NODE));
       id.markersWritten();
     }
   }

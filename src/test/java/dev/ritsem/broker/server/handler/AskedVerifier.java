@@ -41,6 +41,7 @@ public final class AskedVerifier implements TransactionVerifier {
 
   @Override
   public CompletionStage<Map<TopicPartition, ErrorCode>> addOrVerify(
+      String account,
       String transactionalId,
       long producerId,
       short producerEpoch,

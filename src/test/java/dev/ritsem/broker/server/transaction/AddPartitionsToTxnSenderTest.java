@@ -89,7 +89,7 @@ class AddPartitionsToTxnSenderTest {
 
   private CompletableFuture<Map<TopicPartition, ErrorCode>> ask(String transactionalId) {
     return sender
-        .addOrVerify(transactionalId, 77, (short) 3, Set.of(ONE, OTHER), true)
+        .addOrVerify("ada", transactionalId, 77, (short) 3, Set.of(ONE, OTHER), true)
         .toCompletableFuture();
   }
 
@@ -100,12 +100,27 @@ class AddPartitionsToTxnSenderTest {
             .mapToObj(i -> new TopicPartition("t", i))
             .collect(Collectors.toSet());
     for (int i = 0; i < BrokerBatches.IN_FLIGHT_MAX + 10; i++) {
-      var unused = sender.addOrVerify("id-" + i, 77, (short) 3, many, true);
+      var unused = sender.addOrVerify("ada", "id-" + i, 77, (short) 3, many, true);
     }
 
     sent.get(0).answer(ErrorCode.NONE);
 
     assertThat(sent.get(BrokerBatches.IN_FLIGHT_MAX).request().transactions().size()).isOne();
+  }
+
+  @Test
+  void oneAccountCannotTakeAllPlaces() {
+    for (int i = 0; i < 10_000; i++) {
+      var unused = sender.addOrVerify("eve", "id-" + i, 77, (short) 3, Set.of(ONE), true);
+    }
+    assertThat(sender.addOrVerify("eve", "more", 77, (short) 3, Set.of(ONE), true))
+        .isCompletedWithValue(Map.of(ONE, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+
+    var other = ask("a");
+    sent.get(0).answer(ErrorCode.NONE);
+    sent.get(BrokerBatches.IN_FLIGHT_MAX).answer(ErrorCode.NONE);
+
+    assertThat(other).isCompletedWithValue(Map.of(ONE, ErrorCode.NONE, OTHER, ErrorCode.NONE));
   }
 
   @Test

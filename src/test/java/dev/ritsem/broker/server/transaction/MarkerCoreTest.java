@@ -49,6 +49,17 @@ class MarkerCoreTest {
   }
 
   @Test
+  void theBacklogOfOneAccountDoesNotDelayAnother() {
+    for (int i = 0; i < 2 * BrokerBatches.IN_FLIGHT_MAX * BrokerBatches.SIZE_MAX; i++) {
+      core.send(markers("many-" + i, 5, partitions(1), "eve"), nowMs);
+    }
+    PendingMarkers other = markers("a", 5, partitions(1));
+    core.send(other, nowMs);
+
+    assertThat(steps().requests().get(0).items().get(1).end()).isEqualTo(other.end());
+  }
+
+  @Test
   void eachLeaderGetsTheMarkersOfItsPartitionsAndTheCoordinatorIsNotifiedAtTheEnd() {
     PendingMarkers all = markers("a", 5, partitions(PARTITIONS));
     core.send(all, nowMs);
@@ -372,6 +383,14 @@ class MarkerCoreTest {
 
   private static PendingMarkers markers(
       String transactionalId, int coordinatorEpoch, Set<TopicPartition> partitions) {
+    return markers(transactionalId, coordinatorEpoch, partitions, "ada");
+  }
+
+  private static PendingMarkers markers(
+      String transactionalId,
+      int coordinatorEpoch,
+      Set<TopicPartition> partitions,
+      String account) {
     return new PendingMarkers(
         transactionalId,
         producerId(transactionalId),
@@ -380,7 +399,8 @@ class MarkerCoreTest {
         coordinatorEpoch,
         (short) 2,
         partitions,
-        1);
+        1,
+        account);
   }
 
   private static long producerId(String transactionalId) {

@@ -215,7 +215,7 @@ class WriteTxnMarkersSenderTest {
   }
 
   private static PendingMarkers markers(TopicPartition... partitions) {
-    return new PendingMarkers("a", 77, (short) 3, true, 5, 2, Set.of(partitions), 1);
+    return new PendingMarkers("a", 77, (short) 3, true, 5, 2, Set.of(partitions), 1, "ada");
   }
 
   /** Each broker leads one of two partitions and follows the other. */

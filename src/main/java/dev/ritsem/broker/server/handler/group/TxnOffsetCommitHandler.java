@@ -120,7 +120,11 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
             });
     if (ask) {
       verification.ask(
-          request.transactionalId(), commit.producer(), adds, Map.of(partition, guard));
+          reply.account(),
+          request.transactionalId(),
+          commit.producer(),
+          adds,
+          Map.of(partition, guard));
     }
   }
 

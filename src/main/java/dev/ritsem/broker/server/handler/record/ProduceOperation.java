@@ -174,7 +174,11 @@ final class ProduceOperation {
     Round round =
         new Round(
             nowMs,
-            new TransactionalProduce(verification, request.transactionalId(), context.version()),
+            new TransactionalProduce(
+                verification,
+                request.transactionalId(),
+                context.version(),
+                context.connection().account()),
             decompressed,
             new ArrayList<>(0));
     List<Part> waiting = new ArrayList<>(0);

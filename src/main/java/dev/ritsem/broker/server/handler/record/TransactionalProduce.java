@@ -30,13 +30,18 @@ final class TransactionalProduce {
   private final TransactionVerification verification;
   private final @Nullable String transactionalId;
   private final short version;
+  private final String account;
   private final List<Candidate> candidates = new ArrayList<>();
 
   TransactionalProduce(
-      TransactionVerification verification, @Nullable String transactionalId, short version) {
+      TransactionVerification verification,
+      @Nullable String transactionalId,
+      short version,
+      String account) {
     this.verification = verification;
     this.transactionalId = transactionalId;
     this.version = version;
+    this.account = account;
   }
 
   /** The result for a batch: one method is called, once, on any thread. */
@@ -78,7 +83,7 @@ final class TransactionalProduce {
     boolean adds = version >= FIRST_VERSION_THAT_ADDS_PARTITIONS;
     Map<TopicPartition, VerificationGuard> toAsk = new HashMap<>();
     candidates.forEach(candidate -> approach(candidate, adds, toAsk));
-    verification.ask(id, producer, adds, toAsk);
+    verification.ask(account, id, producer, adds, toAsk);
   }
 
   private void refuseAll(ErrorCode error, String message) {

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 
 /**
  * Assigns the tasks of a streams group, with few movements. The counterpart of Kafka's assignor
@@ -44,7 +43,7 @@ final class StickyTaskAssignor {
   private static final int CANDIDATES_MAX = 100;
 
   /** How many tags are compared to find racks for all standby tasks; a few seconds of work. */
-  private static final long RACK_STEPS = 20_000_000;
+  private static final long RACK_STEPS = 5_000_000;
 
   private static final Comparator<Slot> LEAST_LOADED_FIRST =
       Comparator.comparingInt(Slot::load).thenComparing(slot -> slot.member.id());
@@ -426,14 +425,13 @@ final class StickyTaskAssignor {
 
   /** In how many tags the candidate has the same value as a process with a copy. */
   private int sharedTags(Instance candidate, Collection<Instance> holders) {
-    ToIntFunction<Instance> shared =
-        holder ->
-            (int)
-                input.rackTags().stream()
-                    .filter(
-                        tag -> Objects.equals(candidate.tags().get(tag), holder.tags().get(tag)))
-                    .count();
-    return holders.stream().mapToInt(shared).sum();
+    int shared = 0;
+    for (Instance holder : holders) {
+      for (String tag : input.rackTags()) {
+        shared += Objects.equals(candidate.tags().get(tag), holder.tags().get(tag)) ? 1 : 0;
+      }
+    }
+    return shared;
   }
 
   private static int divideUp(int amount, int parts) {

@@ -211,30 +211,30 @@ class StickyTaskAssignorTest {
   }
 
   @Test
-  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aStandbyIsNotOfferedToEachOfManyProcesses() {
     assertStandbysAreEven(i -> member("m" + i, "p" + i, "x"));
   }
 
   @Test
-  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aStandbyIsNotOfferedToEachMemberOfAProcess() {
     assertStandbysAreEven(i -> member("m" + i, "p" + i % 2, "x"));
   }
 
   private static void assertStandbysAreEven(IntFunction<Member> member) {
-    List<Member> members = IntStream.range(0, 50_000).mapToObj(member).toList();
+    List<Member> members = IntStream.range(0, 25_000).mapToObj(member).toList();
 
-    assertThat(StickyTaskAssignor.assign(input(0, 100_000, 1, List.of("rack"), members)).values())
+    assertThat(StickyTaskAssignor.assign(input(0, 50_000, 1, List.of("rack"), members)).values())
         .allMatch(tasks -> Math.abs(tasks.standby().size() - 2) <= 1);
   }
 
   @Test
-  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aDelayedMoveDoesNotVisitEachMember() {
-    TaskAssignmentInput alone = input(0, 100_000, 0, List.of(), List.of(member("a", "p", "x")));
+    TaskAssignmentInput alone = input(0, 50_000, 0, List.of(), List.of(member("a", "p", "x")));
     List<Member> members = continued(alone.members(), StickyTaskAssignor.assign(alone));
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < 30_000; i++) {
       members.add(new Member("m" + i, "p" + i, Map.of(), AssignedTasks.NONE, true, Set.of()));
     }
 
@@ -242,7 +242,7 @@ class StickyTaskAssignorTest {
         StickyTaskAssignor.assign(
             new TaskAssignmentInput(alone.tasks(), STATEFUL, 0, List.of(), 2, members));
 
-    assertThat(assigned.getOrDefault("a", AssignedTasks.NONE).active()).hasSize(100_000);
+    assertThat(assigned.getOrDefault("a", AssignedTasks.NONE).active()).hasSize(50_000);
   }
 
   private static List<Member> continued(

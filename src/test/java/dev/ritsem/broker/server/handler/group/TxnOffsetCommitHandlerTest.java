@@ -50,7 +50,7 @@ class TxnOffsetCommitHandlerTest {
           groups.coordinator(),
           controller.publisher(),
           new PartitionLookup(partitions, controller.publisher()),
-          (transactionalId, producerId, producerEpoch, all, verifies) -> {
+          (account, transactionalId, producerId, producerEpoch, all, verifies) -> {
             assertThat(transactionalId).isEqualTo("id");
             assertThat(producerId).isEqualTo(7);
             assertThat(producerEpoch).isIn((short) 2, (short) -1);

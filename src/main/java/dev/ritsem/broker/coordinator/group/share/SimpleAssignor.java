@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -108,7 +109,7 @@ final class SimpleAssignor {
       }
       counts.put(member, quota);
     }
-    SortedSet<Place> open =
+    NavigableSet<Place> open =
         new TreeSet<>(
             Comparator.comparingInt((Place place) -> readers.getOrDefault(place, 0))
                 .thenComparing(Place.ORDER));
@@ -146,7 +147,7 @@ final class SimpleAssignor {
   }
 
   /** The first of the partitions that need a reader; if possible, one that the member lacks. */
-  private static Place fewestReaders(SortedSet<Place> open, Set<Place> mine) {
+  private static Place fewestReaders(NavigableSet<Place> open, Set<Place> mine) {
     return open.stream().filter(place -> !mine.contains(place)).findFirst().orElseGet(open::first);
   }
 

@@ -17,10 +17,10 @@ import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -304,8 +304,8 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
   }
 
   /** The topics of the topology that the members read or write, in order. */
-  SortedSet<String> topicNames() {
-    SortedSet<String> names = new TreeSet<>();
+  NavigableSet<String> topicNames() {
+    NavigableSet<String> names = new TreeSet<>();
     StreamsTopology topology = state().topology();
     if (topology != null) {
       for (Subtopology subtopology : topology.subtopologies()) {

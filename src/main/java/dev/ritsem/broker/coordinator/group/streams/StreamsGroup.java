@@ -185,7 +185,7 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
     super.rollBack(savepoint, error, nowMs, output);
-    core.positions().retain(member -> core.state().find(member) != null);
+    heartbeats.rolledBack();
     if (hasMembers()) {
       // A dropped event may have followed from a change of topics, which is not reported again.
       output.schedule(StreamsGroupCore.ASSIGNMENT_TIMER, core.options().assignmentIntervalMs());

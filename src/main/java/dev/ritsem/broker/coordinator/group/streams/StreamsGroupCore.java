@@ -290,6 +290,13 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
         || reports.mayBeOutdated(member, heartbeat.ownedTasks());
   }
 
+  @Override
+  public void restore(StreamsGroupState earlier) {
+    super.restore(earlier);
+    reports.retain(id -> earlier.find(id) != null);
+    positions.retain(id -> earlier.find(id) != null);
+  }
+
   /** Removes members with their records. The caller raises the group epoch. */
   void remove(StreamsMember member, StateMachineOutput<GroupEvent> output) {
     removeRecords(

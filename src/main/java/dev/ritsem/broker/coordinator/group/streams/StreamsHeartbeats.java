@@ -42,6 +42,11 @@ final class StreamsHeartbeats {
     }
   }
 
+  /** Lets go of what belongs to the dropped state, for which nothing is charged any more. */
+  void rolledBack() {
+    endpoints.update(core);
+  }
+
   void handle(StreamsHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
     StreamsHeartbeatChecks.check(heartbeat);
     if (!heartbeat.joins() && !core.state().isPresent()) {

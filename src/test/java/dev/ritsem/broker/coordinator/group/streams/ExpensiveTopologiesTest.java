@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
@@ -27,6 +28,18 @@ class ExpensiveTopologiesTest {
   void aSubtopologyIdIsShortBecauseTasksAreComparedByIt() {
     assertThat(group.refusal(Beat.join("m", "p").running(reading("0".repeat(256), 1))))
         .isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
+  }
+
+  @Test
+  void aRefusedJoinLeavesNothingOfItsTopology() {
+    group.topic("in", 1);
+    group.log.holdAppends();
+    group.tell(Beat.join("m", "p").running(reading("0", 10_000)).querying(new Endpoint("h", 1), 0));
+    long joined = HeapSize.of(group.log.machine());
+
+    group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+
+    assertThat(HeapSize.of(group.log.machine())).isLessThan(joined - 40_000);
   }
 
   @Test

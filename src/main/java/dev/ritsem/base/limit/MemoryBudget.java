@@ -40,6 +40,9 @@ public final class MemoryBudget {
 
   private static final int TIMES_THE_REST = 4;
 
+  /** For state that is in use: one account alone gets nine tenths. */
+  private static final int TIMES_THE_REST_IN_USE = 9;
+
   /** An account below this part of the durable limit is small. */
   private static final int SMALL_PART = 50;
 
@@ -181,10 +184,21 @@ public final class MemoryBudget {
 
   /** Decides whether an account may add durable state; charges nothing. Empty if it may. */
   public synchronized Optional<Refusal> admit(String owner, MemoryUse use, long bytes) {
-    if (hasRoom(owner, bytes * copiesOf(use))) {
+    if (hasRoom(owner, bytes * copiesOf(use), TIMES_THE_REST)) {
       return Optional.empty();
     }
     return Optional.of(refuse(owner, use, null));
+  }
+
+  /**
+   * The same for a little growth of something that exists, such as a new assignment of a group. It
+   * has more room, so that running clients keep working when new state is refused.
+   */
+  public synchronized Optional<Refusal> admitInUse(String owner, MemoryUse use, long bytes) {
+    long all = bytes * copiesOf(use);
+    return isSmall(afterFailover(owner) + all) || hasRoom(owner, all, TIMES_THE_REST_IN_USE)
+        ? Optional.empty()
+        : Optional.of(refuse(owner, use, null));
   }
 
   private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {
@@ -241,17 +255,17 @@ public final class MemoryBudget {
     return accountBytes <= durableLimit / SMALL_PART;
   }
 
-  private boolean hasRoom(String owner, long bytes) {
+  private boolean hasRoom(String owner, long bytes, int timesTheRest) {
     long rest = durableLimit - total.afterFailover() - bytes;
     if (heapIsNearlyFull || rest < 0) {
       return false;
     }
     long unowned = afterFailover(NODE);
     if (owner.equals(NODE)) {
-      return (unowned + bytes) / TIMES_THE_REST <= rest;
+      return (unowned + bytes) / timesTheRest <= rest;
     }
     long own = afterFailover(owner) + bytes;
-    return isSmall(own) || (own + unowned) / TIMES_THE_REST <= rest;
+    return isSmall(own) || (own + unowned) / timesTheRest <= rest;
   }
 
   private long afterFailover(String owner) {

@@ -43,11 +43,26 @@ final class EntityMemory {
    * @param account for the node's own work, the one that the entity belongs to pays
    */
   boolean admits(String account, long bytes) {
-    return admit(account.equals(MemoryBudget.NODE) ? owner : account, bytes).isEmpty();
+    return admit(payer(account), bytes).isEmpty();
+  }
+
+  /** The same for a small step: see {@link MemoryBudget#admitInUse}. */
+  boolean admitsInUse(String account, long bytes) {
+    String payer = payer(account);
+    return owned(payer, budget.admitInUse(payer, use, bytes)).isEmpty();
+  }
+
+  private String payer(String account) {
+    return account.equals(MemoryBudget.NODE) ? owner : account;
   }
 
   private Optional<MemoryBudget.Refusal> admit(String account, long bytes) {
-    Optional<MemoryBudget.Refusal> refusal = budget.admit(account, use, bytes);
+    return owned(account, budget.admit(account, use, bytes));
+  }
+
+  /** Gives the entity to an account, unless that was refused. */
+  private Optional<MemoryBudget.Refusal> owned(
+      String account, Optional<MemoryBudget.Refusal> refusal) {
     if (refusal.isEmpty() && !account.equals(MemoryBudget.NODE)) {
       owner = account;
       charge.moveTo(account);

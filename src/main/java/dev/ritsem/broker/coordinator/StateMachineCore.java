@@ -43,7 +43,8 @@ final class StateMachineCore<
    */
   static final long DECISION_BYTES_MAX = 32L * 1024 * 1024;
 
-  private static final long UNASKED_BYTES_MAX = 64 * 1024;
+  /** So much growth in one decision counts as use of an entity, not as new state. */
+  private static final long SMALL_STEP_BYTES = 64 * 1024;
 
   private final String entityId;
   private final StateMachineFactory<M> factory;
@@ -395,8 +396,11 @@ final class StateMachineCore<
 
     @Override
     public boolean hasMemory(long more) {
-      return more <= 0
-          || memory.admits(client == null ? MemoryBudget.NODE : client.account(), more);
+      return more <= 0 || memory.admits(account(), more);
+    }
+
+    private String account() {
+      return client == null ? MemoryBudget.NODE : client.account();
     }
 
     @Override
@@ -474,7 +478,9 @@ final class StateMachineCore<
         return false;
       }
       long unasked = machine.heapBytes() - allowedBytes;
-      return unasked > UNASKED_BYTES_MAX && !hasMemory(unasked);
+      return unasked > SMALL_STEP_BYTES
+          ? !hasMemory(unasked)
+          : unasked > 0 && !memory.admitsInUse(account(), unasked);
     }
 
     boolean hasAppended() {

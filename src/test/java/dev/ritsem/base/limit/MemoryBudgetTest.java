@@ -64,6 +64,19 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void stateInUseMayTakeHalfOfWhatIsLeftForOthers() {
+    MemoryBudget.Charge mallory = fill("mallory");
+    while (budget.admitInUse("mallory", MemoryUse.GROUPS, STEP).isEmpty()) {
+      mallory.resize(mallory.bytes() + STEP);
+    }
+
+    assertThat(mallory.bytes()).isEqualTo(720_000);
+    assertThat(admits("alice")).isTrue();
+    budget.heapIsNearlyFull(true);
+    assertThat(budget.admitInUse("alice", MemoryUse.GROUPS, STEP)).isEmpty();
+  }
+
+  @Test
   void manyUsersStayWithinTheDurablePart() {
     for (int user = 0; user < 100; user++) {
       fill("user-" + user);

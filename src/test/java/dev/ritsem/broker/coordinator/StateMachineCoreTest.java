@@ -3,6 +3,8 @@ package dev.ritsem.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Added;
 import dev.ritsem.broker.coordinator.Counters.Counter;
@@ -48,6 +50,20 @@ class StateMachineCoreTest {
     assertThat(tell(Action.ADD, driver.memory().limit()).refusal())
         .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     assertThat(driver.machine().total()).isEqualTo(Counters.GROWS_FROM + 100_000);
+  }
+
+  @Test
+  void smallStepsThatWereNotAskedForDoNotAddUpBeyondTheBudget() {
+    tell(Action.ADD, Counters.GROWS_FROM);
+
+    for (long asked = 0; asked < driver.memory().limit(); asked += 50_000) {
+      tell(Action.ADD, 50_000);
+    }
+
+    MemoryBudget memory = driver.memory();
+    assertThat(memory.used()).isGreaterThan(memory.accountLimit());
+    assertThat(memory.admit("another", MemoryUse.GROUPS, 10_000)).isEmpty();
+    assertThat(tell(Action.ADD, -1).response()).as("shrinking").isPositive();
   }
 
   @Test

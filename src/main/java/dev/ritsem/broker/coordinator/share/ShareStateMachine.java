@@ -41,7 +41,12 @@ public final class ShareStateMachine
    *
    * @param updates written since the last snapshot
    */
-  private record Stored(ShareSnapshot snapshot, ShareState state, int updates) {}
+  private record Stored(ShareSnapshot snapshot, ShareState state, int updates) {
+    /** The snapshot keeps its batches until the next one, even if the state has fewer by now. */
+    int batchCount() {
+      return Math.max(snapshot.state().batches().size(), state.batches().size());
+    }
+  }
 
   /** The logged state while there is none, because a savepoint is not null. */
   private static final Object NOTHING = new Object();
@@ -280,7 +285,7 @@ public final class ShareStateMachine
     return PARTITION_BYTES
         // A snapshot that was loaded has its own copy.
         + 2 * HeapSize.of(key.groupId())
-        + (present == null ? 0 : present.state().batches().size() * BATCH_BYTES);
+        + (present == null ? 0 : present.batchCount() * BATCH_BYTES);
   }
 
   @Override

@@ -16,6 +16,8 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -39,6 +41,9 @@ public final class MetadataMemory {
   /** The copies of the encoded image while a snapshot is saved or loaded. */
   static final int ENCODED_IMAGES = 3;
 
+  /** They take over a minute, after which the controller has dropped a request. */
+  private static final int MEASUREMENTS_UNTIL_DROPPED = 14;
+
   private final MemoryBudget budget;
   private final ImagePublisher images;
   private final Replicas replicas;
@@ -55,6 +60,14 @@ public final class MetadataMemory {
 
   /** Of requests that have ended since the last measurement began. */
   private long unmeasuredBytes;
+
+  /** Requests that have timed out, the oldest first. The controller may still decide them. */
+  private final Deque<Unanswered> unanswered = new ArrayDeque<>();
+
+  private long measurements;
+
+  /** The bytes of such requests between two measurements. */
+  private record Unanswered(long measurement, long bytes) {}
 
   /**
    * An image in numbers.
@@ -86,8 +99,9 @@ public final class MetadataMemory {
    * @param partitionsMax the partitions of the cluster beyond which it may not fit any more; null
    *     if they do not matter
    * @param end must run when the request has ended
+   * @param timeOut runs instead if it has timed out
    */
-  record Reservation(@Nullable Long partitionsMax, Runnable end) {}
+  record Reservation(@Nullable Long partitionsMax, Runnable end, Runnable timeOut) {}
 
   /**
    * Admits what a request would add.
@@ -98,7 +112,7 @@ public final class MetadataMemory {
     ClusterImage before = images.current();
     MetadataGrowth growth = MetadataGrowth.of(request, before, settings.get());
     if (growth.equals(MetadataGrowth.NONE)) {
-      return new Reservation(null, () -> {});
+      return new Reservation(null, () -> {}, () -> {});
     }
     long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
     synchronized (this) {
@@ -119,7 +133,8 @@ public final class MetadataMemory {
     }
     return new Reservation(
         partitionsMax(growth, before),
-        () -> ended(bytes, images.current().version() != before.version()));
+        () -> ended(bytes, images.current().version() != before.version()),
+        () -> timedOut(bytes));
   }
 
   /** Other nodes admit partitions too, and at worst the fullest broker gets a replica of each. */
@@ -134,8 +149,7 @@ public final class MetadataMemory {
     long partitions = TopicsImage.of(image).partitionCount();
     long room = replicasMax - last.mostReplicas() - Math.max(0, partitions - last.partitions());
     // Counting anew takes long, so only when the estimate leaves little.
-    return partitions
-        + Math.max(0, room > replicasMax / 4 ? room : replicasMax - mostReplicas(image));
+    return partitions + (room > replicasMax / 4 ? room : replicasMax - mostReplicas(image));
   }
 
   private synchronized Measured lastMeasured() {
@@ -157,6 +171,12 @@ public final class MetadataMemory {
     unmeasuredBytes += mayHaveAdded ? bytes : 0;
   }
 
+  private synchronized void timedOut(long bytes) {
+    boolean joins = !unanswered.isEmpty() && unanswered.getLast().measurement() == measurements;
+    long earlier = joins ? unanswered.removeLast().bytes() : 0;
+    unanswered.add(new Unanswered(measurements, earlier + bytes));
+  }
+
   /** Updates the charge. Takes some 40 ms for 10,000 topics. One call at a time. */
   void measure() {
     long covered;
@@ -175,6 +195,11 @@ public final class MetadataMemory {
       measured = now;
       replicaBytes = ofReplicas;
       unmeasuredBytes -= covered;
+      measurements++;
+      while (!unanswered.isEmpty()
+          && measurements - unanswered.element().measurement() >= MEASUREMENTS_UNTIL_DROPPED) {
+        pendingBytes -= unanswered.remove().bytes();
+      }
       charge.resize(now.bytes() + ofReplicas);
     }
   }

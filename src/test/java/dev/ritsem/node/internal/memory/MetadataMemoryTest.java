@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
@@ -14,14 +15,20 @@ import dev.ritsem.broker.metadata.config.ConfigEvent.GroupConfigsChanged;
 import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
 import dev.ritsem.broker.metadata.config.GroupConfigAlteration;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
+import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.testing.ReplicasInMemory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class MetadataMemoryTest {
@@ -65,6 +72,32 @@ class MetadataMemoryTest {
     assertThat(admits(ConfigOperation.set("key1", "2"))).isTrue();
     assertThat(admits(ConfigOperation.set("retention.ms", "1000"))).isTrue();
     assertThat(admits(ConfigOperation.delete("list"))).isTrue();
+  }
+
+  @Test
+  void aRequestCountsAfterItsTimeoutBecauseTheControllerMayStillDecideIt() {
+    images.publish(cluster.image);
+    Controller impatient =
+        new BudgetedController(
+            new Controller() {
+              @Override
+              public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+                return CompletableFuture.failedFuture(
+                    new WireException(ErrorCode.REQUEST_TIMED_OUT, ""));
+              }
+            },
+            memory);
+    CreateTopics most =
+        new CreateTopics(List.of(new NewTopic("a", 100, 1, List.of(), Map.of())), false);
+    assertThat(admits(most)).isTrue();
+
+    assertThat(impatient.ask(most, Duration.ofMillis(1))).isCompletedExceptionally();
+
+    assertThat(admits(most)).isFalse();
+    for (int i = 0; i < 15; i++) {
+      memory.measure();
+    }
+    assertThat(admits(most)).isTrue();
   }
 
   private void stored(String key, String value) {

@@ -23,10 +23,8 @@ public final class KeyCollisions {
   /** Steps of growing that are allowed, some 0.2 s. */
   private static final long STEPS_MAX = 300_000_000L;
 
-  /**
-   * Visits of the rest of a run, which each compute a hash: a second, for 11,000 consecutive keys.
-   */
-  private static final long VISITS_MAX = 60_000_000L;
+  /** Visits of the rest of a run, which each compute a hash: 0.4 s, for 6,300 consecutive keys. */
+  private static final long VISITS_MAX = 20_000_000L;
 
   /** Maximum distance of all elements together from where their hashes place them. */
   private static final long DISTANCE_MAX = 100_000_000L;

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadingTime {
   /**
-   * Enough for a node that has just started: Kafka's classes take 50 million steps for 10,000
-   * replica assignments.
+   * Enough for 4,000 replica assignments on a node that has just started, and too little to make
+   * the event loop count as stalled.
    */
-  static final long NANOS_MAX = 2_000_000_000L;
+  static final long NANOS_MAX = 500_000_000L;
 
   private static final long BETWEEN_READINGS_NANOS = 10_000_000L;
 

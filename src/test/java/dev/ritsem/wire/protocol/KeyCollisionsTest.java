@@ -6,16 +6,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyCollisionsTest {
-  /** It takes five seconds. */
-  @Test
-  void aRunOfTwiceThePartitionsOfOneRequestIsSlow() {
-    assertThat(KeyCollisions.isSlow(IntStream.range(0, 24_000).toArray())).isTrue();
-  }
-
   @Test
   void aLongRunOfConsecutiveKeysIsSlowWithoutAnyCollision() {
-    assertThat(KeyCollisions.isSlow(IntStream.range(0, 10_000).toArray())).isFalse();
-    assertThat(KeyCollisions.isSlow(IntStream.range(0, 50_000).toArray())).isTrue();
+    assertThat(KeyCollisions.isSlow(IntStream.range(0, 6_000).toArray())).isFalse();
+    assertThat(KeyCollisions.isSlow(IntStream.range(0, 10_000).toArray())).isTrue();
   }
 
   @Test

@@ -63,8 +63,8 @@ class RequestDecoderTest {
     ByteBuffer frame =
         RequestEncoder.encode(ApiKeys.CREATE_TOPICS, (short) 7, 1, null, request).position(4);
 
-    assertThat(slowDecoder(500_000).decode(frame.slice()).body()).isEqualTo(request);
-    assertThatThrownBy(() -> slowDecoder(5_000_000).decode(frame.slice()))
+    assertThat(slowDecoder(200_000).decode(frame.slice()).body()).isEqualTo(request);
+    assertThatThrownBy(() -> slowDecoder(500_000).decode(frame.slice()))
         .hasMessageContaining("ms to read");
   }
 

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Partitions with something to send are in one queue. Each sends once, not more than {@value
  * #FAIR_BYTES} bytes while others wait, and is queued again with its next request. Nothing is read
  * from a log before the connection can take it.
+ *
+ * <p>A larger batch cannot be divided, so its partition moves to a second queue. The two queues
+ * share the connection by bytes: small appends do not wait for every large batch, and large batches
+ * get half of a busy connection.
  *
  * <p>A new high watermark goes with records. Without records it goes alone, at most every {@value
  * #PROGRESS_AFTER_MS} ms for the whole connection.
@@ -53,10 +58,13 @@ public final class FollowerFetchSession {
   private final Map<PendingFollowerFetch.Key, PendingFollowerFetch> fetches = new LinkedHashMap<>();
 
   /**
-   * Partitions to send next, longest waiting first: each READY one once, and some that were
-   * removed.
+   * Partitions to send next, longest waiting first: each READY one once, here or in {@link
+   * #oversized}, and some that were removed.
    */
   private final ArrayDeque<PendingFollowerFetch> ready = new ArrayDeque<>();
+
+  /** READY partitions taken from {@link #ready} because their next batch exceeds a fair turn. */
+  private final ArrayDeque<PendingFollowerFetch> oversized = new ArrayDeque<>();
 
   /** Partitions whose logs have grown or whose leadership has ended; filled on any thread. */
   private final ConcurrentLinkedQueue<PendingFollowerFetch> appended =
@@ -73,6 +81,10 @@ public final class FollowerFetchSession {
   private final Runnable waitForMoreProgress = this::waitForMoreProgress;
   private final Runnable checkConnection = this::checkConnection;
   private @Nullable Waiter keepaliveTimer;
+
+  /** What {@link #ready} may still send before it is the turn of {@link #oversized}. */
+  private long readyCreditBytes;
+
   private boolean isShortOfMemory;
   private boolean closed;
 
@@ -139,6 +151,7 @@ public final class FollowerFetchSession {
     closed = true;
     source.disconnected(follower.id());
     ready.clear();
+    oversized.clear();
     fetches.values().forEach(this::giveUp);
     fetches.clear();
     if (keepaliveTimer != null) {
@@ -222,17 +235,23 @@ public final class FollowerFetchSession {
     }
   }
 
+  private boolean isAnyQueued() {
+    return !ready.isEmpty() || !oversized.isEmpty();
+  }
+
   private void sendReady() {
-    while (!closed && !ready.isEmpty() && outbound.isWritable()) {
-      PendingFollowerFetch pending = ready.removeFirst();
+    while (!closed && isAnyQueued() && outbound.isWritable()) {
+      boolean isOversizedTurn = !oversized.isEmpty() && (ready.isEmpty() || readyCreditBytes <= 0);
+      PendingFollowerFetch pending = (isOversizedTurn ? oversized : ready).removeFirst();
       FollowerFetchRequest fetch = pending.fetch;
       if (pending.state == State.READY && fetch != null) {
-        answer(pending, fetch);
+        answer(pending, fetch, isOversizedTurn);
       }
     }
   }
 
-  private void answer(PendingFollowerFetch pending, FollowerFetchRequest fetch) {
+  private void answer(
+      PendingFollowerFetch pending, FollowerFetchRequest fetch, boolean isOversizedTurn) {
     FollowerFetchTarget partition = partition(pending);
     if (partition == null) {
       PendingFollowerFetch.Key key = pending.key;
@@ -252,11 +271,17 @@ public final class FollowerFetchSession {
       holdBack(pending, partition, fetch);
       return;
     }
-    long maxBytes = Math.min(allowedBytes, ready.isEmpty() ? Long.MAX_VALUE : FAIR_BYTES);
+    long maxBytes = Math.min(allowedBytes, isAnyQueued() ? FAIR_BYTES : Long.MAX_VALUE);
     FollowerFetchResponse answer =
         partition.answer(follower, fetch, (int) Math.min(maxBytes, fetch.maxBytes()));
     if (answer instanceof FollowerFetchResponse.Refused
         && pending.parkUntilLeadership(partition, fetch)) {
+      return;
+    }
+    if (!isOversizedTurn && isAnyQueued() && isOversized(answer)) {
+      // Read again in its turn: by then the log or its leadership may have changed.
+      release(answer);
+      oversized.addLast(pending);
       return;
     }
     boolean progressWanted = pending.progressWanted;
@@ -299,6 +324,7 @@ public final class FollowerFetchSession {
     pending.fetch = null;
     if (answer instanceof FollowerFetchResponse.Records records) {
       pending.sent(records);
+      Objects.requireNonNull(pending.partition).sent(records.records().sizeInBytes());
       throttle.copied(
           records.topicId(),
           records.partition(),
@@ -318,8 +344,17 @@ public final class FollowerFetchSession {
   }
 
   private void send(long fetchId, FollowerFetchResponse answer) {
+    int bytes = answer.payload().sizeInBytes();
+    // Headers count too, so that responses without records use up the credit as well.
+    readyCreditBytes =
+        isOversized(answer) ? bytes : readyCreditBytes - bytes - PeerFrame.TO_FOLLOWER_BYTES_MAX;
     keepalive.sent();
     outbound.send(fetchId, answer);
+  }
+
+  private static boolean isOversized(FollowerFetchResponse answer) {
+    return answer instanceof FollowerFetchResponse.Records records
+        && records.records().sizeInBytes() > FAIR_BYTES;
   }
 
   private static void release(FollowerFetchResponse answer) {

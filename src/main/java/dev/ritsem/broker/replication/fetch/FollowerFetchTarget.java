@@ -24,6 +24,9 @@ public interface FollowerFetchTarget {
    */
   FollowerFetchResponse answer(FollowerId follower, FollowerFetchRequest fetch, int maxBytes);
 
+  /** Records of an {@link #answer} go to the follower. Not every answer is sent. */
+  default void sent(int bytes) {}
+
   /**
    * Notifies the listener when this replica has taken its role in the request's leader epoch, or
    * has stopped. The follower may know of an election before the new leader does.

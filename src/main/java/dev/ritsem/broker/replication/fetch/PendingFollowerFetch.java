@@ -16,7 +16,7 @@ final class PendingFollowerFetch {
   enum State {
     /** No fetch that is not answered. */
     IDLE,
-    /** In the queue of partitions that send. */
+    /** In a queue of partitions that send. */
     READY,
     /** Held back by a throttle; a timer runs. */
     THROTTLED,

@@ -94,10 +94,8 @@ public final class FetchResponder implements FollowerFetchTarget {
       if (!discards.allows(follower.id(), log, request, answer)) {
         return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
-      if (answer instanceof FollowerFetchResponse.Records found) {
-        partition.metrics().count(Event.REPLICATION_BYTES_OUT, found.records().sizeInBytes());
-        tellOwner(follower, request);
-      } else if (answer instanceof FollowerFetchResponse.StartMoved) {
+      if (answer instanceof FollowerFetchResponse.Records
+          || answer instanceof FollowerFetchResponse.StartMoved) {
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.Purged purged && maxBytes > 0) {
         // Without bytes the session only probes, and drops the answer.
@@ -112,6 +110,11 @@ public final class FetchResponder implements FollowerFetchTarget {
       }
       return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
     }
+  }
+
+  @Override
+  public void sent(int bytes) {
+    partition.metrics().count(Event.REPLICATION_BYTES_OUT, bytes);
   }
 
   /** Only an open log has a follower truncate: opening checks that no records are missing. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class FollowerFetchSessionTest {
   private static final int MAX_BYTES = 1_048_576;
+  private static final int LARGE_BYTES = 4 * FollowerFetchSession.FAIR_BYTES;
 
   private final SimulatedLoop loop = new SimulatedLoop();
   private final Map<TopicId, ModelPartition> partitions = new HashMap<>();
@@ -192,6 +193,62 @@ class FollowerFetchSessionTest {
     out.takesAnswers = 1;
     session.onWritable();
     assertThat(out.sizes).endsWith(MAX_BYTES); // alone again
+  }
+
+  @Test
+  void aSmallAppendOvertakesTheLargeBatchesOfOtherPartitions() {
+    out.takesAnswers = 0;
+    for (int i = 0; i < 34; i++) {
+      fetch(withLargeBatch(i), 0, 0);
+    }
+    ModelPartition small = partition(34);
+
+    for (int i = 0; i < 10; i++) {
+      small.append(1);
+      fetch(small, i, 0);
+      out.sizes.clear();
+      take(2);
+      assertThat(out.sizes).containsExactlyInAnyOrder(LARGE_BYTES, ModelPartition.WORD);
+    }
+    assertThat(partitions.values()).allMatch(partition -> partition.slicesOut == 0);
+    assertThat(partitions.values().stream().mapToLong(partition -> partition.sentBytes).sum())
+        .isEqualTo(10L * (LARGE_BYTES + ModelPartition.WORD));
+  }
+
+  @Test
+  void largeBatchesGetHalfOfABusyConnectionInTheirOrder() {
+    out.takesAnswers = 0;
+    for (int i = 0; i < 3; i++) {
+      fetch(withLargeBatch(i), 0, 0);
+    }
+    for (int i = 3; i < 100; i++) {
+      ModelPartition busy = partition(i);
+      busy.append(1_000_000);
+      fetch(busy, 0, 0);
+    }
+
+    take(11);
+
+    assertThat(out.answers)
+        .map(answer -> answer.substring(0, answer.indexOf(':')))
+        .containsExactly("1", "4", "5", "6", "7", "2", "8", "9", "10", "11", "3");
+  }
+
+  @Test
+  void aWaitingLargeBatchIsNotSentAfterTheEndOfItsLeadership() {
+    out.takesAnswers = 0;
+    fetch(withLargeBatch(1), 0, 0);
+    ModelPartition deposed = withLargeBatch(2);
+    fetch(deposed, 0, 0);
+    ModelPartition small = partition(3);
+    small.append(1);
+    fetch(small, 0, 0);
+    take(2);
+
+    deposed.newLeadership();
+    take(2);
+
+    assertThat(out.answers).hasSize(3).endsWith("2: FENCED_LEADER_EPOCH");
   }
 
   @Test
@@ -439,6 +496,19 @@ class FollowerFetchSessionTest {
     ModelPartition partition = new ModelPartition(number);
     partitions.put(partition.topicId, partition);
     return partition;
+  }
+
+  private ModelPartition withLargeBatch(long number) {
+    ModelPartition partition = partition(number);
+    partition.batchWords = LARGE_BYTES / ModelPartition.WORD;
+    partition.append(partition.batchWords);
+    return partition;
+  }
+
+  /** The connection takes so many answers, and is then blocked again. */
+  private void take(int answers) {
+    out.takesAnswers = answers;
+    session.onWritable();
   }
 
   private int asked() {

@@ -27,6 +27,10 @@ final class ModelPartition implements FollowerFetchTarget {
   int answers;
   int linksLost;
   int slicesOut;
+  long sentBytes;
+
+  /** The words of a batch, which is never divided. */
+  int batchWords = 1;
 
   private final Set<Waiting> waiting = new LinkedHashSet<>();
 
@@ -79,8 +83,8 @@ final class ModelPartition implements FollowerFetchTarget {
     }
     followerEnd = Math.max(followerEnd, fetch.fetchOffset());
     long words = Math.min(maxBytes / WORD, logEnd - fetch.fetchOffset());
-    if (words == 0 && maxBytes > 0 && logEnd > fetch.fetchOffset()) {
-      words = 1;
+    if (words < batchWords && maxBytes > 0) {
+      words = Math.min(batchWords, logEnd - fetch.fetchOffset());
     }
     look();
     return new FollowerFetchResponse.Records(
@@ -91,6 +95,11 @@ final class ModelPartition implements FollowerFetchTarget {
         logStart,
         highWatermark(),
         words == 0 ? RecordsSlice.EMPTY : new Words(fetch.fetchOffset(), (int) words));
+  }
+
+  @Override
+  public void sent(int bytes) {
+    sentBytes += bytes;
   }
 
   @Override

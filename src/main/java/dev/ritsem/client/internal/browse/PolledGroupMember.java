@@ -14,6 +14,7 @@ import dev.ritsem.client.internal.group.GroupConsumerCore;
 import dev.ritsem.client.internal.group.GroupSubscriptionMode;
 import dev.ritsem.client.internal.settings.ConsumerKeys;
 import dev.ritsem.client.internal.source.SourceCores;
+import dev.ritsem.client.internal.transport.MetadataSize;
 import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -51,15 +53,23 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   private static final int NO_EPOCH = -1;
 
+  /** The heap for an assigned partition: its reader, its commit window and its positions. */
+  private static final long PARTITION_BYTES = 2_000;
+
   /**
    * The settings of a consumer.
    *
    * @param connector sends all requests, and so decides whose permissions apply
    * @param fromStart whether partitions without a committed offset are read from their start
    * @param autoCommit whether delivered records are committed before a partition is given up
+   * @param onHeapBytes is told, often, how much heap the topics and partitions take; must not block
    */
   public record Options(
-      NodeConnector connector, String group, boolean fromStart, boolean autoCommit) {
+      NodeConnector connector,
+      String group,
+      boolean fromStart,
+      boolean autoCommit,
+      LongConsumer onHeapBytes) {
     private ClientConfig config() {
       return ClientConfig.of(ConsumerKeys.ALL, Map.of())
           .with(ConsumerKeys.GROUP_ID, group)
@@ -343,6 +353,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   @Override
   protected void afterPoll(GroupConsumerCore core) {
+    options.onHeapBytes().accept(heapBytes(core));
     if (core.failure() != null) {
       stop(core.failure());
       return;
@@ -360,6 +371,14 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
         waiter ->
             waiter.met().isDone()
                 || (waiter.condition().test(core) && waiter.met().complete(null)));
+  }
+
+  /** The core knows all partitions of each topic that it has ever read. */
+  private static long heapBytes(GroupConsumerCore core) {
+    return PARTITION_BYTES * core.assignments().size()
+        + core.fetch().metadata().current().topics().stream()
+            .mapToLong(topic -> MetadataSize.ofTopic(topic.partitions().size()))
+            .sum();
   }
 
   private void begin(AssignedPartition assignment, long start) {

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest.consume;
 
 import akka.stream.Materializer;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.PolledGroupMember;
@@ -59,6 +60,9 @@ public final class HttpConsumer {
   private final String account;
   private final PolledGroupMember.Options membership;
 
+  /** For the topics and partitions of the member. */
+  private final SharedBudget<String>.Claim memory;
+
   /** Null if keys and values are not decoded. */
   private final @Nullable SchemaDecoder schemas;
 
@@ -70,14 +74,36 @@ public final class HttpConsumer {
 
   private volatile boolean aborted;
 
-  HttpConsumer(String group, Options options, Parts parts, RequestAccess owner) {
+  HttpConsumer(
+      String group,
+      Options options,
+      Parts parts,
+      RequestAccess owner,
+      SharedBudget<String>.Claim memory) {
+    this.memory = memory;
     this.schemas = options.withSchemas() ? parts.schemas().apply(owner).inStandardJson() : null;
     this.options = options;
     this.parts = parts;
     this.account = owner.account();
     this.membership =
         new PolledGroupMember.Options(
-            parts.connectors().apply(owner), group, options.fromStart(), options.autoCommit());
+            parts.connectors().apply(owner),
+            group,
+            options.fromStart(),
+            options.autoCommit(),
+            this::charge);
+  }
+
+  private void charge(long bytes) {
+    if (bytes != memory.amount()) {
+      // Unlike a resize, this leaves a lost claim lost.
+      memory.add(bytes - memory.amount());
+    }
+  }
+
+  /** Whether the budget has taken back the memory for its partitions. Thread-safe. */
+  boolean hasLostMemory() {
+    return memory.isLost();
   }
 
   Options options() {
@@ -138,6 +164,9 @@ public final class HttpConsumer {
 
   private void use(@Nullable PolledGroupMember next) {
     member = next;
+    if (next == null) {
+      charge(0);
+    }
     if (aborted) {
       abort();
     }
@@ -235,6 +264,7 @@ public final class HttpConsumer {
   /** Leaves the group without a commit, even during an operation. Thread-safe. */
   void abort() {
     aborted = true;
+    memory.release();
     PolledGroupMember last = member;
     if (last != null) {
       var unused = last.close();

@@ -88,6 +88,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private record Entry(
       KafkaPrincipal owner,
+      HttpConsumer consumer,
       ActorRef<HttpConsumerActor.Command> actor,
       SharedBudget<String>.Claim memory) {}
 
@@ -136,23 +137,26 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
       return this;
     }
     HttpConsumer consumer =
-        new HttpConsumer(key.group(), create.options(), parts.consumers(), create.user());
+        new HttpConsumer(
+            key.group(), create.options(), parts.consumers(), create.user(), claim(key, owner, 0));
     ActorRef<HttpConsumerActor.Command> actor =
         getContext()
             .spawnAnonymous(
                 HttpConsumerActor.create(new ConsumerRequests(consumer, parts), parts.threads()));
     getContext().watch(actor);
-    ActorRef<Command> self = getContext().getSelf();
-    SharedBudget<String>.Claim memory =
-        parts
-            .memory()
-            .transients()
-            .claim(owner.toString(), CONSUMER_BYTES, () -> self.tell(new MemoryLost(key)));
-    consumers.put(key, new Entry(owner, actor, memory));
+    consumers.put(key, new Entry(owner, consumer, actor, claim(key, owner, CONSUMER_BYTES)));
     limit.add(owner.toString());
     timers.startSingleTimer(new Unused(key), IDLE);
     create.replyTo().tell(Reply.of(HttpReply.json(Map.of())));
     return this;
+  }
+
+  private SharedBudget<String>.Claim claim(Key key, KafkaPrincipal owner, long bytes) {
+    ActorRef<Command> self = getContext().getSelf();
+    return parts
+        .memory()
+        .transients()
+        .claim(owner.toString(), bytes, () -> self.tell(new MemoryLost(key)));
   }
 
   private void check(Key key, KafkaPrincipal owner) {
@@ -210,7 +214,9 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private Behavior<Command> onMemoryLost(MemoryLost lost) {
     Entry entry = consumers.get(lost.key());
-    if (entry != null && entry.memory().isLost()) {
+    if (entry != null && (entry.memory().isLost() || entry.consumer().hasLostMemory())) {
+      // It must not keep its partitions while its requests and a last commit wait.
+      entry.consumer().abort();
       close(lost.key(), getContext().getSystem().ignoreRef());
     }
     return this;

@@ -4,6 +4,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.SharedBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The part of the node's memory budget that the work of HTTP users takes. Thread-safe. */
@@ -16,13 +17,19 @@ public record UserMemory(MemoryBudget budget) {
    * @throws HttpException with status 429, without the work, if the user or all users hold too much
    */
   public <T> CompletionStage<T> during(String user, long bytes, Supplier<CompletionStage<T>> work) {
+    return holding(user, bytes, claim -> work.get());
+  }
+
+  /** The same for work that learns later how much it holds, and then resizes its claim. */
+  public <T> CompletionStage<T> holding(
+      String user, long bytes, Function<SharedBudget<String>.Claim, CompletionStage<T>> work) {
     SharedBudget<String>.Claim claim = budget.transients().tryPin(user, bytes);
     if (claim == null) {
       throw HttpException.tooManyRequests(
           "this node has no memory for more pending requests; let some finish", RETRY_S);
     }
-    return CompletableFuture.completedFuture(user)
-        .thenCompose(begun -> work.get())
+    return CompletableFuture.completedFuture(claim)
+        .thenCompose(work)
         .whenComplete((done, failure) -> claim.release());
   }
 }

@@ -10,11 +10,13 @@ import dev.ritsem.client.KeyedTopic;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
+import dev.ritsem.client.internal.transport.MetadataSize;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.service.rest.format.ProduceBody;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.produce.EncodedRecord;
 import dev.ritsem.service.rest.produce.TopicWriter;
+import dev.ritsem.wire.routing.TopicLeaders;
 import dev.ritsem.wire.schema.SchemaType;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -37,7 +39,7 @@ record KeyAppendRoute(
     ActorSystem<?> system) {
   private static final String EXPECTED = "expected_sequence";
 
-  /** An allowance for the heap that a request's client occupies. */
+  /** An allowance for the heap that a request's client occupies, without metadata. */
   private static final int CLIENT_BYTES = 16_384;
 
   private static final int CONFLICT = 409;
@@ -55,8 +57,8 @@ record KeyAppendRoute(
   }
 
   private CompletionStage<HttpReply> answer(HttpCall call) {
-    RequestedKey key =
-        RequestedKey.of(call, produce.topics().existingToWrite(call.access(), call.part("topic")));
+    TopicLeaders topic = produce.topics().existingToWrite(call.access(), call.part("topic"));
+    RequestedKey key = RequestedKey.of(call, topic);
     long expected = call.number(EXPECTED, -1, Long.MAX_VALUE);
     if (expected < 0) {
       throw HttpException.badRequest(
@@ -68,7 +70,11 @@ record KeyAppendRoute(
               long stored =
                   records.stream().mapToLong(record -> key.bytes().length + record.bytes()).sum();
               int bytes = ProduceRoutes.chargedBytes(call.body().length, stored);
-              int heapBytes = bytes + CLIENT_BYTES + ProduceRoutes.objectBytes(records.stream());
+              int heapBytes =
+                  bytes
+                      + CLIENT_BYTES
+                      + MetadataSize.ofTopic(topic.partitions())
+                      + ProduceRoutes.objectBytes(records.stream());
               return produce.withinLimits(
                   call, bytes, heapBytes, () -> append(key, expected, records));
             });

@@ -216,7 +216,7 @@ record ProduceRoutes(
                     call,
                     bytes,
                     heapBytes + BATCH_BYTES * Math.min(records.size(), topic.partitions()),
-                    () -> writer.write(topic, records)));
+                    () -> writer.write(call.owner(), topic, records)));
   }
 
   /** Two characters of a body can stand for a record or a header. */

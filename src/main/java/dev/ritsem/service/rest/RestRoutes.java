@@ -77,7 +77,7 @@ final class RestRoutes {
     this.consume = new ConsumerRoutes(node, consumers, quotas);
     this.producers =
         new ProducerPool(
-            new NodeConnector(node.brokers(), node.nodeId(), node.clock()), node.system());
+            new NodeConnector(node.brokers(), node.nodeId(), node.clock()), memory, node.system());
     this.produce =
         new ProduceRoutes(
             topics,

@@ -1,13 +1,18 @@
 package dev.ritsem.service.rest.produce;
 
 import akka.actor.typed.ActorSystem;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.Connector;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SendProducer;
 import dev.ritsem.client.internal.settings.ConnectionKeys;
 import dev.ritsem.client.internal.settings.ProducerKeys;
+import dev.ritsem.client.internal.transport.MetadataSize;
+import dev.ritsem.client.internal.transport.NodeConnector;
+import dev.ritsem.wire.routing.TopicLeaders;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -19,7 +24,7 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Lends each request a producer. A producer reports its results in order, so one that is shared
  * would let a partition without a leader delay all users. There are as many as there were requests
- * at the same time. Thread-safe.
+ * at the same time, until the memory budget takes idle ones back. Thread-safe.
  */
 public final class ProducerPool {
   private static final int FREE_MAX = 256;
@@ -35,14 +40,21 @@ public final class ProducerPool {
   /** More than a request has, so that the topic decides what is too large. */
   private static final int REQUEST_BYTES_MAX = 16 << 20;
 
-  private final Supplier<SendProducer<ByteBuffer, ByteBuffer>> producers;
+  private final Supplier<PooledProducer> producers;
+  private final UserMemory memory;
 
   /** The last used one first, because it mostly knows the topic. */
-  private final BlockingDeque<SendProducer<ByteBuffer, ByteBuffer>> free =
-      new LinkedBlockingDeque<>(FREE_MAX);
+  private final BlockingDeque<PooledProducer> free = new LinkedBlockingDeque<>(FREE_MAX);
 
-  public ProducerPool(Connector connector, ActorSystem<?> system) {
-    this.producers = () -> SendProducer.create(settings(connector), system);
+  public ProducerPool(NodeConnector node, UserMemory memory, ActorSystem<?> system) {
+    this.memory = memory;
+    this.producers =
+        () ->
+            new PooledProducer(
+                node,
+                connector -> SendProducer.create(settings(connector), system),
+                memory.budget().transients(),
+                this::closeIfFree);
   }
 
   public static ProducerSettings<ByteBuffer, ByteBuffer> settings(Connector connector) {
@@ -58,21 +70,45 @@ public final class ProducerPool {
         .withProperty(ProducerKeys.DELIVERY_TIMEOUT_MS.name(), String.valueOf(DELIVERY_MS));
   }
 
-  /** Lends a producer until the work ends. One whose work has failed is not used again. */
+  /**
+   * Lends a producer until the work ends. One whose work has failed is not used again.
+   *
+   * @param user is charged for the producer meanwhile
+   * @param partitions those that the work writes to
+   * @throws dev.ritsem.broker.http.HttpException with status 429 if the user holds too much memory
+   */
   <T> CompletionStage<T> lend(
+      String user,
+      TopicLeaders topic,
+      Set<Integer> partitions,
       Function<SendProducer<ByteBuffer, ByteBuffer>, CompletionStage<T>> work) {
-    SendProducer<ByteBuffer, ByteBuffer> producer =
-        Objects.requireNonNullElseGet(free.pollFirst(), producers);
-    return work.apply(producer)
-        .whenComplete(
-            (result, failure) -> {
-              if (failure != null || !free.offerFirst(producer)) {
-                producer.close();
-              }
-            });
+    return memory.holding(
+        user,
+        MetadataSize.ofTopic(topic.partitions()),
+        claim -> {
+          PooledProducer producer = Objects.requireNonNullElseGet(free.pollFirst(), producers);
+          return work.apply(producer.borrow(claim, topic.name(), partitions))
+              .whenComplete((result, failure) -> takeBack(producer, failure == null));
+        });
+  }
+
+  private void takeBack(PooledProducer producer, boolean isUsable) {
+    producer.giveBack();
+    if (isUsable && free.offerFirst(producer)) {
+      // Only now, because a loss of the memory has to find it in the pool.
+      producer.charge();
+    } else {
+      producer.close();
+    }
+  }
+
+  private void closeIfFree(PooledProducer producer) {
+    if (free.remove(producer)) {
+      producer.close();
+    }
   }
 
   public void close() {
-    free.forEach(SendProducer::close);
+    free.forEach(PooledProducer::close);
   }
 }

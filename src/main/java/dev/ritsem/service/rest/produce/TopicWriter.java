@@ -42,10 +42,11 @@ public final class TopicWriter {
   /**
    * Writes records.
    *
+   * @param user the account for the memory that this takes
    * @return what became of each, in their order
    */
   public CompletionStage<List<WrittenRecord>> write(
-      TopicLeaders topic, List<RecordToWrite> records) {
+      String user, TopicLeaders topic, List<RecordToWrite> records) {
     int[] partitions = partitions(topic, records);
     WrittenRecord[] results = new WrittenRecord[records.size()];
     // A failure ends the producer, and with it the results of later partitions, so those without a
@@ -63,6 +64,9 @@ public final class TopicWriter {
     }
     return producers
         .lend(
+            user,
+            topic,
+            byPartition.keySet(),
             producer -> {
               List<CompletableFuture<?>> sent = new ArrayList<>();
               byPartition.forEach(

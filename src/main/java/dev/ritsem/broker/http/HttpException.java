@@ -172,6 +172,14 @@ public final class HttpException extends RuntimeException {
     return new HttpException(UNAVAILABLE, "the client has disconnected");
   }
 
+  /** The same with only the beginning of a long message. */
+  public HttpException shortenedTo(int characters) {
+    String message = String.valueOf(getMessage());
+    return message.length() <= characters
+        ? this
+        : new HttpException(status, code, message.substring(0, characters) + "…", headers);
+  }
+
   public int status() {
     return status;
   }

@@ -28,7 +28,7 @@ final class StreamedExchange {
   private int heldBytes;
 
   /**
-   * @param memory gets the bytes that are kept
+   * @param memory gets the bytes that are kept, and those that the client has not received
    */
   StreamedExchange(
       ChannelHandlerContext context,
@@ -70,12 +70,14 @@ final class StreamedExchange {
       var unused = context.close();
       return;
     }
-    memory.add(reply.heldBytes() - heldBytes - bytes);
+    int unsentBytes = reply.response().remaining();
+    memory.add(reply.heldBytes() + unsentBytes - heldBytes - bytes);
     heldBytes = reply.heldBytes();
     responder
         .sendPart(reply.response())
         .addListener(
             sent -> {
+              memory.add(-unsentBytes);
               if (reply.isOver() && !isLast) {
                 responder.closeAfterwards();
               }

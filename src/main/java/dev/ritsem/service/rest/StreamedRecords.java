@@ -13,6 +13,7 @@ import dev.ritsem.service.rest.format.ObjectStream;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.TypedBody;
 import dev.ritsem.service.rest.produce.EncodedRecord;
+import dev.ritsem.service.rest.produce.FailureReasons;
 import dev.ritsem.service.rest.produce.WrittenRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -29,6 +30,11 @@ import java.util.concurrent.CompletionStage;
 record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
   /** The size of the largest record as JSON, for the description of the path. */
   private static final int RECORD_BYTES_MAX = 4_000_000;
+
+  /** For one part of the body. It is enough for all records unless their subjects are very long. */
+  private static final int RESULT_BYTES_MAX = 6_000_000;
+
+  private static final int TOO_LONG = 413;
 
   HttpRoute path(String prefix) {
     return HttpRoute.change(
@@ -78,27 +84,46 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
     List<RecordToWrite> valid =
         records.stream().filter(one -> one.fault() == null).map(EncodedRecord::record).toList();
     return produce
-        .write(call, valid, sentBytes)
-        .thenApply(
-            written -> {
-              Iterator<WrittenRecord> results = written.iterator();
-              ByteArrayOutputStream lines = new ByteArrayOutputStream();
-              for (EncodedRecord record : records) {
-                HttpException fault = record.fault();
-                lines.writeBytes(
-                    HttpReply.jsonBytes(
-                        fault == null
-                            ? record.result(
-                                cluster.node().clusterId(), call.part("topic"), results.next())
-                            : Map.of(
-                                "error_code",
-                                fault.status(),
-                                "message",
-                                String.valueOf(fault.getMessage()))));
-                lines.write('\n');
-              }
-              return ByteBuffer.wrap(lines.toByteArray());
-            });
+        .waiting()
+        .during(
+            call.owner(),
+            resultBytes(call.part("topic"), records),
+            () ->
+                produce
+                    .write(call, valid, sentBytes)
+                    .thenApply(written -> lines(call, records, written.iterator())));
+  }
+
+  /** About the size of the results. Rejects records whose results would be too large. */
+  static long resultBytes(String topic, List<EncodedRecord> records) {
+    long bytes = records.stream().mapToLong(record -> record.resultBytes(topic)).sum();
+    if (bytes > RESULT_BYTES_MAX) {
+      throw new HttpException(
+          TOO_LONG,
+          "the results would repeat too many long subject names: send fewer records at a time");
+    }
+    return bytes;
+  }
+
+  private ByteBuffer lines(
+      HttpCall call, List<EncodedRecord> records, Iterator<WrittenRecord> written) {
+    FailureReasons reasons = new FailureReasons();
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    for (EncodedRecord record : records) {
+      HttpException fault = record.fault();
+      lines.writeBytes(
+          HttpReply.jsonBytes(
+              fault == null
+                  ? record.result(
+                      cluster.node().clusterId(), call.part("topic"), written.next(), reasons)
+                  : Map.of(
+                      "error_code",
+                      fault.status(),
+                      "message",
+                      reasons.next(String.valueOf(fault.getMessage())))));
+      lines.write('\n');
+    }
+    return ByteBuffer.wrap(lines.toByteArray());
   }
 
   /** The status was sent before, so the last object has the reason. */

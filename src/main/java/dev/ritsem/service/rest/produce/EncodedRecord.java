@@ -1,7 +1,10 @@
 package dev.ritsem.service.rest.produce;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.service.rest.format.RecordText;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.TypedRecord;
 import dev.ritsem.wire.schema.SchemaType;
@@ -28,6 +31,9 @@ public record EncodedRecord(
   private static final int BAD_REQUEST = 400;
   private static final int UNAVAILABLE = 503;
 
+  /** The size of a result without the names of its topic and subjects. */
+  private static final int RESULT_BYTES = 300;
+
   /** A registered schema. */
   public record Version(SchemaType type, String subject, int version, int id) {}
 
@@ -35,7 +41,8 @@ public record EncodedRecord(
    * The response of REST Proxy v3 for a record without a fault, such as {@code
    * {"error_code":200,"cluster_id":"…","topic_name":"rides","partition_id":0,"offset":17}}.
    */
-  public Map<String, Object> result(String clusterId, String topic, WrittenRecord written) {
+  public Map<String, Object> result(
+      String clusterId, String topic, WrittenRecord written, FailureReasons reasons) {
     Map<String, Object> fields = new LinkedHashMap<>();
     if (written.isStored()) {
       fields.put("error_code", OK);
@@ -53,9 +60,18 @@ public record EncodedRecord(
           error.retriable() && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               ? UNAVAILABLE
               : BAD_REQUEST);
-      fields.put("message", written.message());
+      fields.put("message", reasons.next(written.message()));
     }
     return fields;
+  }
+
+  /** About the size of its line in a response of REST Proxy v3, without a reason. */
+  public int resultBytes(String topic) {
+    return RESULT_BYTES + topic.length() + subjectBytes(keySchema) + subjectBytes(valueSchema);
+  }
+
+  private static int subjectBytes(@Nullable Version schema) {
+    return schema == null ? 0 : RecordText.quoted(schema.subject()).getBytes(UTF_8).length;
   }
 
   private static Optional<Map<String, Object>> describe(

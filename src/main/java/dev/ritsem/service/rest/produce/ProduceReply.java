@@ -42,9 +42,10 @@ public final class ProduceReply {
       @Nullable Integer valueSchema) {
     StringBuilder json = new StringBuilder(records.size() * CHARS_PER_RECORD);
     json.append("{\"offsets\":[");
+    FailureReasons reasons = new FailureReasons();
     String separator = "";
     for (WrittenRecord record : records) {
-      append(json.append(separator), record);
+      append(json.append(separator), record, reasons);
       separator = ",";
     }
     json.append("],\"key_schema_id\":").append(keySchema);
@@ -53,13 +54,13 @@ public final class ProduceReply {
         status, type, ByteBuffer.wrap(json.toString().getBytes(StandardCharsets.UTF_8)), Map.of());
   }
 
-  private static void append(StringBuilder json, WrittenRecord record) {
+  private static void append(StringBuilder json, WrittenRecord record, FailureReasons reasons) {
     if (record.isStored()) {
       json.append("{\"partition\":").append(record.partition());
       json.append(",\"offset\":").append(record.offset());
       json.append(",\"error_code\":null,\"error\":null}");
     } else {
-      String message = RecordText.quoted(record.message());
+      String message = RecordText.quoted(reasons.next(record.message()));
       json.append("{\"partition\":null,\"offset\":null,\"error_code\":");
       json.append(isRetriable(record.error()) ? RETRIABLE : FINAL);
       json.append(",\"error\":")

@@ -55,6 +55,9 @@ public final class SchemaEncoder {
   /** As much as a request may write. Encoding can make a value four times as large. */
   private static final int ENCODED_BYTES_MAX = 10_000_000;
 
+  /** Each record can have a fault of its own, and the registry lists all incompatibilities. */
+  private static final int FAULT_CHARACTERS_MAX = 1_000;
+
   private static final int TOO_LONG = 413;
   private static final int UNPROCESSABLE = 422;
 
@@ -85,6 +88,11 @@ public final class SchemaEncoder {
       @Nullable ParsedSchema schema,
       @Nullable HttpException fault) {
     static final Lookup NONE = new Lookup(null, null, null, null);
+
+    static Lookup failed(SchemaChoice choice, Throwable failure) {
+      return new Lookup(
+          choice, null, null, HttpException.logged(failure).shortenedTo(FAULT_CHARACTERS_MAX));
+    }
   }
 
   /**
@@ -155,7 +163,7 @@ public final class SchemaEncoder {
       return finder
           .find(Objects.requireNonNull(choice), part)
           .thenApplyAsync(found -> parse(choice, found), finder.threads())
-          .exceptionally(failure -> new Lookup(choice, null, null, HttpException.logged(failure)));
+          .exceptionally(failure -> Lookup.failed(choice, failure));
     }
 
     private static boolean fits(Lookup last, @Nullable SchemaChoice choice) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +53,17 @@ class ProduceReplyTest {
   void aBodyWithoutRecordsHasNoPlaces() {
     assertThat(json(ProduceReply.of(200, HttpReply.JSON, List.of())))
         .isEqualTo("{\"offsets\":[],\"key_schema_id\":null,\"value_schema_id\":null}");
+  }
+
+  /** All records of a batch have the reason of its rejection. */
+  @Test
+  void aLongReasonIsNotRepeatedForEveryRecord() {
+    WrittenRecord rejected = new WrittenRecord(0, -1, ErrorCode.INVALID_RECORD, "x".repeat(900));
+
+    String json = json(ProduceReply.of(200, HttpReply.JSON, Collections.nCopies(10_000, rejected)));
+
+    assertThat(json.length()).isLessThan(3_000_000);
+    assertThat(json).contains(rejected.message());
   }
 
   private static String json(HttpReply.Document reply) {

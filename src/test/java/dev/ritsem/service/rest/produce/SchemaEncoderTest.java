@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.format.RecordToWrite;
@@ -105,6 +106,26 @@ class SchemaEncoderTest {
     assumeTrue(UntrustedJson.VALUE_TOKENS_MAX < 700_000, "a larger heap has room for all values");
     assertThat(encodeZeros(1, 1_900_000).get(0).fault())
         .hasMessageStartingWith("a value is too large");
+  }
+
+  @Test
+  void aRecordKeepsOnlyTheBeginningOfTheRegistrysRefusal() throws Exception {
+    SchemaEncoder refused =
+        new SchemaEncoder(
+            user ->
+                new RemoteRegistry(
+                    (broker, api, request, version) ->
+                        CompletableFuture.failedFuture(
+                            new HttpException(409, "incompatible" + "!".repeat(50_000))),
+                    new BrokerId(1)),
+            new ManualClock(0));
+
+    assertThat(start(refused, 1).get(60, TimeUnit.SECONDS).get(0).fault())
+        .isInstanceOfSatisfying(
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(409))
+        .message()
+        .startsWith("incompatible")
+        .hasSizeLessThan(2_000);
   }
 
   private static List<EncodedRecord> encodeZeros(int records, int zeros) throws Exception {

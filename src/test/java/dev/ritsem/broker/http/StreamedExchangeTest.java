@@ -1,0 +1,57 @@
+package dev.ritsem.broker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.http.HttpReply.PartReply;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class StreamedExchangeTest {
+  @Test
+  void aPartOfTheResponseIsChargedUntilItIsSent() {
+    List<ChannelPromise> unsent = new ArrayList<>();
+    EmbeddedChannel channel =
+        new EmbeddedChannel(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void write(ChannelHandlerContext context, Object part, ChannelPromise sent) {
+                unsent.add(sent);
+              }
+            },
+            new ChannelOutboundHandlerAdapter());
+    ChannelHandlerContext context = channel.pipeline().lastContext();
+    SharedBudget<String> budget = new SharedBudget<>(1_000_000);
+    PartReply reply = new PartReply(ByteBuffer.allocate(5_000), 0, true);
+    StreamedExchange exchange =
+        new StreamedExchange(
+            context,
+            new HttpResponder(
+                context,
+                new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/"),
+                Runnable::run,
+                reusable -> {}),
+            new HttpReply.Dialogue(
+                HttpReply.JSON, part -> CompletableFuture.completedFuture(reply)),
+            Runnable::run,
+            budget.claim("ada", 0, () -> {}));
+
+    exchange.receive(LastHttpContent.EMPTY_LAST_CONTENT);
+    channel.runPendingTasks();
+    assertThat(budget.used()).isEqualTo(5_000);
+
+    var unused = unsent.get(0).setSuccess();
+    assertThat(budget.used()).isZero();
+  }
+}

@@ -1,0 +1,35 @@
+package dev.ritsem.service.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.service.rest.format.TypedBody;
+import dev.ritsem.service.rest.format.TypedRecord;
+import dev.ritsem.service.rest.produce.EncodedRecord;
+import dev.ritsem.wire.schema.SchemaType;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StreamedRecordsTest {
+  private static final String TOPIC = "t".repeat(249);
+
+  @Test
+  void theResultsOfAllRecordsOfAPartFitWithTheLongestTopicName() {
+    assertThat(StreamedRecords.resultBytes(TOPIC, records(3_300, TOPIC + "-value"))).isPositive();
+  }
+
+  /** A record can name its schema by id, and still gets the subject back. */
+  @Test
+  void resultsThatRepeatAVeryLongSubjectAreRefused() {
+    assertThatThrownBy(() -> StreamedRecords.resultBytes(TOPIC, records(900, "s".repeat(10_000))))
+        .hasMessageContaining("send fewer records");
+  }
+
+  private static List<EncodedRecord> records(int count, String subject) {
+    TypedRecord sent = TypedBody.parse("{\"value\":{\"data\":1}}".getBytes(UTF_8)).get(0);
+    EncodedRecord.Version schema = new EncodedRecord.Version(SchemaType.AVRO, subject, 1, 1);
+    return Collections.nCopies(count, new EncodedRecord(sent, sent.record(), null, schema, null));
+  }
+}

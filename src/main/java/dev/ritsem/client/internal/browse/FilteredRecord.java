@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +57,12 @@ final class FilteredRecord {
     }
   }
 
-  /** Whether key, value or a header contains a text in lower case. */
-  boolean contains(String text) {
+  /** Whether key, value or a header contains a text. */
+  boolean contains(SearchedText text) {
     return Stream.concat(
             Stream.of(record.key(), record.value()).map(DecodedBytes::text),
             record.headers().stream().map(header -> header.name() + "=" + header.value().text()))
-        .anyMatch(one -> one.toLowerCase(Locale.ROOT).contains(text));
+        .anyMatch(text::isIn);
   }
 
   /** The key or value; nothing if it is null. */

@@ -5,7 +5,6 @@ import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -127,7 +126,7 @@ final class RecordFilterParser {
     }
     Matcher comparison = skip(COMPARISON);
     if (comparison == null) {
-      String searched = literal().text().toLowerCase(Locale.ROOT);
+      SearchedText searched = new SearchedText(literal().text());
       return record -> record.contains(searched);
     }
     String operator = comparison.group(2) == null ? "~" : comparison.group(2);
@@ -171,11 +170,11 @@ final class RecordFilterParser {
         return !parts.isEmpty() && parts.stream().noneMatch(part -> isEqual(part, literal));
       };
     }
-    String searched = literal.text().toLowerCase(Locale.ROOT);
+    SearchedText searched = new SearchedText(literal.text());
     Predicate<Part> test =
         switch (operator) {
           case "=" -> part -> isEqual(part, literal);
-          case "~" -> part -> part.text().toLowerCase(Locale.ROOT).contains(searched);
+          case "~" -> part -> searched.isIn(part.text());
           case "<" -> part -> isOrdered(part, literal, order -> order < 0);
           case "<=" -> part -> isOrdered(part, literal, order -> order <= 0);
           case ">" -> part -> isOrdered(part, literal, order -> order > 0);

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -155,5 +156,34 @@ class RecordFilterTest {
   void aSearchHasALimitedNumberOfConditions() {
     assertThatThrownBy(() -> RecordFilter.parse("value.a=1" + " and value.a=1".repeat(20)))
         .hasMessageContaining("a search has at most 20 conditions");
+  }
+
+  /** Both {@code String.contains} and {@code String.toLowerCase} can be quadratic. */
+  @ParameterizedTest
+  @CsvSource({"'', a", "value~, a", "'', İ", "value~, Σ"})
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aSearchTakesLinearTime(String field, String letter) {
+    RecordFilter filter = RecordFilter.parse(field + letter.repeat(100_000) + "b");
+
+    assertThat(filter.accepts(withValue(letter.repeat(2_000_000) + "B"))).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "aabaabaac, aabaac, true",
+    "abababc, ABABC, true",
+    "aabaab, aabb, false",
+    "ab, abc, false",
+    "GRÖSSE, grös, true",
+    "οδος, ΟΔΟΣ, true",
+    "x𐐀y, 𐐨Y, true"
+  })
+  void aTextIsFoundAfterPartialMatchesAndInAnyCase(String value, String text, boolean matches) {
+    assertThat(RecordFilter.parse(text).accepts(withValue(value))).isEqualTo(matches);
+  }
+
+  @Test
+  void everyValueContainsTheEmptyText() {
+    assertThat(RecordFilter.parse("value~''").accepts(withValue(""))).isTrue();
   }
 }

@@ -9,6 +9,7 @@ import akka.stream.UniqueKillSwitch;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.http.EventStream;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -52,6 +53,7 @@ final class FollowRoutes {
   private final Function<RequestAccess, SchemaDecoder> schemas;
   private final UserQuotas quotas;
   private final ActorSystem<?> system;
+  private final FairExecutor turns;
   private final UserLimit streams =
       new UserLimit("event streams", STREAMS_MAX, STREAMS_OF_USER_MAX);
 
@@ -60,13 +62,15 @@ final class FollowRoutes {
       TopicReader reader,
       ActorSystem<?> system,
       Function<RequestAccess, SchemaDecoder> schemas,
-      UserQuotas quotas) {
+      UserQuotas quotas,
+      FairExecutor turns) {
     this.topics = topics;
     this.reader = reader;
     this.system = system;
     this.newRecords = new NewRecords(reader, system);
     this.schemas = schemas;
     this.quotas = quotas;
+    this.turns = turns;
   }
 
   List<HttpRoute> below(String prefix) {
@@ -114,7 +118,8 @@ final class FollowRoutes {
         new TopicFollower.Client(
             call.owner(),
             () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
-            bytes -> quotas.read(call.access(), bytes));
+            bytes -> quotas.read(call.access(), bytes),
+            turns.of(call.owner()));
     try {
       streams.add(call.owner());
     } catch (HttpException overtaken) {

@@ -2,6 +2,7 @@ package dev.ritsem.service.rest;
 
 import akka.Done;
 import akka.stream.Materializer;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.http.BodySchemas;
 import dev.ritsem.broker.http.HttpRoute;
@@ -53,7 +54,14 @@ final class RestRoutes {
     this.cluster = new ClusterRoutes(node);
     this.lags = new LagRoutes(cluster, node.newMonitor(threads));
     this.reader = new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata());
-    this.follow = new FollowRoutes(topics, reader, node.system(), node::schemasOf, quotas);
+    this.follow =
+        new FollowRoutes(
+            topics,
+            reader,
+            node.system(),
+            node::schemasOf,
+            quotas,
+            FairExecutor.inOrder(threads, RestService.THREADS));
     // Commits wait for replication, which must not delay the node's other calls.
     BrokerClient coordinators = node.brokers().withOwnConnections();
     this.consumers =

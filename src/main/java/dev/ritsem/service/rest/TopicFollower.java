@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongToIntFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -99,8 +100,10 @@ final class TopicFollower {
    *
    * @param mayRead whether the user still has the right
    * @param charge charges read bytes; returns for how many ms no more must be read
+   * @param turns decode and filter records, in turn with other users
    */
-  record Client(String account, BooleanSupplier mayRead, LongToIntFunction charge) {}
+  record Client(
+      String account, BooleanSupplier mayRead, LongToIntFunction charge, Executor turns) {}
 
   private record DecodedStep(List<FoundRecord> records, Set<Integer> missingSchemas) {}
 
@@ -181,11 +184,16 @@ final class TopicFollower {
   }
 
   private CompletionStage<byte[]> readEvents(TopicPartition partition, long offset) {
+    if (left.isDone()) {
+      // The step has waited for its turn, and no longer counts among the user's streams.
+      return CompletableFuture.completedFuture(NONE);
+    }
     return reader
         .read(partition, offset, STEP_BYTES)
-        .thenCompose(
+        .thenComposeAsync(
             read ->
-                decode(partition, read).thenApply(found -> events(partition, offset, read, found)));
+                decode(partition, read).thenApply(found -> events(partition, offset, read, found)),
+            client.turns());
   }
 
   private CompletionStage<byte[]> pauseIfRetriable(Throwable failure) {
@@ -210,7 +218,7 @@ final class TopicFollower {
         : topic
             .schemas()
             .read(first.missingSchemas())
-            .thenApply(done -> decodeNow(partition, read));
+            .thenApplyAsync(done -> decodeNow(partition, read), client.turns());
   }
 
   private DecodedStep decodeNow(TopicPartition partition, ReadRecords read) {

@@ -15,6 +15,7 @@ public final class RecordBrowser {
   /** Shared by all searches, because it remembers which brokers do not respond. */
   private final ClusterReader reader;
 
+  private final Executor threads;
   private final Clock clock;
 
   /**
@@ -23,6 +24,7 @@ public final class RecordBrowser {
    */
   public RecordBrowser(BrokerClient brokers, BrokerId any, Executor threads, Clock clock) {
     this.reader = new ClusterReader(brokers, any, threads);
+    this.threads = threads;
     this.clock = clock;
   }
 
@@ -39,6 +41,6 @@ public final class RecordBrowser {
   /** Creates the search for one page without starting it. */
   public RecordPager pager(
       ClusterState state, PageQuery query, @Nullable SchemaDecoder schemas, Timers timers) {
-    return new RecordPager(reader, state, query, schemas, timers);
+    return new RecordPager(reader, state, query, schemas, timers, threads);
   }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
@@ -55,6 +56,7 @@ public final class RecordPager {
   private final PageQuery query;
   private final @Nullable SchemaDecoder schemas;
   private final Timers timers;
+  private final Executor threads;
   private final Topic topic;
 
   /** 1 when reading forward, -1 when reading backward. */
@@ -118,7 +120,8 @@ public final class RecordPager {
       ClusterState state,
       PageQuery query,
       @Nullable SchemaDecoder schemas,
-      Timers timers) {
+      Timers timers,
+      Executor threads) {
     Topic found = state.topics().get(query.topic());
     if (found == null) {
       throw new UnknownTopicOrPartitionException(
@@ -133,6 +136,7 @@ public final class RecordPager {
     this.query = query;
     this.schemas = schemas;
     this.timers = timers;
+    this.threads = threads;
     this.topic = found;
     this.sign = query.backward() ? -1 : 1;
   }
@@ -255,7 +259,9 @@ public final class RecordPager {
         () -> new WindowScan(query, lane.partition, schemas, from, to).scan(fetched, isStable);
     WindowScan first = scan.get();
     if (schemas != null && !first.missingSchemas().isEmpty()) {
-      return schemas.read(first.missingSchemas()).thenRun(() -> merge(lane, scan.get()));
+      return schemas
+          .read(first.missingSchemas())
+          .thenRunAsync(() -> merge(lane, scan.get()), threads);
     }
     merge(lane, first);
     return finished();

@@ -99,7 +99,6 @@ final class WindowScan {
           endedEarly = true;
           return;
         }
-        decodedBytes += record.bytesInMemory();
         if (!query.backward() || edgeTimestamp == null) {
           edgeTimestamp = record.timestamp();
         }
@@ -109,6 +108,8 @@ final class WindowScan {
                 record,
                 query.keys().decode(record.key(), schemas, missingSchemas),
                 query.values().decode(record.value(), schemas, missingSchemas));
+        // A schema can turn a few bytes into a long text.
+        decodedBytes += Math.max(record.bytesInMemory(), found.characters());
         if (query.filter().accepts(found)) {
           FoundRecord shown = found.cut(query.size() == 1 ? SINGLE_TEXT_MAX : TEXT_MAX);
           add(

@@ -221,7 +221,8 @@ class RecordPagerTest {
         reader.state().toCompletableFuture().join(),
         query,
         null,
-        (delayMs, task) -> task.run());
+        (delayMs, task) -> task.run(),
+        Runnable::run);
   }
 
   private static RecordPage finish(RecordPager pager) {

@@ -1,0 +1,94 @@
+package dev.ritsem.service.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.stream.javadsl.Sink;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.client.internal.browse.RecordFilter;
+import dev.ritsem.client.internal.browse.TopicReader;
+import dev.ritsem.node.internal.feature.ImageMetadata;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.registryclient.SchemaDecoder;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class TopicFollowerTest {
+  private static final String TOPIC = "orders";
+  private static final BrokerId BROKER = new BrokerId(1);
+  private static final long LIMIT_S = 60;
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final BrokerClient brokers =
+      (broker, api, request, version) -> CompletableFuture.completedFuture(oneRecord());
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void recordsAreFilteredInATurnOfTheUser() throws Exception {
+    CompletableFuture<Runnable> turn = new CompletableFuture<>();
+    TopicReader reader = reader();
+    SchemaDecoder schemas =
+        SchemaDecoder.of(
+            new RemoteRegistry(brokers, BROKER), Duration.ZERO, 1_000, new ManualClock(0));
+    CompletableFuture<byte[]> last =
+        new TopicFollower(
+                new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, false, 1),
+                new TopicFollower.Client("ada", () -> true, bytes -> 0, turn::complete),
+                reader,
+                new NewRecords(reader, kit.system()),
+                StreamPosition.parse("0:0"),
+                kit.system())
+            .events()
+            .runWith(Sink.last(), kit.system())
+            .toCompletableFuture();
+
+    Runnable filtering = turn.get(LIMIT_S, TimeUnit.SECONDS);
+    assertThat(last).isNotDone();
+    filtering.run();
+
+    assertThat(new String(last.get(LIMIT_S, TimeUnit.SECONDS), UTF_8)).contains("needle");
+  }
+
+  private TopicReader reader() {
+    PartitionRegistration partition =
+        PartitionRegistration.initial(List.of(BROKER), List.of(BROKER));
+    ImagePublisher images = new ImagePublisher();
+    images.publish(
+        ClusterImage.EMPTY.apply(
+            new TopicCreated(
+                new TopicImage(TOPIC, new TopicId(1, 2), List.of(partition), Map.of()))));
+    return new TopicReader(brokers, BROKER, Runnable::run, new ImageMetadata(images));
+  }
+
+  private static FetchResponseData oneRecord() {
+    SimpleRecord record = new SimpleRecord("needle".getBytes(UTF_8));
+    PartitionData partition =
+        new PartitionData().setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+    return new FetchResponseData()
+        .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(partition))));
+  }
+}

@@ -3,7 +3,6 @@ package dev.ritsem.broker.server;
 import dev.ritsem.wire.transport.ConnectionMemory;
 import io.netty.buffer.ByteBuf;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -15,7 +14,7 @@ final class RetainedBuffers {
   private final ConnectionMemory memory;
 
   /** The number of requests in each buffer that is at least twice as large as they are. */
-  private final Map<ByteBuf, Integer> requests = new IdentityHashMap<>(2);
+  private final IdentityHashMap<ByteBuf, Integer> requests = new IdentityHashMap<>(2);
 
   RetainedBuffers(ConnectionMemory memory) {
     this.memory = memory;

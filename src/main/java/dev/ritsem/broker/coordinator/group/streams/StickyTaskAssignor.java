@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -116,7 +117,7 @@ final class StickyTaskAssignor {
     final SortedSet<Slot> lightest = new TreeSet<>(LIGHTEST_FIRST);
 
     /** The members while standby tasks are placed. */
-    final SortedSet<Slot> leastLoaded = new TreeSet<>(LEAST_LOADED_FIRST);
+    final NavigableSet<Slot> leastLoaded = new TreeSet<>(LEAST_LOADED_FIRST);
 
     final Set<TaskId> before = new HashSet<>();
     final Set<TaskId> copies = new HashSet<>();

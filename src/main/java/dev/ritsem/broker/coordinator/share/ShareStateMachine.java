@@ -31,6 +31,9 @@ public final class ShareStateMachine
 
   private static final long BATCH_BYTES = 200;
 
+  /** Part of the partition's own size, so that ordinary acknowledgements are never refused. */
+  private static final int INCLUDED_BATCHES = 16;
+
   private final SharePartitionKey key;
   private final int updatesPerSnapshot;
   private @Nullable Stored stored;
@@ -285,7 +288,9 @@ public final class ShareStateMachine
     return PARTITION_BYTES
         // A snapshot that was loaded has its own copy.
         + 2 * HeapSize.of(key.groupId())
-        + (present == null ? 0 : present.batchCount() * BATCH_BYTES);
+        + (present == null
+            ? 0
+            : Math.max(0, present.batchCount() - INCLUDED_BATCHES) * BATCH_BYTES);
   }
 
   @Override

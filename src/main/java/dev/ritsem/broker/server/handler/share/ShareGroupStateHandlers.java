@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.Coordinators;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.share.DeliveryState;
@@ -149,7 +150,8 @@ public final class ShareGroupStateHandlers {
                       partition.startOffset(),
                       partition.deliveryCompleteCount(),
                       batches,
-                      to),
+                      // The sender is a leader; the partition's owner keeps paying.
+                      to.paidBy(MemoryBudget.NODE)),
               (ErrorCode error) -> {
                 metrics.written(startNanos);
                 result.setErrorCode(error.code());

@@ -113,6 +113,10 @@ public final class MemoryBudget {
       return bytes.getOrDefault(use, 0L);
     }
 
+    long ofLogs() {
+      return of(MemoryUse.PRODUCERS) + of(MemoryUse.SEGMENTS);
+    }
+
     long held() {
       return bytes.values().stream().mapToLong(Long::longValue).sum();
     }
@@ -204,7 +208,7 @@ public final class MemoryBudget {
   private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {
     refusals++;
     lastRefusal =
-        new Refusal(owner, use, follower, follower != null && !shortFollowers.contains(follower));
+        new Refusal(owner, use, follower, follower != null && !presentFollowers.contains(follower));
     return lastRefusal;
   }
 
@@ -225,7 +229,9 @@ public final class MemoryBudget {
     if (presentFollowers.contains(follower)) {
       return false;
     }
-    long logBytes = total.of(MemoryUse.PRODUCERS) + total.of(MemoryUse.SEGMENTS);
+    // What was replayed or replicated is not this leader's doing.
+    Account unowned = accounts.get(NODE);
+    long logBytes = total.ofLogs() - (unowned == null ? 0 : unowned.ofLogs());
     return logBytes - logBytesAtAbsence.computeIfAbsent(follower, first -> logBytes)
         > durableLimit / AWAY_PART;
   }

@@ -49,6 +49,17 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void logsThatAreOpenedWhileAFollowerIsAwayAreNoGrowth() {
+    List<BrokerId> away = List.of(new BrokerId(2));
+    budget.charge("large", MemoryUse.PRODUCERS).resize(100_000);
+    assertThat(budget.admit("large", MemoryUse.PRODUCERS, 1, away)).isEmpty();
+
+    budget.charge(MemoryBudget.NODE, MemoryUse.PRODUCERS).resize(200_000);
+
+    assertThat(budget.admit("large", MemoryUse.PRODUCERS, 1, away)).isEmpty();
+  }
+
+  @Test
   void oneUserLeavesRoomForOthers() {
     MemoryBudget.Charge mallory = fill("mallory");
 

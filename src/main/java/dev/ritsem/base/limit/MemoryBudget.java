@@ -257,6 +257,11 @@ public final class MemoryBudget {
     return isShort;
   }
 
+  /** Whether there is more durable state than was ever admitted, as after a replay. */
+  public synchronized boolean isOverfull() {
+    return total.held() > durableLimit;
+  }
+
   private boolean isSmall(long accountBytes) {
     return accountBytes <= durableLimit / SMALL_PART;
   }

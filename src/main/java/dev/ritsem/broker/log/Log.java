@@ -612,7 +612,7 @@ public final class Log implements Checkpointed {
    */
   public boolean wouldRollEarly(ValidatedBatches batches) {
     return isEarlyToRoll()
-        && (appender.activeLacksRecords()
+        && ((appender.activeLacksRecords() && segmentsInMemory() > 1)
             || RollRule.beforeAppend(
                 chain.active(),
                 config,

@@ -43,7 +43,7 @@ public final class ProducerStates {
   static final int PRODUCERS_MAX = 100_000;
 
   /** Idle producers are removed earlier if there are many; their clients gave up long before. */
-  private static final long CROWDED_EXPIRATION_MS = 3_600_000;
+  public static final long CROWDED_EXPIRATION_MS = 3_600_000;
 
   /** Of the producers that have only markers, which cannot be refused. */
   static final int WITHOUT_RECORDS_MAX = 1_000;
@@ -54,7 +54,7 @@ public final class ProducerStates {
   private static final int REPLAYED_SURPLUS_MAX = PRODUCERS_MAX / 5;
 
   /** So many producers of a log that has just been opened count as active. */
-  private static final int LATEST_WRITERS = 16;
+  public static final int LATEST_WRITERS = 16;
 
   /** How many ended transactions a replay tells apart. */
   private static final int REPLAYED_ENDED_MAX = 1_000;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * each topic, and a queue for each partition that it has written to. Has one borrower at a time.
  */
 final class PooledProducer {
-  /** The account of the producers that nobody has borrowed. */
+  /** The account of the producers that are not borrowed. */
   static final String IDLE = "(idle HTTP producers)";
 
   private static final long PRODUCER_BYTES = 16_384;

@@ -53,6 +53,8 @@ class LargeShareGroupTest {
     driver.topics(image);
     join("first", names);
     driver.tell(new ShareStateInitialized(GROUP, partitions, Map.of(), new Answer<>()));
+    // It takes its partitions while there is memory for that.
+    join("first", names);
     for (int i = 1; i < MEMBERS; i++) {
       join("m" + i, names.subList(1, TOPICS));
     }

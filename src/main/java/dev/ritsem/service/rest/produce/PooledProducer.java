@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class PooledProducer {
   /** The borrower's claim; null while the producer is idle. */
   private volatile SharedBudget<String>.@Nullable Claim borrowed;
 
-  private volatile long queueBytes;
+  private final AtomicLong queueBytes = new AtomicLong();
   private volatile long metadataBytes;
 
   /**
@@ -61,7 +62,7 @@ final class PooledProducer {
     int before = known.cardinality();
     partitions.forEach(known::set);
     long more = QUEUE_BYTES * (known.cardinality() - before);
-    queueBytes = queueBytes + more;
+    queueBytes.addAndGet(more);
     borrowed = claim;
     idle.resize(0);
     charge();
@@ -76,7 +77,7 @@ final class PooledProducer {
   /** Brings the charge up to date. Thread-safe. */
   void charge() {
     SharedBudget<String>.Claim claim = borrowed;
-    long bytes = PRODUCER_BYTES + queueBytes + metadataBytes;
+    long bytes = PRODUCER_BYTES + queueBytes.get() + metadataBytes;
     if (claim == null) {
       idle.resize(bytes);
     } else {

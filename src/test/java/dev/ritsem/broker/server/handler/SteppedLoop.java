@@ -22,7 +22,9 @@ public final class SteppedLoop {
           new ClosableConnection().eventLoop(),
           Map.of("execute", all -> tasks.add((Runnable) all[0]), "schedule", this::schedule));
 
-  private ScheduledFuture<?> schedule(Object... arguments) {
+  // The proxy passes the future on to its caller.
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private Object schedule(Object... arguments) {
     if (((TimeUnit) arguments[2]).toMinutes((long) arguments[1]) == 0) {
       scheduled.add((Runnable) arguments[0]);
     }

@@ -160,7 +160,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
       partition.append(request(Batches.of(id, 0, "a")), answers);
       assertThat(answers.next().isStored()).isTrue();
     }
-    ReplicaListener nobody =
+    ReplicaListener ignoring =
         (ReplicaListener)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
@@ -170,7 +170,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
         "the replica is idle",
         () -> {
           partition.maintain(LogOwnerCommand.Maintenance.RETENTION);
-          partition.tellOwner(new LogOwnerCommand.BecomeIdle(partition, nobody));
+          partition.tellOwner(new LogOwnerCommand.BecomeIdle(partition, ignoring));
           return partition.isIdle();
         });
     parent.expectTerminated(owner(partition));

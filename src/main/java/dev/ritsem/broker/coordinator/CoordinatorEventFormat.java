@@ -33,6 +33,14 @@ public interface CoordinatorEventFormat<E> {
     return Integer.MAX_VALUE;
   }
 
+  /**
+   * Whether a record with this key has no effect once a later one has the same key, as in a
+   * compacted topic. A load then skips it. Must not change the buffer's position.
+   */
+  default boolean isReplaceable(ByteBuffer key) {
+    return false;
+  }
+
   /** The entity that an event belongs to. */
   String entityId(E event);
 }

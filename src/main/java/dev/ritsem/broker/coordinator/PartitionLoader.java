@@ -8,6 +8,7 @@ import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The loader of a coordinator partition, like Kafka's CoordinatorLoader. Replays the partition from
  * its start to the high watermark into new state machines. Blocks on file reads.
+ *
+ * <p>It skips values that were replaced or deleted later. Otherwise it would briefly hold as much
+ * as the partition ever did, on top of what other partitions hold now.
  *
  * @param <E> events
  * @param <M> the state machines
@@ -79,12 +83,43 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
    */
   Loaded<M> load(LogView log) {
     long end = log.highWatermark();
-    read(log, end, this::replay);
+    long[] current = currentOffsets(log, end);
+    read(log, end, (batch, record) -> replay(batch, record, current));
     if (unknownCount > 0) {
       logger.warn("Skipped {} records of unknown types", unknownCount);
     }
     machines.values().removeIf(CoordinatorStateMachine::isEmpty);
     return new Loaded<>(machines, openTransactions, recordCount, end);
+  }
+
+  private long[] currentOffsets(LogView log, long end) {
+    CurrentRecords current = new CurrentRecords();
+    read(log, end, (batch, record) -> note(batch, record, current));
+    return current.offsets();
+  }
+
+  private void note(RecordBatch batch, LogRecord record, CurrentRecords current) {
+    ByteBuffer key = record.key();
+    if (key != null && batch.isControl()) {
+      ControlRecordType type = ControlRecordType.of(key);
+      if (type.endsTransaction()) {
+        current.transactionEnded(batch.producerId(), type == ControlRecordType.COMMIT);
+      }
+    } else if (key != null && format.isReplaceable(key)) {
+      if (isDeletion(batch, record)) {
+        current.deleted(key);
+      } else {
+        current.written(key, producerOf(batch), record.offset());
+      }
+    }
+  }
+
+  private static boolean isDeletion(RecordBatch batch, LogRecord record) {
+    return record.value() == null && !batch.isTransactional();
+  }
+
+  private static long producerOf(RecordBatch batch) {
+    return batch.isTransactional() ? batch.producerId() : CoordinatorStateMachine.NO_PRODUCER;
   }
 
   /** The entities whose last committed record is not a tombstone, without loading their state. */
@@ -132,7 +167,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
     }
   }
 
-  private void replay(RecordBatch batch, LogRecord record) {
+  private void replay(RecordBatch batch, LogRecord record, long[] current) {
     ByteBuffer key = record.key();
     if (key == null && format.valueBytesMax() < Integer.MAX_VALUE) {
       unknownCount++;
@@ -146,18 +181,23 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       return;
     }
     recordCount++;
+    // A tombstone may also delete a value with an older form of its key.
+    if (!isDeletion(batch, record)
+        && format.isReplaceable(key)
+        && Arrays.binarySearch(current, record.offset()) < 0) {
+      return;
+    }
     E event = format.decode(key, record.value());
     if (event == null) {
       unknownCount++;
       return;
     }
     String entityId = ids.computeIfAbsent(format.entityId(event), first -> first);
-    long producerId =
-        batch.isTransactional() ? batch.producerId() : CoordinatorStateMachine.NO_PRODUCER;
+    long producerId = producerOf(batch);
     machines.computeIfAbsent(entityId, factory::create).replay(event, producerId);
     if (producerId != CoordinatorStateMachine.NO_PRODUCER) {
       openTransactions.computeIfAbsent(producerId, first -> new HashSet<>()).add(entityId);
-    } else if (record.value() == null) {
+    } else {
       forgetIfBlank(entityId);
     }
   }

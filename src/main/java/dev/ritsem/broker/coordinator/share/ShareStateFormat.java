@@ -27,6 +27,12 @@ public final class ShareStateFormat implements CoordinatorEventFormat<ShareState
     return event.key().text();
   }
 
+  /** An update has no effect without its snapshot. */
+  @Override
+  public boolean isReplaceable(ByteBuffer key) {
+    return key.getShort(key.position()) == SNAPSHOT;
+  }
+
   @Override
   public byte[] key(ShareStateEvent event) {
     return new FieldWriter(false)

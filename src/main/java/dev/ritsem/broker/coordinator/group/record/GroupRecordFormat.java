@@ -38,6 +38,11 @@ public final class GroupRecordFormat implements CoordinatorEventFormat<GroupEven
   }
 
   @Override
+  public boolean isReplaceable(ByteBuffer key) {
+    return true;
+  }
+
+  @Override
   public byte[] key(GroupEvent event) {
     if (event instanceof OffsetEvent offset) {
       return OffsetRecords.key(offset);

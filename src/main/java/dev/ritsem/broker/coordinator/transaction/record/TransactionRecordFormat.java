@@ -41,6 +41,11 @@ public final class TransactionRecordFormat implements CoordinatorEventFormat<Tra
   }
 
   @Override
+  public boolean isReplaceable(ByteBuffer key) {
+    return true;
+  }
+
+  @Override
   public byte[] key(TransactionEvent event) {
     return new FieldWriter(false).int16(KEY_TYPE).string(event.transactionalId()).toBytes();
   }

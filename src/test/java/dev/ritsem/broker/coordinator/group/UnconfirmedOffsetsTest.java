@@ -4,6 +4,8 @@ import static dev.ritsem.broker.coordinator.group.GroupDriver.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.Answer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,17 @@ class UnconfirmedOffsetsTest {
     group.driver.commitNext();
     assertThat(confirmed.isOpen()).isFalse();
     assertThat(group.offsets().toString()).isEqualTo("{t-0=2}");
+  }
+
+  @Test
+  void aLaterCommitThatIsTakenBackDoesNotHideTheDoubt() {
+    group.driver.memory().heapIsNearlyFull(true);
+    group.driver.memory().charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(100 << 20);
+    assertThat(group.commitInTransaction(7, at("t", 0, 5)).response()).containsExactly(RETRY);
+
+    group.driver.unknownNext(RETRY);
+
+    assertThat(group.fetch(null, false).isOpen()).isTrue();
   }
 
   @Test

@@ -41,9 +41,6 @@ public final class GroupOffsets {
   /** Whether the state has a commit whose append has an unknown result; not logged. */
   private boolean inDoubt;
 
-  /** Tells an append that was refused, and so rolled back, from one with an unknown result. */
-  private int rollBacks;
-
   public GroupOffsets(String groupId, OffsetSettings settings) {
     this.groupId = groupId;
     this.settings = settings;
@@ -93,12 +90,13 @@ public final class GroupOffsets {
     if (takesEffect && inDoubt) {
       output.answer(new Confirmation(), true);
     }
-    int rollBacksBefore = rollBacks;
+    long orderAfter = state.nextOrder();
     output.answer(
         request.reply(),
         errors,
         failure -> {
-          inDoubt |= takesEffect && rollBacks == rollBacksBefore;
+          // A refused commit is rolled back by now; one with an unknown result is not.
+          inDoubt |= takesEffect && state.nextOrder() >= orderAfter;
           return Collections.nCopies(request.partitions().size(), failure);
         });
   }
@@ -368,6 +366,5 @@ public final class GroupOffsets {
   /** Restores the logged state of the savepoint. */
   public void rollBack(Object savepoint) {
     state = (OffsetsState) savepoint;
-    rollBacks++;
   }
 }

@@ -36,6 +36,17 @@ final class ConfirmedPartitions {
     return new OwnedPartitionsReport(partitions, occasion, confirmed);
   }
 
+  /** Forgets the partitions that a member no longer has. It may never send another report. */
+  void keepOnly(String memberId, CurrentAssignment now) {
+    ofMembers.computeIfPresent(
+        memberId,
+        (id, confirmed) ->
+            confirmed.where(
+                (topic, n) ->
+                    now.assigned().contains(topic, n)
+                        || now.pendingRevocation().contains(topic, n)));
+  }
+
   /** Removes all other members. */
   void retain(Predicate<String> members) {
     ofMembers.keySet().removeIf(members.negate());

@@ -241,12 +241,32 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
             .next(member.current());
     if (!next.equals(member.current())) {
       output.append(next.toEvent(groupId(), memberId));
+      output.answer(new AfterMove(memberId), true);
       intervals().changed(nowMs);
       timers().reconciled(require(memberId), output);
     } else if (reported != null
         && next.memberEpoch() != state().assignmentEpoch()
         && !member.isClassic()) {
       timers().notReconciled(member, output);
+    }
+  }
+
+  /** Runs when a member's step is settled: a rollback would need the earlier confirmations. */
+  private final class AfterMove implements ResponseCallback<Boolean> {
+    private final String memberId;
+
+    AfterMove(String memberId) {
+      this.memberId = memberId;
+    }
+
+    @Override
+    public void send(Boolean committed) {
+      confirmed.keepOnly(memberId, position(state(), memberId));
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      send(false);
     }
   }
 

@@ -293,7 +293,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
   @Override
   public void restore(StreamsGroupState earlier) {
     super.restore(earlier);
-    reports.retain(id -> earlier.find(id) != null);
+    reports.rolledBack(earlier);
     positions.retain(id -> earlier.find(id) != null);
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,17 @@ final class TaskReports {
     return owned != null
         && !owned.equals(member.current().assigned())
         && !member.current().equals(firstOfEpoch.get(member.id()));
+  }
+
+  /** Forgets the assignments that a rollback has dropped. */
+  void rolledBack(StreamsGroupState earlier) {
+    retain(id -> earlier.find(id) != null);
+    firstOfEpoch
+        .values()
+        .removeIf(
+            first ->
+                first.memberEpoch()
+                    > Objects.requireNonNull(earlier.find(first.memberId())).epoch());
   }
 
   void retain(Predicate<String> members) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol;
 import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
@@ -65,6 +66,21 @@ class ExpensiveConsumersTest {
     group.log.memory().heapIsNearlyFull(false);
     group.beat("b", group.described("b").epoch(), null);
     assertThat(group.describe().group().assignmentEpoch()).isGreaterThan(assigned);
+  }
+
+  @Test
+  void aSilentMemberKeepsNothingOfThePartitionsThatItHasRevoked() {
+    group.topic("wide", 10_000);
+    ConsumerHeartbeatResult joined = group.join("a", "wide");
+    int epoch = joined.memberEpoch();
+    group.beat("a", epoch, ConsumerGroupDriver.owned(group.described("a").assigned()));
+    long owning = HeapSize.of(group.log.machine());
+    group.tell(Heartbeat.of("a", epoch).subscribing(List.of("none"), null)).response();
+
+    group.beat("a", epoch, Map.of());
+
+    assertThat(group.described("a").owned()).isEmpty();
+    assertThat(HeapSize.of(group.log.machine())).isLessThan(owning / 10);
   }
 
   @Test

@@ -43,6 +43,20 @@ class ExpensiveTopologiesTest {
   }
 
   @Test
+  void aRefusedAssignmentLeavesNothingOfItsTasks() {
+    group.topic("in", PARTITIONS);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    long before = HeapSize.of(group.log.machine());
+    group.log.holdAppends();
+    group.tell(Beat.of("m", 1));
+
+    group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+
+    assertThat(HeapSize.of(group.log.machine())).isLessThan(before + PARTITIONS);
+  }
+
+  @Test
   void aRepeatedInputCountsOnceForEndpoints() {
     group.topic("in", PARTITIONS);
     group.tell(

@@ -200,9 +200,24 @@ public final class MemoryBudget {
    */
   public synchronized Optional<Refusal> admitInUse(String owner, MemoryUse use, long bytes) {
     long all = bytes * copiesOf(use);
-    return isSmall(afterFailover(owner) + all) || hasRoom(owner, all, TIMES_THE_REST_IN_USE)
+    return isSpared(owner, use, bytes) || hasRoom(owner, all, TIMES_THE_REST_IN_USE)
         ? Optional.empty()
         : Optional.of(refuse(owner, use, null));
+  }
+
+  /**
+   * Like {@link #admit}, for any addition to something that exists, such as a member of a group. A
+   * small account may make it even if others have left no room.
+   */
+  public synchronized Optional<Refusal> admitGrowth(String owner, MemoryUse use, long bytes) {
+    return !heapIsNearlyFull && isSpared(owner, use, bytes)
+        ? Optional.empty()
+        : admit(owner, use, bytes);
+  }
+
+  /** Small accounts may exceed the durable limit, but all together not the whole budget. */
+  private boolean isSpared(String owner, MemoryUse use, long bytes) {
+    return isSmall(afterFailover(owner) + bytes * copiesOf(use)) && total.held() + bytes <= limit;
   }
 
   private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {

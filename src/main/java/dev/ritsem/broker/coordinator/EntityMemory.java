@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The memory of one entity. It belongs to the last client that made the entity grow. */
 final class EntityMemory {
@@ -28,45 +29,50 @@ final class EntityMemory {
   /**
    * Checks that a client may add to the entity.
    *
+   * @param account for the node's own work, the one that the entity belongs to pays
+   * @param exists false if this creates the entity
    * @throws WireException COORDINATOR_NOT_AVAILABLE
    */
-  void require(String account, long bytes) {
-    Optional<MemoryBudget.Refusal> refusal = admit(account, bytes);
+  void require(String account, long bytes, boolean exists) {
+    Optional<MemoryBudget.Refusal> refusal =
+        ask(
+            account,
+            payer ->
+                exists ? budget.admitGrowth(payer, use, bytes) : budget.admit(payer, use, bytes));
     if (refusal.isPresent()) {
       throw new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE, refusal.get().message());
     }
   }
 
-  /**
-   * Whether the entity may grow.
-   *
-   * @param account for the node's own work, the one that the entity belongs to pays
-   */
+  /** Whether the entity may grow. */
   boolean admits(String account, long bytes) {
-    return admit(payer(account), bytes).isEmpty();
+    return ask(account, payer -> budget.admitGrowth(payer, use, bytes)).isEmpty();
   }
 
   /** The same for a small step: see {@link MemoryBudget#admitInUse}. */
   boolean admitsInUse(String account, long bytes) {
-    String payer = payer(account);
-    return owned(payer, budget.admitInUse(payer, use, bytes)).isEmpty();
+    return ask(account, payer -> budget.admitInUse(payer, use, bytes)).isEmpty();
+  }
+
+  /** Whether an account has room for something that passes. The entity keeps its owner. */
+  boolean hasRoomBriefly(String account, long bytes) {
+    return budget.admitInUse(payer(account), use, bytes).isEmpty();
   }
 
   private String payer(String account) {
     return account.equals(MemoryBudget.NODE) ? owner : account;
   }
 
-  private Optional<MemoryBudget.Refusal> admit(String account, long bytes) {
-    return owned(account, budget.admit(account, use, bytes));
-  }
-
-  /** Gives the entity to an account, unless that was refused. */
-  private Optional<MemoryBudget.Refusal> owned(
-      String account, Optional<MemoryBudget.Refusal> refusal) {
-    if (refusal.isEmpty() && !account.equals(MemoryBudget.NODE)) {
-      owner = account;
-      charge.moveTo(account);
+  /** Gives the entity to an account, unless that has no room for both the entity and its growth. */
+  private Optional<MemoryBudget.Refusal> ask(
+      String account, Function<String, Optional<MemoryBudget.Refusal>> admission) {
+    String payer = payer(account);
+    charge.moveTo(payer);
+    Optional<MemoryBudget.Refusal> refusal = admission.apply(payer);
+    if (refusal.isEmpty()) {
+      owner = payer;
     }
+    charge.moveTo(owner);
     return refusal;
   }
 

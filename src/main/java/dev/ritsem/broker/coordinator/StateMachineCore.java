@@ -46,6 +46,9 @@ final class StateMachineCore<
   /** So much growth in one decision counts as use of an entity, not as new state. */
   private static final long SMALL_STEP_BYTES = 64 * 1024;
 
+  /** A partition's number has four bytes in a record, and about 64 in a sorted set. */
+  private static final int HEAP_BYTES_PER_RECORD_BYTE = 16;
+
   private final String entityId;
   private final StateMachineFactory<M> factory;
   private final CoordinatorEventFormat<E> format;
@@ -61,6 +64,9 @@ final class StateMachineCore<
   private M machine;
   private ClusterImage image;
   private long lastWrite;
+
+  /** About what only the savepoints of the unsettled writes keep in the heap. */
+  private long savepointBytes;
 
   /**
    * Creates an entity, with its state machine if it was loaded.
@@ -93,6 +99,7 @@ final class StateMachineCore<
    * An unsettled write.
    *
    * @param savepoint the logged state before it
+   * @param savepointBytes about how much of that the write has replaced or removed
    * @param answers responses of the call that made it
    * @param laterAnswers responses of later calls, which depend on it
    * @param ended transactions that ended since; a rollback applies them again
@@ -100,11 +107,12 @@ final class StateMachineCore<
   private record Open(
       long number,
       Object savepoint,
+      long savepointBytes,
       List<Answer<?>> answers,
       List<Answer<?>> laterAnswers,
       List<EndedTransaction> ended) {
-    Open(long number, Object savepoint, List<Answer<?>> answers) {
-      this(number, savepoint, answers, new ArrayList<>(), new ArrayList<>());
+    Open(long number, Object savepoint, long savepointBytes, List<Answer<?>> answers) {
+      this(number, savepoint, savepointBytes, answers, new ArrayList<>(), new ArrayList<>());
     }
 
     void fail(ErrorCode error, ErrorCode laterError) {
@@ -157,7 +165,27 @@ final class StateMachineCore<
   }
 
   void handle(Q request) {
-    call(request, output -> machine.handle(request, clock.nowMs(), output));
+    if (hasRoomForSavepoints(request.reply())) {
+      call(request, output -> machine.handle(request, clock.nowMs(), output));
+    } else {
+      guarded(
+          () ->
+              request.refuse(
+                  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                  "Too many changes are waiting to be appended"));
+    }
+  }
+
+  /** Savepoints of up to the entity's own size need no room, so that it is never stuck. */
+  private boolean hasRoomForSavepoints(@Nullable ResponseCallback<?> client) {
+    return client == null
+        || savepointBytes <= machine.heapBytes()
+        || memory.hasRoomBriefly(client.account(), savepointBytes);
+  }
+
+  /** Removed state stays charged until that is settled, because a rollback brings it back. */
+  private void charge() {
+    memory.resize(machine.heapBytes() + savepointBytes);
   }
 
   void topicsChanged(ClusterImage topics) {
@@ -167,7 +195,7 @@ final class StateMachineCore<
 
   void transactionEnded(long producerId, boolean committed) {
     machine.transactionEnded(producerId, committed);
-    memory.resize(machine.heapBytes());
+    charge();
     if (!open.isEmpty()) {
       open.getLast().ended().add(new EndedTransaction(producerId, committed));
     }
@@ -244,6 +272,8 @@ final class StateMachineCore<
       throw new IllegalStateException(
           "write %s of %s completed before write %s".formatted(number, entityId, first.number()));
     }
+    savepointBytes -= first.savepointBytes();
+    charge();
     return open.remove();
   }
 
@@ -263,6 +293,7 @@ final class StateMachineCore<
     }
     List<Open> lost = List.copyOf(open);
     open.clear();
+    savepointBytes = 0;
     call(
         null,
         output -> {
@@ -315,7 +346,7 @@ final class StateMachineCore<
       HeapExhaustion.report(fault);
       restart(request, output, fault);
     }
-    memory.resize(machine.heapBytes());
+    charge();
   }
 
   /** Treats a decision like a write that the log has refused. */
@@ -374,21 +405,28 @@ final class StateMachineCore<
     /** Null if no client asked for this decision. */
     private final @Nullable ResponseCallback<?> client;
 
+    /** Whether the entity had any state before this decision. */
+    private final boolean exists;
+
     private boolean isAdmitted;
     private boolean keepsTimers;
 
-    /** The size of the state machine before the first event, and the growth that was admitted. */
+    /** The size of the state machine before the first event. */
+    private long bytesBefore;
+
+    /** The growth that was admitted. */
     private long allowedBytes;
 
     Decision(@Nullable Q request) {
       this.client = request == null ? null : request.reply();
-      this.isAdmitted = !machine.isEmpty();
+      this.exists = !machine.isEmpty();
+      this.isAdmitted = exists;
     }
 
     @Override
     public void requireMemory(long more) {
       if (client != null && more > 0) {
-        memory.require(client.account(), more);
+        memory.require(client.account(), more, exists);
         isAdmitted = true;
         allowedBytes += more;
       }
@@ -419,7 +457,7 @@ final class StateMachineCore<
         if (!isAdmitted) {
           requireMemory(machine.heapBytes());
         }
-        allowedBytes += machine.heapBytes();
+        bytesBefore = machine.heapBytes();
         savepoint = machine.savepoint();
         writeBytesMax = writes.writeBytesMax();
         producerId = ofProducer;
@@ -477,7 +515,7 @@ final class StateMachineCore<
       if (!hasAppended()) {
         return false;
       }
-      long unasked = machine.heapBytes() - allowedBytes;
+      long unasked = machine.heapBytes() - bytesBefore - allowedBytes;
       return unasked > SMALL_STEP_BYTES
           ? !hasMemory(unasked)
           : unasked > 0 && !memory.admitsInUse(account(), unasked);
@@ -513,10 +551,18 @@ final class StateMachineCore<
       return savepoint == null ? machine.savepoint() : savepoint;
     }
 
+    /** What the records have built has either added to the state or replaced a part of it. */
+    private long replacedBytes() {
+      long growth = machine.heapBytes() - bytesBefore;
+      return Math.max(0, Math.min(bytesBefore, HEAP_BYTES_PER_RECORD_BYTE * bytes - growth));
+    }
+
     void complete() {
       if (hasAppended()) {
         lastWrite++;
-        open.add(new Open(lastWrite, savepoint(), answers));
+        long replaced = replacedBytes();
+        savepointBytes += replaced;
+        open.add(new Open(lastWrite, savepoint(), replaced, answers));
         writes.offer(write());
       } else if (!answers.isEmpty()) {
         Open last = open.peekLast();

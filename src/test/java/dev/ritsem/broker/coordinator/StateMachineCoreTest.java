@@ -67,6 +67,34 @@ class StateMachineCoreTest {
   }
 
   @Test
+  void removedStateIsChargedForAsLongAsItCanComeBack() {
+    tell(Action.ADD, Counters.GROWS_FROM + 1_000_000);
+    long before = driver.memory().used();
+    driver.holdAppends();
+
+    tell(Action.ADD, -1_000_000);
+
+    assertThat(driver.memory().used()).isGreaterThanOrEqualTo(before);
+    driver.commitNext();
+    assertThat(driver.memory().used()).isEqualTo(before - 1_000_000);
+  }
+
+  @Test
+  void savepointsPileUpOnlyWhileThereIsRoomForThem() {
+    tell(Action.ADD, Counters.GROWS_FROM);
+    driver.memory().charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(driver.memory().limit());
+    driver.holdAppends();
+
+    for (int i = 0; i < 100; i++) {
+      tell(Action.ADD, -1);
+    }
+
+    assertThat(driver.heldAppends()).isLessThan(100);
+    driver.releaseAppends();
+    assertThat(tell(Action.ADD, -1).response()).isPositive();
+  }
+
+  @Test
   void aRejectedAppendRevertsAllDependentOnes() {
     driver.holdAppends();
     Answer<Long> first = tell(Action.ADD, 1);

@@ -59,6 +59,7 @@ final class BoundedReader implements Readable {
   private final short version;
   private final LongPredicate memory;
   private int fields;
+  private boolean keepsUnknownTags;
 
   /** The number read last, which may be the length of an array. */
   private int lastNumber;
@@ -183,12 +184,18 @@ final class BoundedReader implements Readable {
     return length < 0 ? null : MemoryRecords.readableRecords(readByteBuffer(length));
   }
 
+  /** The rest is a request between brokers, which may have tagged fields of Ritsem's own. */
+  void keepUnknownTags() {
+    keepsUnknownTags = true;
+  }
+
   /** Skips tagged fields of later versions. Those of brokers can be Ritsem's own. */
   @Override
   public @Nullable List<RawTaggedField> readUnknownTaggedField(
       @Nullable List<RawTaggedField> known, int tag, int size) {
     checkLength(size);
-    if (version == TRUSTED) {
+    if (version == TRUSTED || keepsUnknownTags) {
+      reserve(ELEMENT_BYTES);
       List<RawTaggedField> fields = known == null ? new ArrayList<>() : known;
       fields.add(new RawTaggedField(tag, readArray(size)));
       return fields;

@@ -104,6 +104,10 @@ public final class RequestDecoder {
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
     }
+    if (api == ApiKeys.INITIALIZE_SHARE_GROUP_STATE) {
+      // One names the user who pays.
+      reader.keepUnknownTags();
+    }
     ApiMessage body = EmptyRequests.of(api);
     body.read(reader, version);
     return new RequestFrame(api, version, correlationId, clientId, body, false);

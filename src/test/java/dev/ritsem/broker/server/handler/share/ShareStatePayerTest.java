@@ -24,13 +24,17 @@ import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.RecordedCoordinators;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.WireIds;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.PartitionData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.StateBatch;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +53,31 @@ class ShareStatePayerTest {
   void initialize() {
     states.on(WriteShareState.class, driver::tell);
     driver.tell(new InitializeShareState(KEY, 0, 0, new Answer<ErrorCode>().paidBy("alice")));
+  }
+
+  @Test
+  void thePayerThatAnotherNodeNamesArrivesAtTheCoordinator() {
+    states.on(InitializeShareState.class, driver::tell);
+    var request =
+        new InitializeShareGroupStateRequestData()
+            .setGroupId(KEY.groupId())
+            .setTopics(
+                List.of(
+                    new InitializeShareGroupStateRequestData.InitializeStateData()
+                        .setTopicId(WireIds.uuid(KEY.topicId()))
+                        .setPartitions(
+                            List.of(new InitializeShareGroupStateRequestData.PartitionData()))));
+    request
+        .unknownTaggedFields()
+        .add(new RawTaggedField(10_062, "bob".getBytes(StandardCharsets.UTF_8)));
+
+    HandlerCalls.call(
+        new ShareGroupStateHandlers(states).initialize(),
+        0,
+        request,
+        InitializeShareGroupStateResponseData.class);
+
+    assertThat(states.last(InitializeShareState.class).reply().account()).isEqualTo("bob");
   }
 
   @Test

@@ -104,7 +104,7 @@ public final class RequestDecoder {
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
     }
-    if (api == ApiKeys.INITIALIZE_SHARE_GROUP_STATE) {
+    if (api == ApiKeys.INITIALIZE_SHARE_GROUP_STATE || api == ApiKeys.WRITE_SHARE_GROUP_STATE) {
       // One names the user who pays.
       reader.keepUnknownTags();
     }

@@ -200,6 +200,7 @@ public final class SharePersister {
                                         change.batches().stream()
                                             .map(SharePersister::batch)
                                             .toList())))));
+    PayerTag.add(request, account);
     return askFor(
         account,
         key,

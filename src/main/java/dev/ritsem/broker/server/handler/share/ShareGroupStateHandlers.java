@@ -129,6 +129,8 @@ public final class ShareGroupStateHandlers {
   public RequestHandler<WriteShareGroupStateRequestData> write(ShareCoordinatorMetrics metrics) {
     return (request, context, reply) -> {
       Calls calls = new Calls(request.groupId(), context);
+      // The sender is a leader. Unless it names a user, the partition's owner keeps paying.
+      String account = PayerTag.in(request).orElse(MemoryBudget.NODE);
       long startNanos = metrics.now();
       var response = new WriteShareGroupStateResponseData();
       for (var topic : calls.complete(request.topics(), topic -> topic.partitions())) {
@@ -150,8 +152,7 @@ public final class ShareGroupStateHandlers {
                       partition.startOffset(),
                       partition.deliveryCompleteCount(),
                       batches,
-                      // The sender is a leader; the partition's owner keeps paying.
-                      to.paidBy(MemoryBudget.NODE)),
+                      to.paidBy(account)),
               (ErrorCode error) -> {
                 metrics.written(startNanos);
                 result.setErrorCode(error.code());

@@ -91,6 +91,17 @@ class ShareStatePayerTest {
   }
 
   @Test
+  void afterALoadTheUserWhoseAcknowledgementsAddBatchesPays() {
+    driver.reload();
+    memory.charge(MemoryBudget.NODE, MemoryUse.SHARE_STATE).resize(memory.accountLimit() * 6 / 5);
+
+    assertThat(write(100, new RawTaggedField(10_062, "bob".getBytes(StandardCharsets.UTF_8))))
+        .isEqualTo(ErrorCode.NONE);
+
+    assertThat(memory.heaviest(2)).extracting(MemoryBudget.Holder::owner).contains("bob");
+  }
+
+  @Test
   void aUserWithoutRoomStillWritesAFewBatches() {
     memory.charge("alice", MemoryUse.GROUPS).resize(memory.limit());
 
@@ -98,7 +109,7 @@ class ShareStatePayerTest {
     assertThat(write(10)).isEqualTo(ErrorCode.NONE);
   }
 
-  private ErrorCode write(int batches) {
+  private ErrorCode write(int batches, RawTaggedField... tags) {
     PartitionData partition = new PartitionData();
     for (int i = 0; i < batches; i++) {
       partition
@@ -115,18 +126,16 @@ class ShareStatePayerTest {
             .write(new ShareCoordinatorMetrics(new Metrics(), new ManualClock(0)));
     RequestHandler<WriteShareGroupStateRequestData> ofLeader =
         (request, context, reply) -> handler.handle(request, context, new LeaderReply(reply));
-    var response =
-        HandlerCalls.call(
-            ofLeader,
-            1,
-            new WriteShareGroupStateRequestData()
-                .setGroupId(KEY.groupId())
-                .setTopics(
-                    List.of(
-                        new WriteStateData()
-                            .setTopicId(WireIds.uuid(KEY.topicId()))
-                            .setPartitions(List.of(partition)))),
-            WriteShareGroupStateResponseData.class);
+    var written =
+        new WriteShareGroupStateRequestData()
+            .setGroupId(KEY.groupId())
+            .setTopics(
+                List.of(
+                    new WriteStateData()
+                        .setTopicId(WireIds.uuid(KEY.topicId()))
+                        .setPartitions(List.of(partition))));
+    written.unknownTaggedFields().addAll(List.of(tags));
+    var response = HandlerCalls.call(ofLeader, 1, written, WriteShareGroupStateResponseData.class);
     return ErrorCode.of(response.results().get(0).partitions().get(0).errorCode());
   }
 

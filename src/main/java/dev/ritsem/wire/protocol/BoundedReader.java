@@ -213,7 +213,11 @@ final class BoundedReader implements Readable {
     if (version != TRUSTED
         && lastNumber >= KeyCollisions.ELEMENTS_MIN
         && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
-      if (KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::lookAhead)) {
+      Class<?> message = CALLERS.getCallerClass();
+      if (AssignmentOrder.matters(message, lastNumber)) {
+        AssignmentOrder.sort(buffer, lastNumber, version, lookAhead());
+      }
+      if (KeyCollisions.areIn(message, lastNumber, version, this::lookAhead)) {
         throw malformed("the keys of " + lastNumber + " elements collide");
       }
       // A check that has run out of time has found nothing.
@@ -228,9 +232,9 @@ final class BoundedReader implements Readable {
   }
 
   /** Readers of the next elements, which are dropped one by one: the largest one is charged. */
-  private Supplier<Readable> lookAhead() {
+  private Supplier<BoundedReader> lookAhead() {
     LargestElement largest = new LargestElement();
-    Readable reader = new BoundedReader(buffer.slice(), time, version, largest);
+    BoundedReader reader = new BoundedReader(buffer.slice(), time, version, largest);
     return () -> {
       largest.current = 0;
       return reader;
@@ -248,6 +252,10 @@ final class BoundedReader implements Readable {
       charged += more;
       return more == 0 || memory.test(more);
     }
+  }
+
+  int position() {
+    return buffer.position();
   }
 
   void reserve(long bytes) {

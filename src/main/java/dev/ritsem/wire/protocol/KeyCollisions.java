@@ -4,26 +4,31 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashMultiCollection;
 
 /**
  * Finds arrays that would block the event loop in the keyed collections of the generated classes.
- * Such a collection grows when its last element is added, which takes a time with the third power
- * of the number of elements with equal hashes: 1.3 s for 3,000 topics of one name. Nothing can stop
- * it then, so the elements of a large array are read once before, for their hashes.
+ * Such a collection grows while it is read, which takes a time with the third power of the number
+ * of elements that want the same slot: 1.3 s for 3,000 topics of one name. Nothing can stop it
+ * then, so the elements of a large array are read once before, for their hashes.
  */
 public final class KeyCollisions {
   /** Smaller arrays are not checked: growing takes 50 ms at most. */
   static final int ELEMENTS_MIN = 500;
 
+  /** The generated classes make a collection for at most so many elements, and let it grow. */
+  private static final int FIRST_CAPACITY_MAX = 1_000;
+
   /** Steps of growing that are allowed, some 0.2 s. */
   private static final long STEPS_MAX = 300_000_000L;
 
-  /** Visits of the rest of a run, which each compute a hash: 0.4 s, for 6,300 consecutive keys. */
+  /** Visits of the rest of a run, which each compute a hash: 0.4 s. */
   private static final long VISITS_MAX = 20_000_000L;
 
   /** Maximum distance of all elements together from where their hashes place them. */
@@ -67,27 +72,33 @@ public final class KeyCollisions {
    * @param elements begins anew at the first element; its result is asked before each element
    */
   static boolean areIn(
-      Class<?> message, int count, short version, Supplier<Supplier<Readable>> elements) {
+      Class<?> message, int count, short version, Supplier<Supplier<BoundedReader>> elements) {
     for (Constructor<?> element : KEYED.get(message)) {
-      int[] hashes = new int[count];
-      if (readHashes(element, version, elements.get(), hashes) && isSlow(hashes)) {
+      int[] hashes = readHashes(element, version, elements.get(), count);
+      if (hashes.length >= firstCapacity(count) && isSlow(hashes)) {
         return true;
       }
     }
     return false;
   }
 
-  /** False if the array has other elements, or invalid ones, which reading the message reports. */
-  private static boolean readHashes(
-      Constructor<?> element, short version, Supplier<Readable> from, int[] hashes) {
-    try {
-      for (int i = 0; i < hashes.length; i++) {
+  /** The hashes up to the first invalid element: the collection grows before that is reached. */
+  private static int[] readHashes(
+      Constructor<?> element, short version, Supplier<BoundedReader> from, int count) {
+    int[] hashes = new int[count];
+    for (int i = 0; i < count; i++) {
+      try {
         hashes[i] = element.newInstance(from.get(), version).hashCode();
+      } catch (ReflectiveOperationException e) {
+        return Arrays.copyOf(hashes, i);
       }
-      return true;
-    } catch (ReflectiveOperationException e) {
-      return false;
     }
+    return hashes;
+  }
+
+  /** The capacity with which the collection of a request with so many elements begins. */
+  public static int firstCapacity(int elements) {
+    return Math.min(elements, FIRST_CAPACITY_MAX);
   }
 
   /**
@@ -123,8 +134,27 @@ public final class KeyCollisions {
     return true;
   }
 
-  /** Counts the steps by which a collection with these elements grows. */
+  /** Whether a collection with these elements is slow at any of the sizes that it grows through. */
   static boolean isSlow(int[] hashes) {
+    if (countDown(hashes)) {
+      return false;
+    }
+    for (int capacity = firstCapacity(hashes.length); ; capacity = slots(capacity)) {
+      if (hashes.length < capacity) {
+        return areSlowToAdd(hashes, capacity, 1);
+      } else if (isSlowToGrow(Arrays.copyOf(hashes, capacity))) {
+        return true;
+      }
+    }
+  }
+
+  /** Such keys do not collide, and each leaves its run from the end. */
+  private static boolean countDown(int[] hashes) {
+    return IntStream.range(1, hashes.length).allMatch(i -> hashes[i] == hashes[i - 1] - 1);
+  }
+
+  /** Counts the steps by which a collection grows that is full with these elements. */
+  private static boolean isSlowToGrow(int[] hashes) {
     BitSet taken = new BitSet(slots(hashes.length));
     int[] distances = new int[slots(hashes.length)];
     if (!place(hashes, taken, distances, DISTANCE_MAX)) {

@@ -68,7 +68,7 @@ public final class RequestDecoder {
    * Reads one request.
    *
    * @param frame the frame's bytes without the length, from position to limit; the body keeps views
-   *     of them
+   *     of them, and {@link AssignmentOrder} may reorder them
    * @throws MalformedRequestException if the frame is no valid request for this node
    */
   public RequestFrame decode(ByteBuffer frame) {

@@ -15,9 +15,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignmentCollection;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -66,6 +68,66 @@ class RequestDecoderTest {
     assertThat(slowDecoder(200_000).decode(frame.slice()).body()).isEqualTo(request);
     assertThatThrownBy(() -> slowDecoder(500_000).decode(frame.slice()))
         .hasMessageContaining("ms to read");
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {4, 7})
+  void asManyAssignmentsAreReadAsKafkaAccepts(short version) {
+    for (int count : new int[] {999, 1_000, 2_500, 4_001, 4_002, 10_000}) {
+      for (List<Integer> brokers : List.of(List.of(0), List.of(1), List.of(0, 1, 2))) {
+        ByteBuffer frame = assignments(version, count, brokers, i -> i);
+
+        CreateTopicsRequestData read =
+            (CreateTopicsRequestData) slowDecoder(0).decode(frame).body();
+
+        assertThat(read.timeoutMs()).isEqualTo(7);
+        assertThat(read.topics().find("t").assignments().stream())
+            .allMatch(one -> one.brokerIds().equals(brokers))
+            .map(CreatableReplicaAssignment::partitionIndex)
+            .hasSize(count)
+            .doesNotHaveDuplicates();
+      }
+    }
+  }
+
+  /** The collection has 4,003 slots when it grows for the second time. */
+  @Test
+  void keysThatCollideWhileTheirCollectionGrowsAreRefused() {
+    ByteBuffer frame = assignments((short) 7, 2_100, List.of(1), i -> i * 4_003);
+
+    assertThatThrownBy(() -> slowDecoder(0).decode(frame)).hasMessageContaining("collide");
+  }
+
+  @Test
+  void collidingKeysAreRefusedEvenIfTheArrayIsCutOff() {
+    ByteBuffer frame = produceRequest(2_100, topic -> "x");
+
+    assertThatThrownBy(
+            () ->
+                new RequestDecoder(TABLE, new ManualClock(0))
+                    .decode(frame.limit(frame.limit() - 1)))
+        .hasMessageContaining("collide");
+  }
+
+  private static ByteBuffer assignments(
+      short version, int count, List<Integer> brokers, IntUnaryOperator partition) {
+    CreatableTopic topic =
+        new CreatableTopic()
+            .setName("t")
+            .setAssignments(new CreatableReplicaAssignmentCollection(count + 1));
+    for (int i = 0; i < count; i++) {
+      topic
+          .assignments()
+          .add(
+              new CreatableReplicaAssignment()
+                  .setPartitionIndex(partition.applyAsInt(i))
+                  .setBrokerIds(brokers));
+    }
+    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(7);
+    request.topics().add(topic);
+    return RequestEncoder.encode(ApiKeys.CREATE_TOPICS, version, 1, null, request)
+        .position(4)
+        .slice();
   }
 
   /** The frame above has 2,000 readings of the clock. */

@@ -20,6 +20,14 @@ public final class KeyedResults {
   }
 
   /**
+   * An empty collection for one result per element of a request's keyed collection, with the same
+   * keys in the same order. It grows as that one did, which the decoder has checked.
+   */
+  public static <C> C like(Collection<?> requested, IntFunction<C> collection) {
+    return collection.apply(KeyCollisions.firstCapacity(requested.size()));
+  }
+
+  /**
    * A collection of results whose keys no keyed collection of the request has checked.
    *
    * @param collection makes an empty one for a number of elements, such as its constructor

@@ -12,6 +12,8 @@ import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.group.OffsetDeleteHandler;
 import dev.ritsem.broker.server.handler.record.DeleteRecordsHandler;
+import dev.ritsem.broker.server.handler.record.OffsetForLeaderEpochHandler;
+import dev.ritsem.broker.server.handler.topic.CreateTopicsHandler;
 import dev.ritsem.broker.server.handler.topic.DeleteTopicsHandler;
 import dev.ritsem.broker.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.broker.server.handler.topic.MetadataHandler;
@@ -28,6 +30,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -49,6 +54,9 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteReque
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,6 +215,47 @@ class KeyedResultsTest {
             .toList();
 
     assertThatThrownBy(() -> deleteRecords(topics)).hasMessageContaining("the same hash");
+  }
+
+  @Test
+  void theTopicsOfAResponseDoNotCollideWhereThoseOfItsRequestDoNot() {
+    OffsetForLeaderEpochRequestData epochs = new OffsetForLeaderEpochRequestData();
+    OffsetDeleteRequestData offsets = new OffsetDeleteRequestData().setGroupId("g");
+    CreateTopicsRequestData creation = new CreateTopicsRequestData();
+    epochs.setTopics(new OffsetForLeaderTopicCollection(RESULTS + 1));
+    offsets.setTopics(new OffsetDeleteRequestTopicCollection(RESULTS + 1));
+    creation.setTopics(new CreatableTopicCollection(RESULTS + 1));
+    for (String name : collidingInAGrowingCollection()) {
+      epochs.topics().add(new OffsetForLeaderTopic().setTopic(name));
+      offsets.topics().add(new OffsetDeleteRequestTopic().setName(name));
+      creation.topics().add(new CreatableTopic().setName(name));
+    }
+    RecordedGroups groups = new RecordedGroups();
+    groups.on(DeleteOffsets.class, asked -> asked.reply().send(List.of()));
+    PartitionLookup partitions = new PartitionLookup(new LedPartitions(), controller.publisher());
+    @SuppressWarnings("NullAway") // no topic is created
+    RequestHandler<?> creator = new CreateTopicsHandler(controller, null);
+
+    assertThat(respond(new OffsetForLeaderEpochHandler(partitions), 4, epochs)).isNotNull();
+    assertThat(
+            respond(
+                new OffsetDeleteHandler(groups.coordinator(), controller.publisher()), 0, offsets))
+        .isNotNull();
+    assertThat(respond(creator, 7, creation)).isNotNull();
+  }
+
+  /** A collection that begins empty has 12,287 slots before it grows at 6,143 elements. */
+  private static List<String> collidingInAGrowingCollection() {
+    return IntStream.range(0, RESULTS)
+        .map(i -> i * 12_287)
+        .mapToObj(
+            hash ->
+                ""
+                    + (char) (hash / 29_791)
+                    + (char) (hash / 961 % 31)
+                    + (char) (hash / 31 % 31)
+                    + (char) (hash % 31))
+        .toList();
   }
 
   private DeleteRecordsResponseData deleteRecords(List<DeleteRecordsTopic> topics) {

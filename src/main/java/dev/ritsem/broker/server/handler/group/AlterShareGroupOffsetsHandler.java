@@ -13,6 +13,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.GroupLimits;
+import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseSender;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopicCollection;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -57,7 +59,11 @@ public final class AlterShareGroupOffsetsHandler
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     GroupLimits.checkGroupId(request.groupId());
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
-    AlterShareGroupOffsetsResponseData response = new AlterShareGroupOffsetsResponseData();
+    AlterShareGroupOffsetsResponseData response =
+        new AlterShareGroupOffsetsResponseData()
+            .setResponses(
+                KeyedResults.like(
+                    request.topics(), AlterShareGroupOffsetsResponseTopicCollection::new));
     Map<TopicId, TopicPartitions> altered = new HashMap<>();
     Map<SharePartitionKey, Long> offsets = new HashMap<>();
     Map<SharePartitionKey, AlterShareGroupOffsetsResponsePartition> answers = new HashMap<>();

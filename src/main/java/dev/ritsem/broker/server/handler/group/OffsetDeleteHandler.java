@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartitionCollection;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopicCollection;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles OffsetDelete: deletes a group's offsets for some partitions (KIP-496). Version 0. */
@@ -64,6 +65,8 @@ public final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteReq
     private final OffsetDeleteResponseData response = new OffsetDeleteResponseData();
 
     Deletion(OffsetDeleteRequestData request, ClusterImage image, RequestAccess access) {
+      response.setTopics(
+          KeyedResults.like(request.topics(), OffsetDeleteResponseTopicCollection::new));
       for (OffsetDeleteRequestTopic topic : request.topics()) {
         TopicImage known = TopicsImage.of(image).find(topic.name());
         boolean allowed = access.allows(AclOperation.READ, ResourceType.TOPIC, topic.name());

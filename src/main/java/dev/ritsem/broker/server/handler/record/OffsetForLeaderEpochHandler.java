@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import org.apache.kafka.common.acl.AclOperation;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResultCollection;
 
 /**
  * Returns the end offset of a leader epoch, by which a client detects that records it has read were
@@ -33,7 +35,10 @@ public final class OffsetForLeaderEpochHandler
         context.access().allowsQuietlyOnCluster(AclOperation.CLUSTER_ACTION)
             ? TopicPermissions.ofBrokers(context.access())
             : new TopicPermissions(context.access(), AclOperation.DESCRIBE);
-    OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+    OffsetForLeaderEpochResponseData response =
+        new OffsetForLeaderEpochResponseData()
+            .setTopics(
+                KeyedResults.like(request.topics(), OffsetForLeaderTopicResultCollection::new));
     for (OffsetForLeaderTopic topic : request.topics()) {
       OffsetForLeaderTopicResult results = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       response.topics().add(results);

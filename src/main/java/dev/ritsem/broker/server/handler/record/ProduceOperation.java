@@ -21,6 +21,7 @@ import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import dev.ritsem.broker.server.delivery.DeliveryRules;
+import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TopicPermissions;
@@ -57,6 +58,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponseCollection;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,6 +143,8 @@ final class ProduceOperation {
     this.confirmation = confirmation;
     this.settings = settings;
     this.permissions = new TopicPermissions(context.access(), AclOperation.WRITE);
+    response.setResponses(
+        KeyedResults.like(request.topicData(), TopicProduceResponseCollection::new));
     for (TopicProduceData topic : request.topicData()) {
       List<PartitionProduceResponse> results = new ArrayList<>(topic.partitionData().size());
       response

@@ -7,6 +7,7 @@ import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ShareVersion;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.share.ShareGroupValues;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTo
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponseCollection;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -63,6 +65,8 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     ShareAcknowledgeResponseData response =
         new ShareAcknowledgeResponseData()
+            .setResponses(
+                KeyedResults.like(request.topics(), ShareAcknowledgeTopicResponseCollection::new))
             .setAcquisitionLockTimeoutMs(values.lockDurationMs(request.groupId()));
     // One more than there are, so that the response waits for the end of this method.
     AtomicInteger open = new AtomicInteger(1);

@@ -13,6 +13,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
+import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.wire.protocol.WireIds;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResultCollection;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +53,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
     RequestAccess access = context.access();
     boolean mayCreateAll = access.allowsQuietlyOnCluster(AclOperation.CREATE);
     List<NewTopic> topics = new ArrayList<>();
-    CreateTopicsResponseData response = new CreateTopicsResponseData();
+    List<CreatableTopicResult> entries = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
       try {
         if (!mayCreateAll) {
@@ -63,11 +65,11 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                 one -> DelayedDelivery.checkConfig(access, topic.name(), one.name(), one.value()));
         topics.add(newTopic(topic));
       } catch (WireException e) {
-        refused(response, List.of(newTopic(topic)), Refusal.of(e));
+        entries.add(entry(topic.name(), Refusal.of(e)));
       }
     }
-    if (topics.isEmpty() && !response.topics().isEmpty()) {
-      reply.send(response);
+    if (topics.isEmpty() && !entries.isEmpty()) {
+      reply.send(response(entries));
       return;
     }
     ResponseSender.sendWhenDone(
@@ -82,8 +84,8 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                             request.validateOnly(),
                             context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA)),
                         timeout)),
-        results -> answer(response, results, access),
-        refusal -> refused(response, topics, refusal),
+        results -> answer(entries, results, access),
+        refusal -> refused(entries, topics, refusal),
         reply);
   }
 
@@ -105,8 +107,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
   }
 
   private CreateTopicsResponseData answer(
-      CreateTopicsResponseData response, List<TopicResult> results, RequestAccess access) {
-    response.setThrottleTimeMs(TopicResult.throttleMs(results));
+      List<CreatableTopicResult> entries, List<TopicResult> results, RequestAccess access) {
     // Most topics of a request have the same overrides.
     Map<Map<String, String>, List<CreatableTopicConfigs>> configs = new HashMap<>();
     for (TopicResult result : results) {
@@ -124,9 +125,9 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             .setReplicationFactor((short) result.replicationFactor())
             .setConfigs(configs.computeIfAbsent(result.configs(), this::configs));
       }
-      response.topics().add(topic);
+      entries.add(topic);
     }
-    return response;
+    return response(entries).setThrottleTimeMs(TopicResult.throttleMs(results));
   }
 
   private static boolean maySeeConfigs(TopicResult result, RequestAccess access) {
@@ -148,16 +149,20 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
   }
 
   private static CreateTopicsResponseData refused(
-      CreateTopicsResponseData response, List<NewTopic> topics, Refusal refusal) {
-    for (NewTopic topic : topics) {
-      response
-          .topics()
-          .add(
-              new CreatableTopicResult()
-                  .setName(topic.name())
-                  .setErrorCode(refusal.code())
-                  .setErrorMessage(refusal.message()));
-    }
-    return response;
+      List<CreatableTopicResult> entries, List<NewTopic> topics, Refusal refusal) {
+    topics.forEach(topic -> entries.add(entry(topic.name(), refusal)));
+    return response(entries);
+  }
+
+  private static CreatableTopicResult entry(String name, Refusal refusal) {
+    return new CreatableTopicResult()
+        .setName(name)
+        .setErrorCode(refusal.code())
+        .setErrorMessage(refusal.message());
+  }
+
+  private static CreateTopicsResponseData response(List<CreatableTopicResult> entries) {
+    return new CreateTopicsResponseData()
+        .setTopics(KeyedResults.of(entries, CreatableTopicResultCollection::new));
   }
 }

@@ -187,7 +187,11 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
 
   private MetadataResponseData answerAll(MetadataRequestData request, RequestContext context) {
     ClusterImage image = images.current();
-    MetadataResponseData response = cluster(image, request, context);
+    MetadataResponseData response =
+        cluster(image, request, context)
+            .setTopics(
+                new MetadataResponseTopicCollection(
+                    KeyedResults.capacity(TopicsImage.of(image).size())));
     RequestAccess access = context.access();
     for (TopicImage topic : TopicsImage.of(image).all()) {
       if (access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {

@@ -222,7 +222,8 @@ public final class AddPartitionsToTxnHandler
 
   private static AddPartitionsToTxnResult result(
       Requested requested, Function<TopicPartition, ErrorCode> errors) {
-    AddPartitionsToTxnTopicResultCollection topics = new AddPartitionsToTxnTopicResultCollection();
+    AddPartitionsToTxnTopicResultCollection topics =
+        KeyedResults.like(requested.topics(), AddPartitionsToTxnTopicResultCollection::new);
     for (AddPartitionsToTxnTopic topic : requested.topics()) {
       List<AddPartitionsToTxnPartitionResult> partitions = new ArrayList<>();
       for (int partition : topic.partitions()) {

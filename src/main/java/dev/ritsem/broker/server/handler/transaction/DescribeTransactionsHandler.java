@@ -8,6 +8,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.NamedGroups;
 import dev.ritsem.broker.server.handler.Refusal;
 import org.apache.kafka.common.acl.AclOperation;
@@ -49,7 +50,8 @@ public final class DescribeTransactionsHandler
   }
 
   private static TransactionState answer(TransactionDescription transaction, RequestAccess access) {
-    TopicDataCollection topics = new TopicDataCollection();
+    TopicDataCollection topics =
+        new TopicDataCollection(KeyedResults.capacity(transaction.partitions().size()));
     for (TopicPartition partition : transaction.partitions()) {
       if (!access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, partition.topic())) {
         continue;

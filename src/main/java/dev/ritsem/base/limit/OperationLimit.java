@@ -22,6 +22,8 @@ public enum OperationLimit {
   SHOWN_BATCH(64),
   /** An index of a remote segment. */
   REMOTE_INDEX(16),
+  /** The objects of a forwarded request, while it is decoded. */
+  FORWARDED_REQUEST(8),
   /** The response to a forwarded request, while it is copied into its envelope. */
   FORWARDED_RESPONSE(8),
   /** The body of an HTTP response. */
@@ -30,6 +32,8 @@ public enum OperationLimit {
   LISTED_NAMES(32),
   /** The requests that wait for the controller. */
   CONTROLLER_REQUESTS(32),
+  /** The controller's reply to another node, as it is encoded. */
+  CONTROLLER_REPLY(16),
   /** The state of the share partitions that one account initializes. */
   SHARE_INITIALIZATIONS(16),
   /** A schema and its references, parsed. One user can have four in work. */

@@ -13,6 +13,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ritsem.base.ControlMessage;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.controller.ChangeVoters;
 import dev.ritsem.broker.metadata.controller.ControllerActor;
@@ -20,8 +22,8 @@ import dev.ritsem.broker.metadata.controller.ControllerReply;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.DescribeQuorum;
 import dev.ritsem.broker.metadata.image.RecordFormats;
+import dev.ritsem.broker.metadata.publishing.FramedBytes.FrameOverflowException;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
@@ -144,19 +146,58 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
 
   @Override
   public byte[] toBinary(Object message) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator to = cbor.createGenerator(bytes)) {
-      formats.of(type(manifest(message))).write(message, to);
+    try {
+      return write(message);
+    } catch (FrameOverflowException e) {
+      if (message instanceof ControllerReply<?> reply) {
+        return toBinary(withoutValue(reply));
+      } else if (message instanceof ControllerActor.Ask<?> ask) {
+        refuse(ask);
+      }
+      throw new UncheckedIOException(e);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + message, e);
     }
-    return bytes.toByteArray();
+  }
+
+  private byte[] write(Object message) throws IOException {
+    RecordFormats.Format format = formats.of(type(manifest(message)));
+    OperationLimit limit =
+        message instanceof ControllerReply
+            ? OperationLimit.CONTROLLER_REPLY
+            : OperationLimit.CONTROLLER_REQUESTS;
+    return FramedBytes.of(
+        target -> {
+          try (JsonGenerator to = cbor.createGenerator(target)) {
+            format.write(message, to);
+          }
+        },
+        limit.bytes());
+  }
+
+  /** Only here is it known that a request leaves its node, whose client would wait in vain. */
+  private static <R> void refuse(ControllerActor.Ask<R> ask) {
+    String why = "The request is too large to be passed on to the controller; send it in parts.";
+    ask.replyTo()
+        .tell(
+            new ControllerReply<>(
+                ask.request().getClass(), ErrorCode.POLICY_VIOLATION, why, 0, null));
+  }
+
+  private static ControllerReply<?> withoutValue(ControllerReply<?> reply) {
+    String why =
+        "The controller has handled the request, but its results are too large to be sent.";
+    return new ControllerReply<>(
+        reply.request(), ErrorCode.MESSAGE_TOO_LARGE, why, reply.imageVersion(), null);
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     RecordFormats.Format format = formats.of(type(manifest));
-    try (JsonParser from = cbor.createParser(bytes)) {
+    try (JsonParser from =
+        FramedBytes.areCompressed(bytes)
+            ? cbor.createParser(FramedBytes.inflated(bytes))
+            : cbor.createParser(bytes)) {
       from.nextToken();
       return format.read(from);
     } catch (IOException e) {

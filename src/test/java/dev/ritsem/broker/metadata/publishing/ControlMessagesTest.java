@@ -13,6 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ControlMessage;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest;
 import dev.ritsem.broker.metadata.broker.Endpoint;
@@ -22,7 +23,10 @@ import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicRef;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
+import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.node.internal.cluster.ClusterAkkaConfig;
 import dev.ritsem.testing.ProductClasses;
 import dev.ritsem.testing.TestActors;
@@ -38,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
@@ -161,6 +166,55 @@ class ControlMessagesTest {
                 .deserialize(HexFormat.of().parseHex(hex), identifier, "VoteRequest")
                 .isFailure())
         .isTrue();
+  }
+
+  @Test
+  void aRequestAndAReplyForManyTopicsFitIntoAFrame() {
+    List<TopicRef> topics =
+        IntStream.range(0, 45_000).mapToObj(i -> TopicRef.named("topic-" + i)).toList();
+    TestProbe<ControllerReply<List<TopicResult>>> sender = TestProbe.create(actors.system());
+    Object ask = new ControllerActor.Ask<>(new DeleteTopics(topics, null), sender.ref());
+    Object reply = replyAbout(topics);
+
+    assertThat(inAFrame(ask).equals(ask)).isTrue();
+    assertThat(inAFrame(reply).equals(reply)).isTrue();
+  }
+
+  @Test
+  void theSenderLearnsAtOnceThatARequestOrItsReplyIsTooLarge() {
+    List<TopicRef> topics =
+        IntStream.range(0, 150_000)
+            .mapToObj(i -> UUID.nameUUIDFromBytes(ByteBuffer.allocate(4).putInt(i).array()))
+            .map(id -> TopicRef.of(TopicId.of(id)))
+            .toList();
+    TestProbe<ControllerReply<List<TopicResult>>> sender = TestProbe.create(actors.system());
+    Object ask = new ControllerActor.Ask<>(new DeleteTopics(topics, null), sender.ref());
+
+    assertThat(SerializationExtension.get(actors.system()).serialize(ask).isFailure()).isTrue();
+    assertThat(sender.receiveMessage().error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+    assertThat(((ControllerReply<?>) inAFrame(replyAbout(topics))).error())
+        .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
+  private static ControllerReply<List<TopicResult>> replyAbout(List<TopicRef> topics) {
+    return new ControllerReply<>(
+        DeleteTopics.class,
+        ErrorCode.NONE,
+        null,
+        7,
+        topics.stream()
+            .map(one -> TopicResult.failure(one.name(), one.id(), ErrorCode.INVALID_REQUEST, "No."))
+            .toList());
+  }
+
+  private Object inAFrame(Object message) {
+    Serialization serialization = SerializationExtension.get(actors.system());
+    var serializer = serialization.findSerializerFor(message);
+    byte[] bytes = serialization.serialize(message).get();
+    assertThat(bytes.length).isLessThan(2 << 20);
+    return serialization
+        .deserialize(bytes, serializer.identifier(), Serializers.manifestFor(serializer, message))
+        .get();
   }
 
   private record Case(Type type, boolean sparse) {

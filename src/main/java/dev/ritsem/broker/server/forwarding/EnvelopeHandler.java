@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.forwarding;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
@@ -17,6 +18,8 @@ import dev.ritsem.wire.protocol.RequestFrame;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -50,6 +53,9 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
   /** Calls of the registry are JSON objects. No API of Kafka has a key that begins so. */
   private static final byte JSON = '{';
 
+  /** Refusing a charge would close the sender's connection, which has other users. */
+  private static final long OBJECT_BYTES_MAX = OperationLimit.FORWARDED_REQUEST.bytes();
+
   private final RequestDispatcher dispatcher;
   private final RequestServices services;
   private final Clock clock;
@@ -75,7 +81,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
     if (user == null) {
       throw new WireException(ErrorCode.INVALID_REQUEST, "The envelope has no principal.");
     }
-    RequestFrame frame = decode(data.duplicate());
+    RequestFrame frame = decode(data.duplicate(), reply);
     boolean fromHere = context.connection() instanceof InProcessConnection;
     if (!fromHere && !PASSED_ON.contains(frame.api())) {
       throw new WireException(
@@ -95,11 +101,19 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
   }
 
   /** A broker of another release may send versions that this one does not know. */
-  private RequestFrame decode(ByteBuffer request) {
+  private RequestFrame decode(ByteBuffer request, Reply reply) {
+    AtomicLong objectBytes = new AtomicLong();
+    LongPredicate fits = bytes -> objectBytes.addAndGet(bytes) <= OBJECT_BYTES_MAX;
     try {
-      return new RequestDecoder(dispatcher.versions(), clock).decode(request);
+      RequestFrame frame = new RequestDecoder(dispatcher.versions(), clock, fits).decode(request);
+      reply.hold(objectBytes.get());
+      return frame;
     } catch (MalformedRequestException e) {
-      throw new WireException(ErrorCode.UNSUPPORTED_VERSION, String.valueOf(e.getMessage()));
+      throw new WireException(
+          objectBytes.get() > OBJECT_BYTES_MAX
+              ? ErrorCode.MESSAGE_TOO_LARGE
+              : ErrorCode.UNSUPPORTED_VERSION,
+          String.valueOf(e.getMessage()));
     }
   }
 }

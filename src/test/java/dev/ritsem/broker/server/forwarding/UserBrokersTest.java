@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
@@ -17,8 +18,10 @@ import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.protocol.RequestEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -162,5 +165,35 @@ class UserBrokersTest {
                     .setRequestData(ByteBuffer.allocate(8))
                     .setClientHostAddress(new byte[0]));
     assertThat(response.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+  }
+
+  @Test
+  void theObjectsOfTheInnerRequestAreChargedAndLimited() {
+    assertThat(forward(1_000).held().get()).isGreaterThan(100_000);
+
+    int tooMany = (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 8 / 300);
+    assumeThat(tooMany).as("the heap is small enough for this test").isLessThan(1_000_000);
+    assertThat(((EnvelopeResponseData) forward(tooMany).sent().join()).errorCode())
+        .isEqualTo(Errors.MESSAGE_TOO_LARGE.code());
+  }
+
+  private HandlerCalls.FutureReply forward(int groups) {
+    RequestHandler<DeleteGroupsRequestData> handler =
+        (body, context, reply) -> reply.send(new DeleteGroupsResponseData());
+    ByteBuffer inner =
+        RequestEncoder.encode(
+            ApiKeys.DELETE_GROUPS,
+            (short) 2,
+            0,
+            null,
+            new DeleteGroupsRequestData().setGroupsNames(Collections.nCopies(groups, "")));
+    return HandlerCalls.start(
+        new EnvelopeHandler(
+            new RequestDispatcher(Map.of(ApiKeys.DELETE_GROUPS, handler), RequestServices.NONE),
+            RequestServices.NONE,
+            new ManualClock(0)),
+        0,
+        ofAda.user().addTo(new EnvelopeRequestData().setRequestData(inner.position(4).slice())),
+        new SomeConnection("PLAINTEXT", null));
   }
 }

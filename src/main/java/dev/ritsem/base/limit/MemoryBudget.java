@@ -46,6 +46,9 @@ public final class MemoryBudget {
   /** An account below this part of the durable limit is small. */
   private static final int SMALL_PART = 50;
 
+  /** Against small accounts, metadata and replicas count with at most this part of the room. */
+  private static final int METADATA_PART = 10;
+
   /** A follower that is not short has a fifth of its room left, for two leaders at least. */
   private static final int AWAY_PART = 10;
 
@@ -188,7 +191,8 @@ public final class MemoryBudget {
 
   /** Decides whether an account may add durable state; charges nothing. Empty if it may. */
   public synchronized Optional<Refusal> admit(String owner, MemoryUse use, long bytes) {
-    if (hasRoom(owner, bytes * copiesOf(use), TIMES_THE_REST)) {
+    long all = bytes * copiesOf(use);
+    if (hasRoom(owner, all, TIMES_THE_REST) || fitsBesideMetadata(owner, use, all)) {
       return Optional.empty();
     }
     return Optional.of(refuse(owner, use, null));
@@ -292,6 +296,19 @@ public final class MemoryBudget {
     }
     long own = afterFailover(owner) + bytes;
     return isSmall(own) || (own + unowned) / timesTheRest <= rest;
+  }
+
+  /**
+   * Replicas that wake, or that another node has admitted, can overfill the room that a large
+   * account has left. That must not shut out the small ones.
+   */
+  private boolean fitsBesideMetadata(String owner, MemoryUse use, long bytes) {
+    long others = total.afterFailover() - total.of(MemoryUse.METADATA);
+    return !heapIsNearlyFull
+        && use != MemoryUse.METADATA
+        && !owner.equals(NODE)
+        && isSmall(afterFailover(owner) + bytes)
+        && others + bytes <= durableLimit - durableLimit / METADATA_PART;
   }
 
   private long afterFailover(String owner) {

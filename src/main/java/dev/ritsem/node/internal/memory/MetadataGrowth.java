@@ -72,6 +72,11 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
     return NONE;
   }
 
+  /** About what it adds to a snapshot: one of the copies. */
+  long encodedBytes() {
+    return bytes / (MetadataMemory.IMAGES + MetadataMemory.ENCODED_IMAGES);
+  }
+
   private static boolean setsAny(List<ConfigOperation> operations) {
     return operations.stream().anyMatch(one -> one.type() != OperationType.DELETE);
   }

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ public final class MetadataMemory {
   /** The copies of the encoded image while a snapshot is saved or loaded. */
   static final int ENCODED_IMAGES = 3;
 
+  /** What users may fill of the quorum's 63 MB for a snapshot. Without one, its log only grows. */
+  private static final long ENCODED_BYTES_MAX = 48L << 20;
+
   /** They take over a minute, after which the controller has dropped a request. */
   private static final int MEASUREMENTS_UNTIL_DROPPED = 14;
 
@@ -52,7 +56,7 @@ public final class MetadataMemory {
   /** Guarded by this, like all below. */
   private final MemoryBudget.Charge charge;
 
-  private Measured measured = new Measured(-1, 0, 0, 0);
+  private Measured measured = new Measured(-1, 0, 0, 0, 0);
   private long replicaBytes;
 
   /** Of admitted requests without a response. */
@@ -60,6 +64,9 @@ public final class MetadataMemory {
 
   /** Of requests that have ended since the last measurement began. */
   private long unmeasuredBytes;
+
+  /** What the requests that were admitted since the last measurement began add to a snapshot. */
+  private long admittedEncodedBytes;
 
   /** Requests that have timed out, the oldest first. The controller may still decide them. */
   private final Deque<Unanswered> unanswered = new ArrayDeque<>();
@@ -74,11 +81,14 @@ public final class MetadataMemory {
    *
    * @param mostReplicas of one broker
    */
-  private record Measured(long version, long bytes, long partitions, long mostReplicas) {
+  private record Measured(
+      long version, long bytes, long encodedBytes, long partitions, long mostReplicas) {
     static Measured of(ClusterImage image) {
+      long encodedBytes = MetadataSubjects.FORMAT.sizeOf(image);
       return new Measured(
           image.version(),
-          IMAGES * HeapSize.of(image) + ENCODED_IMAGES * MetadataSubjects.FORMAT.sizeOf(image),
+          IMAGES * HeapSize.of(image) + ENCODED_IMAGES * encodedBytes,
+          encodedBytes,
           TopicsImage.of(image).partitionCount(),
           MetadataMemory.mostReplicas(image));
     }
@@ -116,25 +126,44 @@ public final class MetadataMemory {
     }
     long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
     synchronized (this) {
+      checkSnapshotFits(growth);
       long ifAllWake =
           growth.replicas() == 0 || growth.isAdministration()
               ? 0
               : Math.max(0, measured.mostReplicas() * ACTIVE_REPLICA_BYTES - replicaBytes);
-      budget
-          .admit(
-              growth.isAdministration() ? ADMINISTRATION : MemoryBudget.NODE,
-              MemoryUse.METADATA,
-              bytes + pendingBytes + unmeasuredBytes + ifAllWake)
+      admit(growth, bytes + pendingBytes + unmeasuredBytes + ifAllWake)
           .ifPresent(
               refusal -> {
                 throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
               });
       pendingBytes += bytes;
+      admittedEncodedBytes += growth.encodedBytes();
     }
     return new Reservation(
         partitionsMax(growth, before),
         () -> ended(bytes, images.current().version() != before.version()),
         () -> timedOut(bytes));
+  }
+
+  private synchronized void checkSnapshotFits(MetadataGrowth growth) {
+    if (!growth.isAdministration()
+        && measured.encodedBytes() + admittedEncodedBytes + growth.encodedBytes()
+            > ENCODED_BYTES_MAX) {
+      throw new WireException(
+          ErrorCode.POLICY_VIOLATION,
+          "The cluster's metadata would exceed the limit of %s MB. Delete topics or configs first."
+              .formatted(ENCODED_BYTES_MAX >> 20));
+    }
+  }
+
+  /** Internal topics have the most room, because everybody's groups and transactions need them. */
+  private Optional<MemoryBudget.Refusal> admit(MetadataGrowth growth, long bytes) {
+    if (!growth.isAdministration()) {
+      return budget.admit(MemoryBudget.NODE, MemoryUse.METADATA, bytes);
+    }
+    return growth.replicas() > 0
+        ? budget.admitInUse(ADMINISTRATION, MemoryUse.METADATA, bytes)
+        : budget.admit(ADMINISTRATION, MemoryUse.METADATA, bytes);
   }
 
   /** Other nodes admit partitions too, and at worst the fullest broker gets a replica of each. */
@@ -180,9 +209,11 @@ public final class MetadataMemory {
   /** Updates the charge. Takes some 40 ms for 10,000 topics. One call at a time. */
   void measure() {
     long covered;
+    long coveredEncoded;
     Measured last;
     synchronized (this) {
       covered = unmeasuredBytes;
+      coveredEncoded = admittedEncodedBytes;
       last = measured;
     }
     ClusterImage image = images.current();
@@ -195,6 +226,7 @@ public final class MetadataMemory {
       measured = now;
       replicaBytes = ofReplicas;
       unmeasuredBytes -= covered;
+      admittedEncodedBytes -= coveredEncoded;
       measurements++;
       while (!unanswered.isEmpty()
           && measurements - unanswered.element().measurement() >= MEASUREMENTS_UNTIL_DROPPED) {

@@ -1,12 +1,15 @@
 package dev.ritsem.node.internal.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
@@ -98,6 +101,54 @@ class MetadataMemoryTest {
       memory.measure();
     }
     assertThat(admits(most)).isTrue();
+  }
+
+  @Test
+  void internalTopicsAreCreatedWhileAUsersRequestsTakeAllTheRoom() {
+    images.publish(cluster.image);
+    memory.measure();
+    assertThatThrownBy(
+            () -> {
+              while (true) {
+                var unused = memory.reserve(creationOf("a", 1));
+              }
+            })
+        .isInstanceOf(WireException.class);
+
+    assertThat(admits(creationOf(SystemTopics.CONSUMER_OFFSETS, 5))).isTrue();
+  }
+
+  @Test
+  void aSmallUserIsServedAfterAnotherHasFilledItsRoomAndWokenItsReplicas() {
+    budget.charge("heavy", MemoryUse.PRODUCERS).resize(budget.accountLimit());
+    budget.charge(MemoryBudget.NODE, MemoryUse.METADATA).resize(budget.accountLimit());
+
+    assertThat(budget.admit("small", MemoryUse.PRODUCERS, 1_000)).isEmpty();
+    assertThat(budget.admit("small", MemoryUse.METADATA, 1_000)).isPresent();
+    assertThat(budget.admit("heavy", MemoryUse.PRODUCERS, 1_000)).isPresent();
+  }
+
+  @Test
+  void usersCannotGrowTheMetadataBeyondWhatFitsIntoASnapshot() {
+    MetadataMemory ofLargeHeap =
+        new MetadataMemory(
+            MemoryBudget.unlimited(), images, new ReplicasInMemory(List.of()), Settings::defaults);
+    String value = "x".repeat(1 << 20);
+    for (int i = 0; i < 47; i++) {
+      cluster.apply(new GroupConfigsChanged("g" + i, Map.of("a", value), Set.of()));
+    }
+    images.publish(cluster.image);
+    ofLargeHeap.measure();
+
+    assertThat(ofLargeHeap.reserve(creationOf("a", 10_000))).isNotNull();
+    assertThatThrownBy(() -> ofLargeHeap.reserve(creationOf("b", 10_000)))
+        .hasMessageContaining("48 MB");
+    assertThat(ofLargeHeap.reserve(creationOf(SystemTopics.CONSUMER_OFFSETS, 5))).isNotNull();
+  }
+
+  private static CreateTopics creationOf(String topic, int partitions) {
+    return new CreateTopics(
+        List.of(new NewTopic(topic, partitions, 1, List.of(), Map.of())), false);
   }
 
   private void stored(String key, String value) {

@@ -1,7 +1,5 @@
 package dev.ritsem.broker.metadata.access;
 
-import java.util.Comparator;
-
 /**
  * One ACL, like Kafka's AccessControlEntryRecord. Types, operation and permission are codes of
  * Kafka's protocol.
@@ -31,17 +29,15 @@ public record AclRecord(
   /** The wildcard name or host. */
   public static final String ANY_NAME = "*";
 
-  private static final Comparator<AclRecord> ORDER =
-      Comparator.comparingInt(AclRecord::resourceType)
-          .thenComparingInt(AclRecord::patternType)
-          .thenComparing(AclRecord::resourceName, Comparator.reverseOrder())
-          .thenComparing(AclRecord::principal)
-          .thenComparing(AclRecord::host)
-          .thenComparingInt(AclRecord::operation)
-          .thenComparingInt(AclRecord::permission);
-
+  /** Without chained comparators, which would take half of the time of an authorization. */
   @Override
   public int compareTo(AclRecord other) {
-    return ORDER.compare(this, other);
+    int order = Integer.compare(resourceType, other.resourceType);
+    order = order != 0 ? order : Integer.compare(patternType, other.patternType);
+    order = order != 0 ? order : other.resourceName.compareTo(resourceName);
+    order = order != 0 ? order : principal.compareTo(other.principal);
+    order = order != 0 ? order : host.compareTo(other.host);
+    order = order != 0 ? order : Integer.compare(operation, other.operation);
+    return order != 0 ? order : Integer.compare(permission, other.permission);
   }
 }

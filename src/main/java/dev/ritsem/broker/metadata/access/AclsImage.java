@@ -55,9 +55,10 @@ public record AclsImage(PersistentMap<AclRecord, AclRecord> acls) {
   }
 
   /** The ACLs of a principal on one resource pattern, and those that follow in the order. */
-  public Collection<AclRecord> from(
+  public Iterable<AclRecord> from(
       int resourceType, int patternType, String name, String principal) {
-    return acls.valuesFrom(new AclRecord(resourceType, patternType, name, principal, "", 0, 0));
+    AclRecord first = new AclRecord(resourceType, patternType, name, principal, "", 0, 0);
+    return () -> acls.iteratorFrom(first);
   }
 
   AclsImage with(AclRecord acl) {

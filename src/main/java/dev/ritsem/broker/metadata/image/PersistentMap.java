@@ -76,6 +76,11 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
     return new Values<>(entries.rangeImpl(Option.apply(first), Option.empty()));
   }
 
+  /** The same for one pass, without copying a path of the tree. */
+  public Iterator<V> iteratorFrom(K first) {
+    return CollectionConverters.asJava(entries.valuesIteratorFrom(first));
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof PersistentMap<?, ?> that && entries.equals(that.entries);

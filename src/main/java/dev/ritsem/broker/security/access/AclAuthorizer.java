@@ -3,6 +3,7 @@ package dev.ritsem.broker.security.access;
 import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.access.AclFilter;
+import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.access.AclsImage;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -70,10 +71,25 @@ public final class AclAuthorizer implements Authorizer {
     private final AclsImage acls;
     private final @Nullable Known[] known = new Known[CACHED_DECISIONS];
 
+    /** One ACL may decide about each of a request's 100,000 names. */
+    private final @Nullable ByAcl[] byAcl = new ByAcl[CACHED_DECISIONS];
+
     Decisions(AclsImage acls) {
       this.acls = acls;
     }
+
+    AccessDecision by(AclRecord acl) {
+      int place = place(acl);
+      ByAcl made = byAcl[place];
+      if (made == null || !made.acl.equals(acl)) {
+        made = new ByAcl(acl, AclSearchCore.decisionBy(acl));
+        byAcl[place] = made;
+      }
+      return made.decision;
+    }
   }
+
+  private record ByAcl(AclRecord acl, AccessDecision decision) {}
 
   private record Known(AccessQuestion question, AccessDecision decision) {}
 
@@ -122,12 +138,12 @@ public final class AclAuthorizer implements Authorizer {
     Decisions current = decisions();
     String name = question.name();
     if (name != null && !ClientNames.kept(name).equals(name)) {
-      return search(current.acls, question); // the cache would keep a name that is too long
+      return search(current, question); // the cache would keep a name that is too long
     }
     int place = place(question);
     Known known = current.known[place];
     if (known == null || !known.question.equals(question)) {
-      known = new Known(question, search(current.acls, question));
+      known = new Known(question, search(current, question));
       current.known[place] = known;
     }
     return known.decision;
@@ -135,15 +151,15 @@ public final class AclAuthorizer implements Authorizer {
 
   /** Decides a question as for a request, but logs nothing. */
   AccessDecision explain(AccessQuestion question) {
-    return search(AclsImage.of(images.current()), question);
+    return search(decisions(), question);
   }
 
-  private AccessDecision search(AclsImage acls, AccessQuestion question) {
+  private AccessDecision search(Decisions current, AccessQuestion question) {
     String principal =
         question.principal().getPrincipalType() + ":" + question.principal().getName();
     return superUsers.contains(principal)
         ? AclSearchCore.SUPER_USER
-        : AclSearchCore.decide(acls, question, withoutAcl);
+        : AclSearchCore.decide(current.acls, question, withoutAcl, current::by);
   }
 
   // Each change makes another object; comparing 10,000 ACLs would cost too much.
@@ -158,8 +174,8 @@ public final class AclAuthorizer implements Authorizer {
     return current;
   }
 
-  private static int place(AccessQuestion question) {
-    int hash = question.hashCode();
+  private static int place(Object key) {
+    int hash = key.hashCode();
     return (hash ^ hash >>> 16) & CACHED_DECISIONS - 1;
   }
 

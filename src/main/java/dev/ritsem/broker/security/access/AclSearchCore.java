@@ -6,6 +6,7 @@ import dev.ritsem.wire.calls.AccessDecision;
 import dev.ritsem.wire.calls.AclText;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.server.authorizer.internals.CidrUtils;
@@ -59,19 +60,32 @@ final class AclSearchCore {
    * @param withoutAcl the decision about a resource without any ACL
    */
   static AccessDecision decide(AclsImage acls, AccessQuestion question, AccessDecision withoutAcl) {
-    return new AclSearchCore(acls, question)
-        .decide(Objects.requireNonNull(question.name()), withoutAcl);
+    return decide(acls, question, withoutAcl, AclSearchCore::decisionBy);
   }
 
-  private AccessDecision decide(String name, AccessDecision withoutAcl) {
+  /**
+   * The same for a caller that keeps the results of {@link #decisionBy}, whose words take longer
+   * than the search.
+   */
+  static AccessDecision decide(
+      AclsImage acls,
+      AccessQuestion question,
+      AccessDecision withoutAcl,
+      Function<AclRecord, AccessDecision> by) {
+    return new AclSearchCore(acls, question)
+        .decide(Objects.requireNonNull(question.name()), withoutAcl, by);
+  }
+
+  private AccessDecision decide(
+      String name, AccessDecision withoutAcl, Function<AclRecord, AccessDecision> by) {
     visit(AclRecord.LITERAL, name);
     visit(AclRecord.LITERAL, AclRecord.ANY_NAME);
     visitPrefixes(name);
     if (denying != null) {
-      return new AccessDecision(false, text(denying));
+      return by.apply(denying);
     }
     if (allowing != null) {
-      return new AccessDecision(true, text(allowing));
+      return by.apply(allowing);
     }
     return found ? CLOSED : withoutAcl;
   }
@@ -169,7 +183,10 @@ final class AclSearchCore {
     };
   }
 
-  private static String text(AclRecord acl) {
-    return "the ACL '" + AclText.of(AclBindings.binding(acl)) + "' applies";
+  /** The decision about whatever this ACL applies to. */
+  static AccessDecision decisionBy(AclRecord acl) {
+    return new AccessDecision(
+        acl.permission() != AclPermissionType.DENY.code(),
+        "the ACL '" + AclText.of(AclBindings.binding(acl)) + "' applies");
   }
 }

@@ -65,6 +65,19 @@ class AclAuthorizerTest {
   }
 
   @Test
+  void theWordsForAnAclAreMadeOnceForAllNames() {
+    create(acl("User:ann", AclOperation.READ, PatternType.PREFIXED, "a", "*"));
+
+    assertThat(authorizer.explain(reading("a1")).rule())
+        .isSameAs(authorizer.explain(reading("a2")).rule());
+  }
+
+  private static AccessQuestion reading(String topic) {
+    return new AccessQuestion(
+        ANN.principal(), ANN.clientAddress(), AclOperation.READ, ResourceType.TOPIC, topic);
+  }
+
+  @Test
   void aDecisionChangesWithTheAcls() {
     RequestAccess access = new RequestAccess(ANN, authorizer);
     assertThat(allows(ANN, AclOperation.READ, "t")).isFalse();

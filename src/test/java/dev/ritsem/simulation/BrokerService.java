@@ -20,6 +20,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -67,8 +70,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's calls of one broker process, as requests of Kafka's protocol in their newest
- * version. Responses come later, or never.
+ * One client's calls of one broker process, as requests of Kafka's protocol in the newest version
+ * for clients. Responses come later, or never.
  */
 final class BrokerService {
   /** The leader epoch of a broker that does not lead the partition. */
@@ -76,6 +79,7 @@ final class BrokerService {
 
   private static final int TIMEOUT_MS = 1_000;
   private static final int FETCH_BYTES_MAX = 700;
+  private static final short ADD_PARTITIONS_CLIENT_VERSION = 3;
 
   private final BrokerProcess process;
   private final FrontEnd frontEnd;
@@ -348,6 +352,38 @@ final class BrokerService {
                     ErrorCode.of(response.errorCode()),
                     response.producerId(),
                     response.producerEpoch())));
+  }
+
+  /** Adds a partition to a transaction, as clients before KIP-890 do ahead of their first batch. */
+  void addPartition(
+      String transactionalId,
+      ProducerIdAndEpoch producer,
+      TopicIdPartition partition,
+      Consumer<ErrorCode> answer) {
+    AddPartitionsToTxnRequestData request =
+        new AddPartitionsToTxnRequestData()
+            .setV3AndBelowTransactionalId(transactionalId)
+            .setV3AndBelowProducerId(producer.producerId())
+            .setV3AndBelowProducerEpoch(producer.producerEpoch());
+    request
+        .v3AndBelowTopics()
+        .add(
+            new AddPartitionsToTxnTopic()
+                .setName(partition.topic())
+                .setPartitions(List.of(partition.partition())));
+    frontEnd.dispatch(
+        client,
+        request,
+        ADD_PARTITIONS_CLIENT_VERSION,
+        response -> {
+          var topic =
+              ((AddPartitionsToTxnResponseData) response)
+                  .resultsByTopicV3AndBelow()
+                  .iterator()
+                  .next();
+          answer.accept(
+              ErrorCode.of(topic.resultsByPartition().iterator().next().partitionErrorCode()));
+        });
   }
 
   void endTransaction(

@@ -76,6 +76,11 @@ final class Client {
     return cluster.scenario().clientsRestAt(cluster.scheduler().nowMs());
   }
 
+  /** By how many bytes to enlarge the next batch. */
+  int padding() {
+    return cluster.mutation().padding(random);
+  }
+
   void afterMs(long delayMs, Runnable action) {
     cluster
         .scheduler()

@@ -12,6 +12,10 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
+import java.util.List;
+import java.util.Random;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The hooks for breaking a rule of the cluster on purpose, to test that an invariant detects it.
@@ -31,6 +35,22 @@ class ClusterMutation {
   /** Whether members name their voters, so that a controller without heartbeats can move. */
   boolean movesDeafControllers() {
     return false;
+  }
+
+  /** The memory of a broker that is about to start. */
+  MemoryBudget memory(Machine machine) {
+    return MemoryBudget.unlimited();
+  }
+
+  /** More clients for a partition, on top of those of the {@link Workload}. */
+  List<SimulatedProducer> moreProducers(
+      Cluster cluster, Supplier<Client> clients, LongSupplier producerIds) {
+    return List.of();
+  }
+
+  /** By how many bytes an idempotent producer enlarges its next batch. */
+  int padding(Random random) {
+    return 0;
   }
 
   /** A broker has started in a process. */

@@ -230,6 +230,30 @@ record ClusterScenario(
         settings);
   }
 
+  /**
+   * With room for large batches, and more partitions than brokers, so that some share a connection.
+   * No retention by size, because the checker assumes that few bytes are uncommitted.
+   */
+  ClusterScenario withLargeSegments(int bytes) {
+    return new ClusterScenario(
+        brokers,
+        brokers + 1,
+        replication,
+        flushBeforeAck,
+        bytes,
+        new Cleanup(cleanup.compacts(), -1, cleanup.retentionMs()),
+        tiered,
+        Math.max(restMs, 3 * BURST_MS),
+        transactions,
+        groups,
+        keyIndex,
+        logDirectories,
+        faults,
+        aim,
+        operations,
+        settings);
+  }
+
   /** The same faults, without the features that a key index rules out. */
   ClusterScenario withKeyIndex() {
     Set<Fault> possibleFaults = new TreeSet<>(faults);

@@ -196,6 +196,11 @@ final class FrontEnd {
     }
 
     @Override
+    public String account() {
+      return InProcessConnection.ACCOUNT;
+    }
+
+    @Override
     public void sendNothing() {
       process.fail("sends no response");
     }

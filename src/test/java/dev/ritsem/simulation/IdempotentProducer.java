@@ -90,7 +90,9 @@ final class IdempotentProducer implements SimulatedProducer {
   private Batch newBatch() {
     int records = 1 + client.random().nextInt(RECORDS_MAX);
     Batch batch =
-        new Batch(new ProducedBatch(producerId, produced++, nextSequence, records, client.nowMs()));
+        new Batch(
+            new ProducedBatch(
+                producerId, produced++, nextSequence, records, client.nowMs(), client.padding()));
     nextSequence += records;
     return batch;
   }

@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +22,20 @@ final class InterceptedReplicas {
     return of(
         replicas,
         replica ->
-            proxy(
-                Partition.class,
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals(name)) {
-                    listener.accept(replica, arguments);
-                  }
-                  return invoke(replica, method, arguments);
-                }));
+            listening(
+                Partition.class, replica, name, arguments -> listener.accept(replica, arguments)));
+  }
+
+  /** The same for one object of any interface. */
+  static <T> T listening(Class<T> type, T target, String name, Consumer<Object[]> listener) {
+    return proxy(
+        type,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals(name)) {
+            listener.accept(arguments);
+          }
+          return invoke(target, method, arguments);
+        });
   }
 
   /** Replaces each replica that is looked up. */

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class PeerTraffic implements PeerLinks {
   private static final long HANDED_OUT_BYTES_MAX = 4_000;
 
+  /** A larger response fills the connection for a while. */
+  private static final int SOCKET_BUFFER_BYTES = 65_536;
+
+  private static final int FULL_MS_MAX = 100;
+
   private final BrokerProcess process;
   private final Machine machine;
 
@@ -296,6 +301,7 @@ final class PeerTraffic implements PeerLinks {
     private final SimulatedNetwork.Stream stream;
     private final Accepted other;
     private @Nullable FollowerFetchSession session;
+    private boolean isFull;
 
     Serving(SimulatedNetwork.Stream stream, Accepted other) {
       this.stream = stream;
@@ -304,15 +310,26 @@ final class PeerTraffic implements PeerLinks {
 
     @Override
     public boolean isWritable() {
-      return true;
+      return !isFull;
     }
 
     @Override
     public void send(long fetchId, FollowerFetchResponse answer) {
+      if (answer.payload().sizeInBytes() > SOCKET_BUFFER_BYTES) {
+        isFull = true;
+        Waiter unused = after(process.cluster().random().nextInt(FULL_MS_MAX), this::onDrained);
+      }
       try {
         other.frame(PeerBytes.answer(fetchId, answer));
       } catch (IOException e) {
         close("the records cannot be read: " + e);
+      }
+    }
+
+    private void onDrained() {
+      isFull = false;
+      if (session != null) {
+        session.onWritable();
       }
     }
 

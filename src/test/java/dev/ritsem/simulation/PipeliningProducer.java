@@ -99,7 +99,8 @@ final class PipeliningProducer implements SimulatedProducer {
   private void sendNext() {
     int records = 1 + client.random().nextInt(RECORDS_MAX);
     ProducedBatch batch =
-        new ProducedBatch(producerId, produced++, nextSequence, records, client.nowMs());
+        new ProducedBatch(
+            producerId, produced++, nextSequence, records, client.nowMs(), client.padding());
     nextSequence += records;
     outstanding.add(batch);
     send(batch);

@@ -5,6 +5,7 @@ import dev.ritsem.simulation.invariant.StoredBatch;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,15 +36,16 @@ final class ProducedBatch {
   /**
    * @param number counts the producer's batches from 0
    * @param sequence of its first record
+   * @param padding the size of a header of its first record; 0 for none
    */
-  ProducedBatch(long producerId, int number, int sequence, int records, long nowMs) {
-    this(producerId, (short) 0, false, number, sequence, records, nowMs);
+  ProducedBatch(long producerId, int number, int sequence, int records, long nowMs, int padding) {
+    this(producerId, (short) 0, false, number, sequence, records, nowMs, padding);
   }
 
   /** A batch of a transaction, which repeats keys of earlier ones and of other producers. */
   static ProducedBatch transactional(
       long producerId, short producerEpoch, int sequence, int records, long nowMs) {
-    return new ProducedBatch(producerId, producerEpoch, true, 0, sequence, records, nowMs);
+    return new ProducedBatch(producerId, producerEpoch, true, 0, sequence, records, nowMs, 0);
   }
 
   private ProducedBatch(
@@ -53,11 +55,12 @@ final class ProducedBatch {
       int number,
       int sequence,
       int records,
-      long nowMs) {
+      long nowMs,
+      int padding) {
     this.number = number;
     this.sequence = sequence;
     try (BatchBuilder builder =
-        new BatchBuilder(compression(producerEpoch + sequence))
+        new BatchBuilder(padding > 0 ? Compression.NONE : compression(producerEpoch + sequence))
             .producer(producerId, producerEpoch, sequence)
             .transactional(transactional)) {
       for (int i = 0; i < records; i++) {
@@ -67,7 +70,9 @@ final class ProducedBatch {
             nowMs,
             bytesOf(key(producerId, index)),
             isTombstone(index) ? null : bytesOf(value),
-            List.of());
+            i == 0 && padding > 0
+                ? List.of(new RecordHeader("padding", bytesOf("x".repeat(padding))))
+                : List.of());
       }
       this.bytes = builder.build();
     }

@@ -36,7 +36,7 @@ final class SimulatedBroker {
   private final Machine machine;
 
   private final ImagePublisher images = new ImagePublisher();
-  private final MemoryBudget memory = MemoryBudget.unlimited();
+  private final MemoryBudget memory;
   private final PeerTraffic peers;
   private final Replicas replicas;
   private final FrontEnd frontEnd;
@@ -49,6 +49,7 @@ final class SimulatedBroker {
 
     this.cluster = process.cluster();
     this.machine = process.machine();
+    this.memory = cluster.mutation().memory(machine);
     SimulatedThreads threads = process.threads();
     ControlPlane control = process.control();
     control.images().subscribe(this::imageChanged);

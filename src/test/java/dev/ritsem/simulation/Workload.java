@@ -85,6 +85,10 @@ final class Workload {
       producers.add(
           new CommittingConsumer(client(partition, 4), "group-" + byPartition.size(), observer));
     }
+    producers.addAll(
+        cluster
+            .mutation()
+            .moreProducers(cluster, () -> client(partition, 2), () -> ++lastProducerId));
     Clients clients = new Clients(producers, new PollingConsumer(client(partition, 3), observer));
     clients.producers().forEach(SimulatedProducer::start);
     clients.consumer().start();

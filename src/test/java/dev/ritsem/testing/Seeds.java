@@ -29,14 +29,18 @@ public final class Seeds {
    * @throws AssertionError of the first failing case, with its seed and the replay command
    */
   public static void forEach(Class<?> test, int count, LongConsumer body) {
-    String given = System.getProperty(PROPERTY, "");
-    if (!given.isBlank()) {
-      run(test, Long.parseLong(given.trim()), body);
+    if (isReplay()) {
+      run(test, Long.parseLong(System.getProperty(PROPERTY).trim()), body);
       return;
     }
     for (int i = 0; i < count * ROUNDS; i++) {
       run(test, FRESH == null ? FIRST + i : scramble(FRESH + i), body);
     }
+  }
+
+  /** Whether one seed is given, to repeat a failure. */
+  public static boolean isReplay() {
+    return !System.getProperty(PROPERTY, "").isBlank();
   }
 
   /**

@@ -1,0 +1,194 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.log.producer.ProducerListing;
+import dev.ritsem.broker.log.producer.ProducerStates;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.Invariant;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.testing.QuietLogs;
+import dev.ritsem.testing.Seeds;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The cluster simulation with small memory budgets, on top of all other faults. A changing part of
+ * each budget is taken, as if by other topics of the same user, and many producers come and go.
+ */
+@ExtendWith(QuietLogs.class)
+class CrowdedMemorySimulationTest {
+  private static final long BUDGET_BYTES = 10_000_000;
+  private static final long PERCENT_OF_DURABLE_BYTES = BUDGET_BYTES / 5 * 4 / 100;
+
+  /** A node is crowded from 50, short from 80, refuses state in use from 90, and is overfull. */
+  private static final List<Integer> PERCENTS = List.of(5, 20, 35, 55, 70, 79, 85, 95, 105);
+
+  /** The cluster must heal with memory that is still crowded, but not short. */
+  private static final int LAST_PERCENT_MAX = 55;
+
+  private static final int LEVEL_MS_MAX = 2_500;
+  private static final int WATCH_MS = 10;
+
+  private enum Mechanism {
+    OLD_PRODUCER_SHED,
+    PRODUCER_WITHOUT_RECORDS_SHED,
+    REFUSED_FOR_SHORT_FOLLOWER,
+    REFUSED_FOR_ABSENT_FOLLOWER,
+    STATE_IN_USE_REFUSED
+  }
+
+  /** As an invariant it only listens. */
+  private static final class SmallBudgets extends ClusterMutation implements Invariant {
+    private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
+
+    /** Outlasts a process, so that logs are also opened without memory. */
+    private final Map<BrokerId, Integer> percents = new HashMap<>();
+
+    private final Set<String> groupsWithOffset = new HashSet<>();
+    private int groups;
+
+    @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      // The checker cannot give up transactions after an unclean election.
+      return drawn.operations().contains(Operator.Operation.ACCEPT_LOSS)
+          ? drawn
+          : drawn.withCoordinators();
+    }
+
+    @Override
+    MemoryBudget memory(Machine machine) {
+      return new MemoryBudget(BUDGET_BYTES);
+    }
+
+    @Override
+    List<SimulatedProducer> moreProducers(
+        Cluster cluster, Supplier<Client> clients, LongSupplier producerIds) {
+      // The consumer's and the transactional producer's.
+      groups += 2;
+      return List.of(new PassingProducers(clients.get(), producerIds, cluster));
+    }
+
+    @Override
+    public void offsetCommitted(String group, long offset) {
+      groupsWithOffset.add(group);
+    }
+
+    @Override
+    void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {
+      keep(process, memory.charge(InProcessConnection.ACCOUNT, MemoryUse.PRODUCERS));
+      watchRefusals(process.machine(), memory, 0);
+    }
+
+    private void keep(BrokerProcess process, MemoryBudget.Charge others) {
+      Machine machine = process.machine();
+      Random random = process.cluster().random();
+      others.resize(percents.getOrDefault(machine.id(), 0) * PERCENT_OF_DURABLE_BYTES);
+      if (hasFaults(machine) || percents.getOrDefault(machine.id(), 0) > LAST_PERCENT_MAX) {
+        machine.afterMs(
+            1 + random.nextInt(LEVEL_MS_MAX),
+            () -> {
+              lookForShedProducers(process);
+              percents.put(
+                  machine.id(),
+                  hasFaults(machine)
+                      ? PERCENTS.get(random.nextInt(PERCENTS.size()))
+                      : random.nextInt(LAST_PERCENT_MAX + 1));
+              keep(process, others);
+            });
+      }
+    }
+
+    private static boolean hasFaults(Machine machine) {
+      return machine.scheduler().nowMs() < Simulation.FAULTS_MS;
+    }
+
+    private void watchRefusals(Machine machine, MemoryBudget memory, long seen) {
+      long refusals = memory.refusals();
+      memory.lastRefusal().filter(any -> refusals > seen).ifPresent(this::note);
+      if (hasFaults(machine)) {
+        machine.scheduler().afterMs(WATCH_MS, () -> watchRefusals(machine, memory, refusals));
+      }
+    }
+
+    private void note(MemoryBudget.Refusal refusal) {
+      if (refusal.follower() != null) {
+        reached.add(
+            refusal.isAway()
+                ? Mechanism.REFUSED_FOR_ABSENT_FOLLOWER
+                : Mechanism.REFUSED_FOR_SHORT_FOLLOWER);
+      } else if (refusal.use() == MemoryUse.GROUPS && groupsWithOffset.size() == groups) {
+        // No group is new, so this is the second offset that a transaction needs for a while.
+        reached.add(Mechanism.STATE_IN_USE_REFUSED);
+      }
+    }
+
+    private void lookForShedProducers(BrokerProcess process) {
+      for (ObservedPartition partition : process.cluster().observer().clientPartitions()) {
+        Partition replica =
+            process.replicas().find(partition.id().topicId(), partition.id().partition());
+        LogView view = replica == null ? null : replica.view().log();
+        if (replica != null && view != null) {
+          long committed = view.highWatermark();
+          replica.producers().thenAccept(known -> noteShed(partition.log(), committed, known));
+        }
+      }
+    }
+
+    private void noteShed(CommittedLog log, long before, List<ProducerListing> known) {
+      Map<Long, List<StoredBatch>> byProducer =
+          log.batches().stream()
+              .filter(batch -> batch.nextOffset() <= before)
+              .collect(Collectors.groupingBy(StoredBatch::producerId));
+      known.forEach(producer -> byProducer.remove(producer.producerId()));
+      for (List<StoredBatch> batches : byProducer.values()) {
+        StoredBatch only = batches.get(0);
+        if (batches.size() > 1 || log.mayForgetProducerOf(only)) {
+          continue;
+        }
+        if (only.kind() == StoredBatch.Kind.ABORT_MARKER) {
+          reached.add(Mechanism.PRODUCER_WITHOUT_RECORDS_SHED);
+        } else if (MachineClock.START_MS - only.timestampMs()
+            > ProducerStates.CROWDED_EXPIRATION_MS) {
+          reached.add(Mechanism.OLD_PRODUCER_SHED);
+        }
+      }
+    }
+  }
+
+  @Test
+  void invariantsHoldAndEachMechanismIsReached() {
+    Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
+  }
+
+  @Test
+  @Tag("nightly")
+  void invariantsHoldForManySeeds() {
+    Seeds.forEach(getClass(), 100, this::run);
+  }
+
+  private Set<Mechanism> run(long seed) {
+    SmallBudgets budgets = new SmallBudgets();
+    List<Invariant> invariants = new ArrayList<>(Simulation.invariants());
+    invariants.add(budgets);
+    new Simulation(seed, budgets, invariants).run();
+    return budgets.reached;
+  }
+}

@@ -10,14 +10,12 @@ import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.simulation.invariant.CommittedLog;
-import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -55,15 +53,13 @@ class CrowdedMemorySimulationTest {
     STATE_IN_USE_REFUSED
   }
 
-  /** As an invariant it only listens. */
-  private static final class SmallBudgets extends ClusterMutation implements Invariant {
+  private static final class SmallBudgets extends ClusterMutation {
     private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
 
     /** Outlasts a process, so that logs are also opened without memory. */
     private final Map<BrokerId, Integer> percents = new HashMap<>();
 
-    private final Set<String> groupsWithOffset = new HashSet<>();
-    private int groups;
+    private final List<PassingProducers> passing = new ArrayList<>();
 
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
@@ -81,14 +77,9 @@ class CrowdedMemorySimulationTest {
     @Override
     List<SimulatedProducer> moreProducers(
         Cluster cluster, Supplier<Client> clients, LongSupplier producerIds) {
-      // The consumer's and the transactional producer's.
-      groups += 2;
-      return List.of(new PassingProducers(clients.get(), producerIds, cluster));
-    }
-
-    @Override
-    public void offsetCommitted(String group, long offset) {
-      groupsWithOffset.add(group);
+      PassingProducers producers = new PassingProducers(clients.get(), producerIds, cluster);
+      passing.add(producers);
+      return List.of(producers);
     }
 
     @Override
@@ -134,8 +125,8 @@ class CrowdedMemorySimulationTest {
             refusal.isAway()
                 ? Mechanism.REFUSED_FOR_ABSENT_FOLLOWER
                 : Mechanism.REFUSED_FOR_SHORT_FOLLOWER);
-      } else if (refusal.use() == MemoryUse.GROUPS && groupsWithOffset.size() == groups) {
-        // No group is new, so this is the second offset that a transaction needs for a while.
+      } else if (refusal.use() == MemoryUse.GROUPS
+          && passing.stream().anyMatch(PassingProducers::wasOffsetRefused)) {
         reached.add(Mechanism.STATE_IN_USE_REFUSED);
       }
     }
@@ -186,9 +177,7 @@ class CrowdedMemorySimulationTest {
 
   private Set<Mechanism> run(long seed) {
     SmallBudgets budgets = new SmallBudgets();
-    List<Invariant> invariants = new ArrayList<>(Simulation.invariants());
-    invariants.add(budgets);
-    new Simulation(seed, budgets, invariants).run();
+    new Simulation(seed, budgets, Simulation.invariants()).run();
     return budgets.reached;
   }
 }

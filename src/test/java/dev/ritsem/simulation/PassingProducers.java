@@ -19,15 +19,22 @@ final class PassingProducers implements SimulatedProducer {
   private static final int LATE_MS = 5_000;
   private static final int TRANSACTION_TIMEOUT_MS = 3_000;
   private static final int ONE_IN_COPIES = 3;
+  private static final int ONE_IN_OFFSETS = 2;
 
   private final Client client;
 
   /** Null in a cluster without transactions. Their topic has one partition, for any id. */
   private final @Nullable Client coordinator;
 
+  /** Null in a cluster without groups. */
+  private final @Nullable Client groupCoordinator;
+
+  private final String group;
   private final LongSupplier producerIds;
   private final ClusterObserver observer;
   private int acknowledged;
+  private boolean hasGroup;
+  private boolean wasOffsetRefused;
   private boolean stopped;
 
   PassingProducers(Client client, LongSupplier producerIds, Cluster cluster) {
@@ -36,6 +43,9 @@ final class PassingProducers implements SimulatedProducer {
         cluster.scenario().transactions()
             ? client.ofCoordinator(CoordinatorType.TRANSACTION, "passing")
             : null;
+    this.group = "passing-" + producerIds.getAsLong();
+    this.groupCoordinator =
+        cluster.scenario().groups() ? client.ofCoordinator(CoordinatorType.GROUP, group) : null;
     this.producerIds = producerIds;
     this.observer = cluster.observer();
   }
@@ -72,10 +82,44 @@ final class PassingProducers implements SimulatedProducer {
           through.<ErrorCode>askLeader(
               (broker, answer) ->
                   broker.addPartition(transactionalId, producer, client.partition(), answer),
-              added -> abort(through, transactionalId, producer),
+              added ->
+                  sendOffset(
+                      transactionalId, producer, () -> abort(through, transactionalId, producer)),
               through::refreshLeader);
         },
         through::refreshLeader);
+  }
+
+  /** The group gets a committed offset first, so that transactions add to state that is in use. */
+  private void sendOffset(String transactionalId, ProducerIdAndEpoch producer, Runnable then) {
+    Client through = groupCoordinator;
+    if (through == null || client.random().nextInt(ONE_IN_OFFSETS) > 0) {
+      then.run();
+      return;
+    }
+    boolean inTransaction = hasGroup;
+    through.<ErrorCode>askLeader(
+        (broker, answer) -> {
+          if (inTransaction) {
+            broker.commitOffset(group, client.partition(), 1, transactionalId, producer, answer);
+          } else {
+            broker.commitOffset(group, client.partition(), 0, answer);
+          }
+        },
+        error -> {
+          hasGroup |= error == ErrorCode.NONE;
+          wasOffsetRefused |= inTransaction && error == ErrorCode.COORDINATOR_NOT_AVAILABLE;
+          if (error != ErrorCode.NONE) {
+            through.refreshLeader();
+          }
+          then.run();
+        },
+        through::refreshLeader);
+  }
+
+  /** Whether the coordinator has refused the offset of a transaction for the existing group. */
+  boolean wasOffsetRefused() {
+    return wasOffsetRefused;
   }
 
   private void abort(Client through, String transactionalId, ProducerIdAndEpoch producer) {

@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
  * with principal and quotas.
  */
 final class ClientAuthentication {
+  /** No mechanism needs half as many. Their work is not counted against any user. */
+  static final int FRAMES_MAX = 16;
+
   /** Null until it is known. Other threads read it to describe the connection. */
   private volatile @Nullable KafkaPrincipal principal;
 
   /** Null on listeners without SASL. */
   private @Nullable SaslExchange sasl;
+
+  /** The frames since the client was last authenticated. */
+  private int pendingFrames;
 
   void require(SaslExchange exchange) {
     sasl = exchange;
@@ -49,14 +55,17 @@ final class ClientAuthentication {
     return sasl != null && sasl.expectsRawMessage();
   }
 
-  /**
-   * Why the connection is closed instead of reading this request; null if the client may send it.
-   */
-  @Nullable String refusal(ByteBuf holder, int start, int length) {
+  /** Counts a frame. Returns why the connection is closed instead of reading it, or null. */
+  @Nullable String admit(ByteBuf holder, int start, int length) {
+    pendingFrames = isPending() ? pendingFrames + 1 : 0;
+    if (pendingFrames > FRAMES_MAX) {
+      return "it sent %s requests without authenticating".formatted(pendingFrames);
+    }
     if (sasl == null) {
       return principal == null ? "it sent a request before its principal was established" : null;
     }
-    if (length >= Short.BYTES && sasl.admits(holder.getShort(start))) {
+    if (sasl.expectsRawMessage()
+        || (length >= Short.BYTES && sasl.admits(holder.getShort(start)))) {
       return null;
     }
     return sasl.isAuthenticated()

@@ -404,13 +404,13 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (closed) {
       return;
     }
-    if (authentication.expectsRawMessage()) {
-      accept(PendingRequest.ofRawMessage(holder, start, length), holder, length);
-      return;
-    }
-    String refusal = authentication.refusal(holder, start, length);
+    String refusal = authentication.admit(holder, start, length);
     if (refusal != null) {
       connection.close(refusal);
+      return;
+    }
+    if (authentication.expectsRawMessage()) {
+      accept(PendingRequest.ofRawMessage(holder, start, length), holder, length);
       return;
     }
     ConnectionUpgrade upgrade =

@@ -27,6 +27,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -95,6 +97,10 @@ class UnauthenticatedClientsTest {
                 new SaslHandshakeHandler(),
                 ApiKeys.SASL_AUTHENTICATE,
                 new SaslAuthenticateHandler(new FairExecutor(checks, 1), 0),
+                ApiKeys.API_VERSIONS,
+                HeldHandler.<ApiVersionsRequestData>answering(
+                    ApiKeys.API_VERSIONS,
+                    (request, reply) -> reply.send(new ApiVersionsResponseData())),
                 ApiKeys.METADATA,
                 HeldHandler.<MetadataRequestData>answering(
                     ApiKeys.METADATA, (request, reply) -> reply.send(new MetadataResponseData())),
@@ -188,6 +194,23 @@ class UnauthenticatedClientsTest {
     client.send(
         ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(first));
     return client;
+  }
+
+  @Test
+  void aClientCannotGoOnAskingWithoutALogin() throws IOException {
+    start(SystemClock.INSTANCE);
+    RawClient anonymous = connect();
+    for (int i = 0; i < ClientAuthentication.FRAMES_MAX; i++) {
+      anonymous.ask(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
+    }
+
+    anonymous.send(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
+
+    assertThat(anonymous.isClosedByServer()).isTrue();
+    RawClient user = login("alice");
+    for (int i = 0; i <= ClientAuthentication.FRAMES_MAX; i++) {
+      assertServed(user);
+    }
   }
 
   @Test

@@ -131,8 +131,10 @@ class DelayedDeliveryTest {
     String topic = "strict.delayed";
     cluster.createTopic(topic, 1, 3, Map.of());
     List<Header> headers = Collections.nCopies(140_000, new RecordHeader("", null));
+    List<Header> longName = List.of(new RecordHeader("x".repeat(3 << 20), null));
     Map<String, ProducerRecord<String, String>> records =
         Map.of(
+            "long header name", new ProducerRecord<>(topic, 0, "k", "v", longName),
             "inflates", new ProducerRecord<>(topic, "k", "x".repeat(17 << 20)),
             "many headers", new ProducerRecord<>(topic, 0, "k", "v", headers),
             "too large", new ProducerRecord<>(topic, "k", randomText(30_000)),

@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param timestampBeforeMaxMs how far a record's timestamp may lie before the broker's time
  * @param timestampAfterMaxMs how far a record's timestamp may lie after the broker's time
  * @param compacted whether the topic is compacted, so that each record needs a key
- * @param headersMax the most headers that one record may have
+ * @param boundsHeaders whether a record may have only headers that {@link RecordIterator#bounded}
+ *     reads
  */
 public record BatchRules(
     int maxMessageBytes,
@@ -25,7 +26,7 @@ public record BatchRules(
     long timestampBeforeMaxMs,
     long timestampAfterMaxMs,
     boolean compacted,
-    int headersMax) {
+    boolean boundsHeaders) {
 
   /** Rules that allow any number of headers, as Kafka does. */
   public BatchRules(
@@ -46,7 +47,7 @@ public record BatchRules(
         timestampBeforeMaxMs,
         timestampAfterMaxMs,
         compacted,
-        Integer.MAX_VALUE);
+        false);
   }
 
   /** The rules of a topic with default settings. */
@@ -84,6 +85,6 @@ public record BatchRules(
         timestampBeforeMaxMs,
         timestampAfterMaxMs,
         compacted,
-        headersMax);
+        boundsHeaders);
   }
 }

@@ -33,6 +33,9 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   /** The number of headers up to which {@link #bounded} returns a record whole. */
   public static final int BOUNDED_HEADERS_MAX = BOUNDED_BYTES_MAX / LogRecord.OBJECT_BYTES;
 
+  /** The same for the names of a record's headers together, which take more once decoded. */
+  public static final int BOUNDED_NAME_BYTES_MAX = 2 * 1024 * 1024;
+
   /** The limit for all headers of a record together; later headers are left out. */
   private static final int OUTLINE_HEADER_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -75,7 +78,8 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
 
   /**
    * The same for brokers that need whole records. One that would take more than 16 MB of memory,
-   * and more than its batch, comes without key, value and headers: see {@link #isCut}.
+   * and more than its batch, or that has huge headers, comes without key, value and headers: see
+   * {@link #isCut}.
    */
   public static RecordIterator bounded(RecordBatch batch) {
     return over(batch, Integer.MAX_VALUE, Math.max(BOUNDED_BYTES_MAX, batch.sizeInBytes()));
@@ -190,11 +194,10 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     ByteBuffer key = readBytes(partMax());
     ByteBuffer value = readBytes(valueBytesMax);
     int headerCount = records.readVarint();
-    if (recordBytesMax < Integer.MAX_VALUE
-        && headerCount > recordBytesMax / LogRecord.OBJECT_BYTES) {
+    List<RecordHeader> headers = readHeaders(headerCount);
+    if (headers == null) {
       return skipRecord(offset, timestamp, end);
     }
-    List<RecordHeader> headers = readHeaders(headerCount);
     if (records.consumed() != end) {
       throw new MalformedRecordsException(
           "record %s does not match its declared length".formatted(index));
@@ -224,19 +227,29 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     return start;
   }
 
-  private List<RecordHeader> readHeaders(int headerCount) {
+  /** Null if they exceed a bound; the rest of the record is then unread. */
+  private @Nullable List<RecordHeader> readHeaders(int headerCount) {
     if (headerCount == 0) {
       return List.of();
     }
     if (headerCount < 0) {
       throw new MalformedRecordsException("invalid header count " + headerCount);
     }
+    boolean isBounded = recordBytesMax < Integer.MAX_VALUE;
+    if (isBounded && headerCount > BOUNDED_HEADERS_MAX) {
+      return null;
+    }
     List<RecordHeader> headers = new ArrayList<>();
     long keptBytes = 0;
+    long nameBytes = 0;
     for (int i = 0; i < headerCount; i++) {
       int keyLength = records.readVarint();
       if (keyLength < 0) {
         throw new MalformedRecordsException("invalid header key length " + keyLength);
+      }
+      nameBytes += keyLength;
+      if (isBounded && nameBytes > BOUNDED_NAME_BYTES_MAX) {
+        return null;
       }
       if (outline && (i >= OUTLINE_HEADERS_MAX || keptBytes >= OUTLINE_HEADER_BYTES_MAX)) {
         isCut = true;

@@ -127,17 +127,24 @@ final class RecordsCheck {
     if (count < 0) {
       throw new MalformedRecordsException("invalid header count " + count);
     }
-    if (count > rules.headersMax()) {
+    if (rules.boundsHeaders() && count > RecordIterator.BOUNDED_HEADERS_MAX) {
       throw new MalformedRecordsException(
           "a record has %s headers, more than the maximum of %s"
-              .formatted(count, rules.headersMax()));
+              .formatted(count, RecordIterator.BOUNDED_HEADERS_MAX));
     }
     headerCount += count;
+    long nameBytes = 0;
     // Each header takes bytes, so a huge count ends where the bytes end.
     for (int i = 0; i < count; i++) {
       int keyLength = records.readVarint();
       if (keyLength < 0) {
         throw new MalformedRecordsException("invalid header key length " + keyLength);
+      }
+      nameBytes += keyLength;
+      if (rules.boundsHeaders() && nameBytes > RecordIterator.BOUNDED_NAME_BYTES_MAX) {
+        throw new MalformedRecordsException(
+            "the names of a record's headers exceed the maximum of %s bytes"
+                .formatted(RecordIterator.BOUNDED_NAME_BYTES_MAX));
       }
       if (schemas != null) {
         schemas.readHeader(records, keyLength);

@@ -61,6 +61,20 @@ class ReadRecordsTest {
   }
 
   @Test
+  void hugeHeaderNamesAreNotDecoded() {
+    RecordHeader half =
+        new RecordHeader("x".repeat(RecordIterator.BOUNDED_NAME_BYTES_MAX / 2), null);
+    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      builder.append(0, null, null, List.of(half, half, half));
+      builder.append(0, null, null, List.of(half, half));
+
+      assertThat(ReadRecords.ofIntact(builder.build(), 0, List.of(), Integer.MAX_VALUE).records())
+          .map(ReadRecords.ReadRecord::isWhole)
+          .containsExactly(false, true);
+    }
+  }
+
+  @Test
   void recordsThatAreCutCountTowardTheLimit() {
     try (BatchBuilder builder = new BatchBuilder(Compression.GZIP)) {
       for (int i = 0; i < 2; i++) {

@@ -61,6 +61,9 @@ final class DelayedPartition {
   private static final int RECORDS_MAX = 500;
   private static final int READ_BYTES = 1 << 20;
 
+  /** A record is in a response, then apart from it, then in the new batch. */
+  private static final int COPIES = 3;
+
   private static final int READS_IN_A_ROW = 20;
   private static final int APPEND_TIMEOUT_MS = 5_000;
   private static final int ROOM_FOR_STATE_BYTES = 256;
@@ -139,11 +142,11 @@ final class DelayedPartition {
   /** Claims the memory for a response and what is made of it, until the end of the step. */
   private boolean mayHold(long responseBytes) {
     SharedBudget<String>.Claim before = stepMemory;
-    if (before != null && before.amount() >= 2 * responseBytes) {
+    if (before != null && before.amount() >= COPIES * responseBytes) {
       return true;
     }
     endStep();
-    stepMemory = budget.transients().tryPin(accountOf(target), 2 * responseBytes);
+    stepMemory = budget.transients().tryPin(accountOf(target), COPIES * responseBytes);
     return stepMemory != null;
   }
 

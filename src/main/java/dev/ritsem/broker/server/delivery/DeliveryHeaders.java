@@ -25,6 +25,8 @@ final class DeliveryHeaders {
   /** On the last record of a delivered batch: the state after it, for the next leader. */
   static final String STATE = "ritsem.delivery.state";
 
+  private static final int RADIX = 10;
+
   private DeliveryHeaders() {}
 
   /** When a record is due; at once without a valid header. */
@@ -45,27 +47,32 @@ final class DeliveryHeaders {
 
   /** The number in a header, or the largest one if that is larger; null if it is no number. */
   private static @Nullable Long number(LogRecord record, String name) {
-    String text = text(record, name);
-    if (text == null || text.isEmpty() || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+    ByteBuffer digits = value(record, name);
+    if (digits == null || !digits.hasRemaining()) {
       return null;
     }
-    try {
-      return Long.valueOf(text);
-    } catch (NumberFormatException tooLarge) {
-      return Long.MAX_VALUE;
+    // Not through a string, because a value can have megabytes.
+    long number = 0;
+    while (digits.hasRemaining()) {
+      int digit = digits.get() - '0';
+      if (digit < 0 || digit >= RADIX) {
+        return null;
+      }
+      number = number > (Long.MAX_VALUE - digit) / RADIX ? Long.MAX_VALUE : number * RADIX + digit;
     }
+    return number;
   }
 
-  /** The last value of a header; null without one. */
-  private static @Nullable String text(LogRecord record, String name) {
-    String text = null;
+  /** A view of the last value of a header; null without one. */
+  private static @Nullable ByteBuffer value(LogRecord record, String name) {
+    ByteBuffer last = null;
     for (RecordHeader header : record.headers()) {
       ByteBuffer value = header.value();
       if (header.key().equals(name) && value != null) {
-        text = StandardCharsets.UTF_8.decode(value.duplicate()).toString();
+        last = value.duplicate();
       }
     }
-    return text;
+    return last;
   }
 
   /**
@@ -108,8 +115,9 @@ final class DeliveryHeaders {
 
   /** The state on a delivered record of this delay partition; null without one. */
   private static @Nullable DeliveredRecords stateOn(LogRecord record, String source) {
-    String text = text(record, STATE);
-    return text != null && text.startsWith(source + ",")
+    ByteBuffer value = value(record, STATE);
+    String text = value == null ? "" : StandardCharsets.UTF_8.decode(value).toString();
+    return text.startsWith(source + ",")
         ? DeliveredRecords.read(text.substring(source.length() + 1))
         : null;
   }

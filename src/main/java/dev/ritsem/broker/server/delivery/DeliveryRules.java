@@ -19,10 +19,8 @@ public final class DeliveryRules {
     BatchRules later = target.batchRules();
     int storableBytes = target.segmentBytes() - target.segmentBytes() / GROWTH_DIVISOR;
     int readableBytes = Math.min(storableBytes, RecordIterator.BOUNDED_BYTES_MAX);
-    // A larger record can be read only if it is stored without compression.
-    int batchBytes = own.compression().isPresent() ? readableBytes : storableBytes;
     return new BatchRules(
-        Math.min(batchBytes, Math.min(own.maxMessageBytes(), later.maxMessageBytes())),
+        Math.min(readableBytes, Math.min(own.maxMessageBytes(), later.maxMessageBytes())),
         Math.min(
             readableBytes,
             Math.min(own.decompressedRecordBytesMax(), later.decompressedRecordBytesMax())),
@@ -32,7 +30,7 @@ public final class DeliveryRules {
         own.timestampBeforeMaxMs(),
         own.timestampAfterMaxMs(),
         own.compacted() || later.compacted(),
-        RecordIterator.BOUNDED_HEADERS_MAX);
+        true);
   }
 
   /**

@@ -1,0 +1,19 @@
+package dev.ritsem.broker.server.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.wire.record.RecordIterator;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DeliveryRulesTest {
+  @Test
+  void noTopicConfigAllowsABatchThatTheNodeCannotCopy() {
+    LogConfig generous = LogConfig.of(Map.of("max.message.bytes", "40000000"), Settings.defaults());
+
+    assertThat(DeliveryRules.atProduce(generous.batchRules(), generous).maxMessageBytes())
+        .isEqualTo(RecordIterator.BOUNDED_BYTES_MAX);
+  }
+}

@@ -4,6 +4,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.epoch.LeaderEpochs;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.PublishedView;
 import java.io.IOException;
@@ -34,8 +35,10 @@ public record ClosedLog(
   /** Keeps the state small. Most logs have records of a few leader epochs. */
   private static final int EPOCHS_MAX = 20;
 
-  /** A log with more stays open. */
-  static final int PRODUCERS_MAX = 64;
+  /**
+   * A log with more stays open: they could neither expire early, nor be charged after a restart.
+   */
+  static final int PRODUCERS_MAX = ProducerStates.FEW;
 
   /** A log stays open if it has many segments, and they are smaller than this on average. */
   static final int SEGMENT_BYTES_MIN = 1 << 20;

@@ -26,6 +26,7 @@ import dev.ritsem.broker.log.recovery.LoadedLog;
 import dev.ritsem.broker.log.recovery.LogLoader;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
+import dev.ritsem.broker.log.recovery.SnapshotAges;
 import dev.ritsem.broker.log.segment.RecentFiles;
 import dev.ritsem.broker.log.segment.RollRule;
 import dev.ritsem.broker.log.segment.Segment;
@@ -38,6 +39,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log of one partition on this node. It has one writer thread. After each change it publishes a
@@ -68,6 +71,8 @@ import org.jspecify.annotations.Nullable;
 public final class Log implements Checkpointed {
   /** In place of an offset: as far as everything is on all in-sync replicas. */
   public static final long HIGH_WATERMARK = -1L;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Log.class);
 
   private static final int NO_TAIL = -1;
 
@@ -581,14 +586,43 @@ public final class Log implements Checkpointed {
             && view.sizeInBytes() / view.segmentCount() < ClosedLog.SEGMENT_BYTES_MIN);
   }
 
-  /** Forgets producers that have been silent for too long, which is less if memory is short. */
+  /**
+   * Forgets producers that have been silent for too long. That is an hour if they are many, or
+   * memory is short. For the writer's thread.
+   */
   public int expireProducers(boolean isCrowded) {
-    return producers.expire(clock.nowMs(), config.producerIdExpirationMs(), isCrowded);
+    int expired = producers.expire(clock.nowMs(), config.producerIdExpirationMs(), isCrowded);
+    return expired + expireProducersEarly(isCrowded);
   }
 
-  /** See {@link ProducerStates#expireReplayed}. */
-  public void expireReplayedProducers() {
-    producers.expireReplayed(clock.nowMs(), config.producerIdExpirationMs());
+  /** Forgets only those that were silent for an hour by {@link SnapshotAges}, if it is needed. */
+  public int expireProducersEarly(boolean isCrowded) {
+    if (!producers.areMany(isCrowded)) {
+      return 0;
+    }
+    ActiveFile.requireOwnDirectory(this);
+    SnapshotAges ages = snapshotAges();
+    try {
+      ages.note(logEndOffset, producers.all());
+    } catch (IOException e) {
+      // A full disk must not take the log offline. Earlier snapshots still count.
+      LOG.warn("{} cannot be written: {}", snapshots.at(logEndOffset), e.getMessage());
+    }
+    if (!producers.areTooMany(isCrowded)) {
+      return 0;
+    }
+    try {
+      int expired = producers.expireEarly(clock.nowMs(), ages.oldBefore(logEndOffset));
+      changedSinceOpen |= expired > 0;
+      return expired;
+    } catch (IOException e) {
+      LOG.warn("{}: no producers expire early, because {}", directory, e.getMessage());
+      return 0;
+    }
+  }
+
+  private SnapshotAges snapshotAges() {
+    return new SnapshotAges(disk, snapshots, view.history(), clock.nowMs());
   }
 
   /** See {@link ProducerStates#shed}. For the writer's thread. */
@@ -769,7 +803,7 @@ public final class Log implements Checkpointed {
     if (logEndOffset == chain.firstBase()) {
       return null;
     }
-    snapshots.write(logEndOffset, view.history(), producers.all());
+    snapshotAges().write(logEndOffset, producers.all());
     return producers.isEmpty() ? null : snapshots.at(logEndOffset);
   }
 

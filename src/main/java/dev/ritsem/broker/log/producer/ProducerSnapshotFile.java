@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The state of a partition's producers before the record at the offset in the file's name. Written
- * when a segment is created and when the log is closed.
+ * when a segment is created, when the log is closed, and now and then while it has many producers.
  *
  * <pre>
  *  offset size

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +54,8 @@ public final class ProducerStates {
   /** How many more producers than a running log a replay holds before it removes some. */
   private static final int REPLAYED_SURPLUS_MAX = PRODUCERS_MAX / 5;
 
-  /** So many producers of a log that has just been opened count as active. */
-  public static final int LATEST_WRITERS = 16;
+  /** So few producers never expire early. */
+  public static final int FEW = 16;
 
   /** How many ended transactions a replay tells apart. */
   private static final int REPLAYED_ENDED_MAX = 1_000;
@@ -82,9 +83,6 @@ public final class ProducerStates {
 
   /** The first offset of a transaction whose marker may be among the damaged batches. */
   private long undecidedFrom = Long.MAX_VALUE;
-
-  /** Of all producers, when {@link #expire} last ran. */
-  private long lastOffsetAtExpiry = Long.MIN_VALUE;
 
   private boolean hasDeletedRecords;
 
@@ -378,21 +376,6 @@ public final class ProducerStates {
     }
   }
 
-  /**
-   * Like {@link #expire} when memory is short, in a log that has just been opened. No producer has
-   * had the time to show that it is active, so those that have written last stay.
-   */
-  public void expireReplayed(long nowMs, long expirationMs) {
-    lastOffsetAtExpiry =
-        producers.values().stream()
-            .map(ProducerState::lastOffset)
-            .sorted(Comparator.reverseOrder())
-            .skip(LATEST_WRITERS)
-            .findFirst()
-            .orElse(Long.MIN_VALUE);
-    expire(nowMs, expirationMs, /* isCrowded= */ true);
-  }
-
   /** Ends a producer's open transaction whose batches and marker compaction has removed. */
   public void forgetTransaction(long producerId) {
     ProducerState state = Objects.requireNonNull(producers.get(producerId));
@@ -437,23 +420,38 @@ public final class ProducerStates {
       unknownProducers.clear();
     }
     unknownProducers.clearIfFull();
+    return removeIf(producer -> nowMs - producer.lastTimestamp() >= expirationMs);
+  }
+
+  /** Whether producers should {@linkplain #expireEarly expire early}. */
+  public boolean areTooMany(boolean isCrowded) {
+    return isCrowded ? producers.size() > FEW : producers.size() >= PRODUCERS_MAX / 2;
+  }
+
+  /** Whether they may be {@linkplain #areTooMany too many} within an hour. */
+  public boolean areMany(boolean isCrowded) {
+    return areTooMany(isCrowded) || producers.size() >= PRODUCERS_MAX / 10;
+  }
+
+  /**
+   * Removes producers that were idle for an hour and have no open transaction. The timestamps of
+   * records cannot show that: a client that copies old records would look idle.
+   *
+   * @param oldBefore the records below this offset were written at least an hour ago
+   */
+  public int expireEarly(long nowMs, long oldBefore) {
+    // The last timestamp may be that of a later marker.
+    return removeIf(
+        producer ->
+            producer.lastOffset() < oldBefore
+                && nowMs - producer.lastTimestamp() >= CROWDED_EXPIRATION_MS);
+  }
+
+  private int removeIf(Predicate<ProducerState> isIdle) {
     int before = producers.size();
-    long shortMs = Math.min(expirationMs, CROWDED_EXPIRATION_MS);
-    long idleMsMax = before >= PRODUCERS_MAX / 2 ? shortMs : expirationMs;
-    // Timestamps are the client's: one that copies old records looks idle, but has appended.
-    long silentUpTo = isCrowded ? lastOffsetAtExpiry : Long.MIN_VALUE;
-    lastOffsetAtExpiry =
-        producers.values().stream()
-            .mapToLong(ProducerState::lastOffset)
-            .max()
-            .orElse(Long.MIN_VALUE);
     producers
         .values()
-        .removeIf(
-            producer ->
-                !producer.hasOpenTransaction()
-                    && nowMs - producer.lastTimestamp()
-                        >= (producer.lastOffset() <= silentUpTo ? shortMs : idleMsMax));
+        .removeIf(producer -> !producer.hasOpenTransaction() && isIdle.test(producer));
     withoutRecords.retainAll(producers.keySet());
     if (producers.size() < before / 2) {
       // A map never gives up its table.

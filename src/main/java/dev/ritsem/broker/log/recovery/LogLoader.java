@@ -203,6 +203,8 @@ public final class LogLoader {
       snapshots.remove(baseOffset);
       files.snapshots().remove(baseOffset);
     }
+    // One within a segment would be kept if it returned after a power loss.
+    disk.forceDirectory(directory);
     for (Segment segment : later) {
       segment.transactionIndex().reset();
     }
@@ -564,14 +566,11 @@ public final class LogLoader {
     disk.forceDirectory(directory);
   }
 
-  /** Removes snapshots that are neither at the base of a segment nor at the log end. */
+  /** Removes snapshots that are not {@linkplain SnapshotAges#needed needed}. */
   private void removeStraySnapshots(PartitionFiles files) throws IOException {
     boolean hasLostRecords = files.snapshots().higher(logEndOffset) != null;
-
-    Set<Long> kept = new HashSet<>();
-    segments.forEach(segment -> kept.add(segment.baseOffset()));
-    kept.add(logEndOffset);
-    removeSnapshots(files, kept);
+    SnapshotAges ages = new SnapshotAges(disk, snapshots, new LogHistory(segments, epochs), nowMs);
+    removeSnapshots(files, ages.needed(files.snapshots(), logEndOffset));
     for (String copy : files.namesEndingIn(ProducerSnapshots.COPY_SUFFIX)) {
       if (!copy.equals(ProducerSnapshots.copyName(segments.get(0).baseOffset()))) {
         Removal.delete(disk, directory.resolve(copy));

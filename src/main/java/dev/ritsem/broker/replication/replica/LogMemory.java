@@ -6,7 +6,6 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.producer.ProducerListing;
-import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -92,14 +91,11 @@ final class LogMemory {
     return Objects.requireNonNullElse(request.account(), MemoryBudget.NODE);
   }
 
-  /** The log was opened. Its files also have producers that had expired for lack of memory. */
-  void opened(Log log) {
+  /** The log was opened or truncated. Its files also have producers that had expired early. */
+  void restored(Log log) {
     replayed(log);
-    // A last resort: a producer of old records may lose its protection against duplicates.
-    if (budget.isOverfull()) {
-      log.expireReplayedProducers();
-      follow(log);
-    }
+    log.expireProducersEarly(/* isCrowded= */ budget.isOverfull());
+    follow(log);
   }
 
   /** The log has replicated records. */
@@ -148,10 +144,6 @@ final class LogMemory {
   void expireIdle(long nowMs, long expirationMs) {
     if (nowMs - newestProducerMs >= expirationMs) {
       producers.follow(0, MemoryBudget.NODE);
-    } else if (budget.isShort()
-        && nowMs - newestProducerMs >= ProducerStates.CROWDED_EXPIRATION_MS) {
-      // The others would expire when the log is opened, if memory does not suffice for them.
-      producers.follow(Math.min(producers.known, ProducerStates.LATEST_WRITERS), MemoryBudget.NODE);
     }
   }
 

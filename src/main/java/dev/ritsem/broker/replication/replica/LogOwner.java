@@ -172,11 +172,21 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       fail("cannot open the log", opened.fault());
     } else {
       partition.opened(log);
-      memory.opened(log);
       log.reconfigure(partition.status().config());
       ActorRef<LogOwnerCommand> self = getContext().getSelf();
       log.integrity().onChange(() -> self.tell(LogOwnerCommand.IntegrityChanged.MESSAGE));
       manifests.opened(log, /* wasSuspect= */ assigned != null);
+      chargeRestored();
+    }
+  }
+
+  private void chargeRestored() {
+    try {
+      if (log != null) {
+        memory.restored(log);
+      }
+    } catch (RuntimeException | Error fault) {
+      fail("expiring producers failed", fault);
     }
   }
 
@@ -415,6 +425,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     }
     Runnable nextStep = role.takeTruncation();
     if (nextStep == null) {
+      chargeRestored();
       rebuildDerivedFiles();
     }
     return nextStep;

@@ -198,6 +198,23 @@ class ClosedLogsTest {
     assertThat(start().takeClosed(ID)).isNull();
   }
 
+  /** The producers of a closed log are not charged after a restart. */
+  @Test
+  void aLogWithMoreThanAFewProducersStaysOpen() {
+    LogDirectory directory = start();
+    Log log = open(directory);
+    for (int id = 1; id <= 17; id++) {
+      log.appendAsLeader(TestBatches.idempotent(id, 0, 0, clock.nowMs(), 1), 0);
+      log.advanceHighWatermark(Long.MAX_VALUE);
+      log.closeIdleFiles();
+      log.closeIdleFiles();
+      assertThat(log.isUnused()).isEqualTo(id <= 16);
+    }
+    stop(directory, log);
+
+    assertThat(start().takeClosed(ID)).isNull();
+  }
+
   @Test
   void aLogWithUnconfirmedCopiesStaysOpen() {
     LogDirectory directory = start();

@@ -91,7 +91,8 @@ class ProducerStatesTest {
     ByteBuffer another = TestBatches.idempotent(PRODUCER - 1, 0, 0, NOW_MS, 1).buffer();
     assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, () -> append(another));
 
-    assertThat(producers.expire(NOW_MS + 3_000_000, 86_400_000, /* isCrowded= */ false))
+    assertThat(producers.areTooMany(/* isCrowded= */ false)).isTrue();
+    assertThat(producers.expireEarly(NOW_MS + 3_000_000, Long.MAX_VALUE))
         .isEqualTo(ProducerStates.PRODUCERS_MAX - 1);
     append(another);
   }
@@ -469,10 +470,11 @@ class ProducerStatesTest {
     long laterMs = NOW_MS + 80_000_000;
     append(batch(0, 0, 1));
     assertThat(producers.expire(laterMs, 86_400_000, /* isCrowded= */ true)).isZero();
+    assertThat(producers.expireEarly(laterMs, 0)).isZero();
     append(batch(0, 1, 1));
-    assertThat(producers.expire(laterMs, 86_400_000, /* isCrowded= */ true)).isZero();
+    assertThat(producers.expireEarly(laterMs, 1)).isZero();
 
-    assertThat(producers.expire(laterMs, 86_400_000, /* isCrowded= */ true)).isOne();
+    assertThat(producers.expireEarly(laterMs, 2)).isOne();
   }
 
   @Test

@@ -124,6 +124,19 @@ class LogLoaderTest extends LogFixture {
   }
 
   @Test
+  void aSnapshotAcrossDamageDoesNotReturnAfterAPowerLoss() throws IOException {
+    log.close();
+    new ProducerSnapshots(disk, DIRECTORY, ID)
+        .writeDurably(END, log.published().history(), List.of());
+    LogManifest replay = new LogManifest(0, 0, 0, 0, List.of(), List.of(), List.of(), END - 1);
+
+    log = open(new OpenState(true, END, 0, END).with(replay, 0));
+
+    disk.undoUnforcedNames();
+    assertThat(disk.exists(file(END, LogFileNames.PRODUCER_SNAPSHOT))).isFalse();
+  }
+
+  @Test
   void aLogThatEndsBelowItsStartIsSetAsideWithItsProducers() {
     crashAndOpen(new OpenState(false, 0, END + 1, 0));
 

@@ -10,6 +10,7 @@ import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.CleanableLog;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.CleanerLimits;
@@ -367,6 +368,24 @@ class LogOwnerTest extends LogOwnerFixture {
   }
 
   @Test
+  void theProducersAfterATruncationAreChargedAtOnce() {
+    LinkedBlockingQueue<Runnable> disk = new LinkedBlockingQueue<>();
+    AppendRequest idempotent =
+        AppendRequest.ofClient(Batches.of(1, 0, "a"), (short) 1, 30_000, null, "alice");
+    ReplicaHandle partition = followingWith(idempotent, LogConfig.defaults(), disk);
+    assertThat(partition.memory().used(MemoryUse.PRODUCERS)).isPositive();
+
+    truncateToNothing(partition, disk);
+    owner(partition).tell(new LogOwnerCommand.Follow(EPOCH.next(), OTHER, PartitionRecovery.NONE));
+    run(disk);
+    parent.expectMessageClass(ReplicaEntity.LogChanged.class);
+    owner(partition).tell(LogOwnerCommand.TruncationJournaled.MESSAGE);
+    parent.expectMessageClass(ReplicaEntity.RoleSettled.class);
+
+    assertThat(partition.memory().used(MemoryUse.PRODUCERS)).isZero();
+  }
+
+  @Test
   void duringATruncationNothingElseTouchesTheLog() throws Exception {
     LinkedBlockingQueue<Runnable> disk = new LinkedBlockingQueue<>();
     ReplicaHandle partition = followingWithOneRecord(LogConfig.defaults(), disk);
@@ -414,6 +433,11 @@ class LogOwnerTest extends LogOwnerFixture {
   /** A former leader with a record that the next leader does not have. */
   private ReplicaHandle followingWithOneRecord(
       LogConfig config, LinkedBlockingQueue<Runnable> disk) {
+    return followingWith(Batches.leaderOnly("a"), config, disk);
+  }
+
+  private ReplicaHandle followingWith(
+      AppendRequest own, LogConfig config, LinkedBlockingQueue<Runnable> disk) {
     links =
         leader ->
             (topicId, number, listener) -> {
@@ -421,7 +445,7 @@ class LogOwnerTest extends LogOwnerFixture {
               return toLeader;
             };
     ReplicaHandle partition = leading(config, disk::add, SELF, OTHER);
-    partition.append(Batches.leaderOnly("a"), answers);
+    partition.append(own, answers);
     if (config.flushMessages() < Long.MAX_VALUE) {
       run(disk);
     }

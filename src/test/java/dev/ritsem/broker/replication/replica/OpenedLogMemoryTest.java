@@ -5,36 +5,177 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.disk.LogFileNames;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Which producers a log forgets for lack of memory, and that they stay forgotten. */
 class OpenedLogMemoryTest extends LogFixture {
   private static final int PRODUCERS = 100;
+  private static final long MINUTE_MS = 60_000;
+  private static final long HOUR_MS = 60 * MINUTE_MS;
+  private static final long LONG_AGO_MS = NOW_MS - 2 * HOUR_MS;
 
-  @Test
-  void idleProducersDoNotReturnIfMemoryIsShort() {
-    for (int id = 0; id < PRODUCERS; id++) {
-      log.appendAsLeader(TestBatches.idempotent(id, 0, 0, clock.nowMs(), 1), 0);
-    }
-    clock.advanceMs(3_600_000);
-    log.appendAsLeader(TestBatches.idempotent(PRODUCERS, 0, 0, clock.nowMs(), 1), 0);
-    killAndReopen();
+  private int nextProducer;
 
-    new LogMemory(MemoryBudget.unlimited()).opened(log);
-    assertThat(log.producerCount()).isEqualTo(PRODUCERS + 1);
-
-    new LogMemory(new MemoryBudget(30_000)).opened(log);
-    assertThat(log.producerCount()).isEqualTo(16);
+  @BeforeEach
+  void useOneSegment() {
+    disk.stampWith(clock::nowMs);
+    config = LogConfig.defaults();
+    closeAndReopen();
   }
 
   @Test
-  void aProducerOfOldRecordsCanRetryAfterARestart() {
-    long longAgoMs = clock.nowMs() - 7_200_000;
-    log.appendAsLeader(TestBatches.idempotent(1, 0, 0, longAgoMs, 1), 0);
+  void idleProducersDoNotReturnIfMemoryIsShort() {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    assertThat(log.expireProducers(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    addProducers(1);
     killAndReopen();
 
-    new LogMemory(new MemoryBudget(100)).opened(log);
-    log.appendAsLeader(TestBatches.idempotent(1, 0, 0, longAgoMs, 1), 0);
+    new LogMemory(MemoryBudget.unlimited()).restored(log);
+    assertThat(log.producers()).hasSize(PRODUCERS + 1);
 
-    assertThat(log.view().logEndOffset()).isOne();
+    overfillBudget();
+    assertThat(log.producers()).hasSize(1);
+  }
+
+  /** From 50,000 on, a log expires producers early even if the node has room. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, PRODUCERS, 50_000})
+  void aProducerOfOldRecordsCanRetryAfterARestart(int producers) {
+    addProducers(producers);
+    clock.advanceMs(HOUR_MS - 1);
+    killAndReopen();
+    overfillBudget();
+
+    assertThat(isRetryRecognized(0)).isTrue();
+  }
+
+  @Test
+  void aProducerOfOldRecordsCanRetryForAnHourOnACrowdedNode() {
+    addProducers(PRODUCERS);
+    for (int minute = 0; minute < 60; minute++) {
+      assertThat(log.expireProducers(/* isCrowded= */ true)).isZero();
+      clock.advanceMs(MINUTE_MS);
+      addProducers(1);
+    }
+
+    assertThat(log.expireProducers(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    assertThat(isRetryRecognized(PRODUCERS)).isTrue();
+  }
+
+  @Test
+  void aBusyLogReturnsWithLittleMoreThanItsLastHour() {
+    for (int minute = 0; minute < 600; minute++) {
+      addProducers(1);
+      log.expireProducers(/* isCrowded= */ true);
+      clock.advanceMs(MINUTE_MS);
+    }
+    assertThat(snapshotCount()).isLessThan(16);
+
+    killAndReopen();
+    overfillBudget();
+
+    assertThat(log.producers()).hasSizeBetween(59, 66);
+    assertThat(isRetryRecognized(600 - 59)).isTrue();
+  }
+
+  @Test
+  void expiredProducersDoNotReturnAfterOrderlyStopsAndAKill() {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    log.expireProducers(/* isCrowded= */ true);
+    for (int i = 0; i < 3; i++) {
+      closeAndReopen();
+      addProducers(1);
+    }
+    killAndReopen();
+    overfillBudget();
+
+    assertThat(log.producers()).hasSize(3);
+  }
+
+  @Test
+  void expiredProducersDoNotReturnWhenAnUnchangedLogWakes() {
+    addProducers(PRODUCERS);
+    closeAndReopen();
+    clock.advanceMs(HOUR_MS);
+    log.expireProducers(/* isCrowded= */ true);
+
+    closeAndReopen();
+
+    assertThat(log.producers()).isEmpty();
+  }
+
+  @Test
+  void expiredProducersOfDeletedRecordsDoNotReturn() {
+    addProducers(PRODUCERS);
+    log.expireProducers(/* isCrowded= */ true);
+    clock.advanceMs(HOUR_MS - MINUTE_MS);
+    addProducers(1);
+    log.roll();
+    log.flush();
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    log.deleteRecordsBefore(PRODUCERS + 1);
+    assertThat(log.applyRetention()).isOne();
+    clock.advanceMs(MINUTE_MS);
+
+    killAndReopen();
+    overfillBudget();
+
+    assertThat(log.producers()).hasSize(1);
+  }
+
+  @Test
+  void recordsAtTruncatedOffsetsDoNotCountAsOld() {
+    addProducers(PRODUCERS);
+    log.expireProducers(/* isCrowded= */ true);
+    clock.advanceMs(HOUR_MS);
+    log.truncateTo(1);
+    addProducers(PRODUCERS);
+
+    log.expireProducers(/* isCrowded= */ true);
+    killAndReopen();
+    overfillBudget();
+
+    assertThat(isRetryRecognized(PRODUCERS)).isTrue();
+  }
+
+  @Test
+  void aDamagedSnapshotProvesNoAge() throws IOException {
+    addProducers(PRODUCERS);
+    log.expireProducers(/* isCrowded= */ true);
+    disk.corrupt(LogFileNames.file(DIRECTORY, PRODUCERS, LogFileNames.PRODUCER_SNAPSHOT), 12);
+    clock.advanceMs(HOUR_MS);
+    addProducers(1);
+
+    assertThat(log.expireProducers(/* isCrowded= */ true)).isZero();
+  }
+
+  private void addProducers(int count) {
+    for (int i = 0; i < count; i++) {
+      log.appendAsLeader(TestBatches.idempotent(nextProducer++, 0, 0, LONG_AGO_MS, 1), 0);
+    }
+  }
+
+  private void overfillBudget() {
+    new LogMemory(new MemoryBudget(100)).restored(log);
+  }
+
+  private boolean isRetryRecognized(long producerId) {
+    long endOffset = log.view().logEndOffset();
+    log.appendAsLeader(TestBatches.idempotent(producerId, 0, 0, LONG_AGO_MS, 1), 0);
+    return log.view().logEndOffset() == endOffset;
+  }
+
+  private long snapshotCount() {
+    return disk.files().stream()
+        .filter(file -> file.toString().endsWith(LogFileNames.PRODUCER_SNAPSHOT))
+        .count();
   }
 }

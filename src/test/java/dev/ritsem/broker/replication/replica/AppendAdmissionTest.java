@@ -131,6 +131,17 @@ class AppendAdmissionTest extends LogOwnerFixture {
   }
 
   @Test
+  void theFirstRecordOfAPartitionNeedsNoRoomForASegment() {
+    memory.followerIsShort(OTHER, false);
+    ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
+    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
+
+    partition.append(request(Batches.of("a")), answers);
+
+    assertThat(answers.next().isStored()).isTrue();
+  }
+
+  @Test
   void anIdleLogKeepsItsChargesUntilItsReplicaEnds() {
     ReplicaHandle partition = idleWithThreeProducers();
     assertThat(memory.used(MemoryUse.PRODUCERS)).isPositive();

@@ -70,6 +70,7 @@ public final class MemoryBudget {
   private final Map<BrokerId, Long> logBytesAtAbsence = new HashMap<>();
 
   private int replicationFactor = 1;
+  private long reserved;
   private boolean heapIsNearlyFull;
   private long transientLimit;
   private long refusals;
@@ -290,12 +291,12 @@ public final class MemoryBudget {
     if (heapIsNearlyFull || rest < 0) {
       return false;
     }
-    long unowned = afterFailover(NODE);
+    long unowned = afterFailover(NODE) + reserved;
     if (owner.equals(NODE)) {
-      return (unowned + bytes) / timesTheRest <= rest;
+      return (unowned + bytes) / timesTheRest <= rest - reserved;
     }
     long own = afterFailover(owner) + bytes;
-    return isSmall(own) || (own + unowned) / timesTheRest <= rest;
+    return isSmall(own) || (own + unowned) / timesTheRest <= rest - reserved;
   }
 
   /**
@@ -327,6 +328,17 @@ public final class MemoryBudget {
    */
   public synchronized void coordinatorsHave(int replicas) {
     replicationFactor = Math.max(1, replicas);
+  }
+
+  /**
+   * Keeps room for state that can appear without being admitted, in place of the last such room.
+   * Only large accounts have to leave it free.
+   *
+   * @return the room that is kept, which is at most half of that for durable state
+   */
+  public synchronized long reserve(long bytes) {
+    reserved = Math.min(bytes, durableLimit / 2);
+    return reserved;
   }
 
   /**

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * now and then; what was admitted since counts in advance.
  *
  * <p>An idle replica takes little, but any consumer can wake it. So new partitions are admitted
- * only if the fullest broker could hold all of its replicas active. Thread-safe.
+ * only if the fullest broker could hold all of its replicas active, and other state must leave room
+ * for those of this node. Thread-safe.
  */
 public final class MetadataMemory {
   private static final String ADMINISTRATION = "(administration)";
@@ -57,6 +58,8 @@ public final class MetadataMemory {
   private final MemoryBudget.Charge charge;
 
   private Measured measured = new Measured(-1, 0, 0, 0, 0);
+
+  /** Charged or reserved. */
   private long replicaBytes;
 
   /** Of admitted requests without a response. */
@@ -219,12 +222,14 @@ public final class MetadataMemory {
     ClusterImage image = images.current();
     Measured now = image.version() == last.version() ? last : Measured.of(image);
     long ofReplicas = 0;
+    long ifAllActive = 0;
     for (Partition replica : replicas.all()) {
+      ifAllActive += ACTIVE_REPLICA_BYTES;
       ofReplicas += replica.isIdle() ? IDLE_REPLICA_BYTES : ACTIVE_REPLICA_BYTES;
     }
     synchronized (this) {
       measured = now;
-      replicaBytes = ofReplicas;
+      replicaBytes = ofReplicas + budget.reserve(ifAllActive - ofReplicas);
       unmeasuredBytes -= covered;
       admittedEncodedBytes -= coveredEncoded;
       measurements++;

@@ -25,8 +25,11 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.testing.ReplicasInMemory;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -149,6 +152,51 @@ class MetadataMemoryTest {
   private static CreateTopics creationOf(String topic, int partitions) {
     return new CreateTopics(
         List.of(new NewTopic(topic, partitions, 1, List.of(), Map.of())), false);
+  }
+
+  @Test
+  void aLargeUserLeavesRoomForIdleReplicasToWake() {
+    measureIdleReplicas(80);
+
+    MemoryBudget.Charge producers = budget.charge("mallory", MemoryUse.PRODUCERS);
+    while (budget.admit("mallory", MemoryUse.PRODUCERS, 1_000).isEmpty()) {
+      producers.resize(producers.bytes() + 1_000);
+    }
+
+    assertThat(producers.bytes() + 80 * 20_000)
+        .isBetween(budget.accountLimit() * 9 / 10, budget.accountLimit());
+    assertThat(budget.admit("alice", MemoryUse.PRODUCERS, 1_000)).isEmpty();
+    assertThat(budget.isShort()).isFalse();
+  }
+
+  @Test
+  void moreIdleReplicasThanCouldWakeDoNotTakeAllRoom() {
+    measureIdleReplicas(200);
+
+    assertThat(budget.admit("alice", MemoryUse.PRODUCERS, 200_000)).isEmpty();
+  }
+
+  @Test
+  void theRoomForIdleReplicasCountsOnceAgainstNewPartitions() {
+    cluster.created("a", 80, 1);
+    MetadataMemory withReplicas = measureIdleReplicas(80);
+
+    NewTopic more = new NewTopic("b", 30, 1, List.of(), Map.of());
+    assertThat(withReplicas.reserve(new CreateTopics(List.of(more), false))).isNotNull();
+  }
+
+  private MetadataMemory measureIdleReplicas(int count) {
+    Partition idle =
+        (Partition)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Partition.class},
+                (proxy, isIdle, arguments) -> true);
+    ReplicasInMemory replicas = new ReplicasInMemory(Collections.nCopies(count, idle));
+    MetadataMemory withReplicas = new MetadataMemory(budget, images, replicas, Settings::defaults);
+    images.publish(cluster.image);
+    withReplicas.measure();
+    return withReplicas;
   }
 
   private void stored(String key, String value) {

@@ -28,7 +28,6 @@ import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
 import dev.ritsem.broker.log.recovery.SnapshotAges;
 import dev.ritsem.broker.log.segment.RecentFiles;
-import dev.ritsem.broker.log.segment.RollRule;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
@@ -76,9 +75,6 @@ public final class Log implements Checkpointed {
 
   private static final int NO_TAIL = -1;
 
-  private static final int FEW_SEGMENTS = 8;
-  private static final int LARGE_SEGMENT_BYTES = 64 << 20;
-
   private final Disk disk;
   private final TopicIdPartition id;
   private final Clock clock;
@@ -102,6 +98,7 @@ public final class Log implements Checkpointed {
   private final DerivedFiles derivedFiles;
   private final LogDigests digests;
   private final CopyMark copyMark;
+  private final LogFootprint footprint;
   private volatile @Nullable LogAttachment attachment;
 
   private volatile Path directory;
@@ -110,9 +107,6 @@ public final class Log implements Checkpointed {
   private volatile @Nullable BrokenLogException broken;
   private volatile boolean closed;
 
-  /** See {@link #isUnused}. */
-  private volatile boolean unused;
-
   // The writer's own.
   private long logStartOffset;
   private long highWatermark;
@@ -120,9 +114,7 @@ public final class Log implements Checkpointed {
   private long tailOffset = NO_TAIL;
   private int tailPosition;
   private boolean changedSinceOpen;
-  private boolean isMemoryShort;
   private volatile boolean hasUnnotedFailedFlush;
-  private volatile long endAtIdleCheck;
 
   private Log(
       Disk disk,
@@ -169,13 +161,13 @@ public final class Log implements Checkpointed {
     this.appender = new LogAppender(this, chain, producers, epochs, loaded.gapMark(), flusher);
     this.copyMark = new CopyMark(disk, directory, flusher, loaded);
     this.digests = new LogDigests(this, loaded.needsComparison());
+    this.footprint = new LogFootprint(this, chain, producers, appender, source.recentFiles());
     this.truncation =
         new LogTruncation(this, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
     this.highWatermark = loaded.highWatermark();
     this.changedSinceOpen = !state.cleanShutdown();
-    this.endAtIdleCheck = -1;
     producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     this.view = newView();
@@ -545,48 +537,6 @@ public final class Log implements Checkpointed {
   }
 
   /**
-   * Closes the files that were not used since the last call. The next append or read opens them
-   * again. For the writer's thread, every few minutes.
-   */
-  public void closeIdleFiles() {
-    checkUsable();
-    boolean notRead = source.recentFiles().releaseIdle();
-    boolean notWritten = endAtIdleCheck == logEndOffset;
-    if (notWritten) {
-      chain.closeActiveFile();
-    }
-    chain.unloadUnusedIndexes();
-    endAtIdleCheck = logEndOffset;
-    unused = notRead && notWritten;
-  }
-
-  /**
-   * Whether the log was neither read nor written between the last two calls of {@link
-   * #closeIdleFiles}, nor written since, and nothing is lost if it is closed now: all records are
-   * committed, no transaction is open, and no background work waits for it. Any thread.
-   */
-  public boolean isUnused() {
-    return unused
-        && view.logEndOffset() == endAtIdleCheck
-        && ClosedLog.canDescribe(view, config)
-        && !awaitsAttention();
-  }
-
-  /**
-   * Whether files wait for their removal, damage for a repair, copies for a comparison, or many
-   * producers or small segments for their expiry: a closed log would keep them for longer, and hide
-   * its producers from the memory budget after a restart.
-   */
-  private boolean awaitsAttention() {
-    return !chain.deleted().isEmpty()
-        || integrity.isSuspect()
-        || copyMark.exists()
-        || producers.size() > ClosedLog.PRODUCERS_MAX
-        || (view.segmentCount() > FEW_SEGMENTS
-            && view.sizeInBytes() / view.segmentCount() < ClosedLog.SEGMENT_BYTES_MIN);
-  }
-
-  /**
    * Forgets producers that have been silent for too long. That is an hour if they are many, or
    * memory is short. For the writer's thread.
    */
@@ -630,45 +580,9 @@ public final class Log implements Checkpointed {
     producers.shed(isCrowded);
   }
 
-  /** How many producers take memory. For the writer's thread. */
-  public int producerCount() {
-    return producers.size();
-  }
-
-  /** How many segments take memory, with deleted and remote ones. For the writer's thread. */
-  public int segmentsInMemory() {
-    return chain.list().size() + chain.deleted().size() + view.remote().segmentCount();
-  }
-
-  /**
-   * Whether an append would begin a segment after a small one, in a log that has many: then memory
-   * grows much faster than the data. For the writer's thread.
-   */
-  public boolean wouldRollEarly(ValidatedBatches batches) {
-    return isEarlyToRoll()
-        && ((appender.activeLacksRecords() && segmentsInMemory() > 1)
-            || RollRule.beforeAppend(
-                chain.active(),
-                config,
-                batches.sizeInBytes(),
-                logEndOffset + batches.recordCount() - 1,
-                batches.maxTimestamp(),
-                clock.nowMs()));
-  }
-
-  /** Whether a roll would add a segment that was not admitted: markers are never refused. */
-  boolean wouldRollOnlyMarkers() {
-    return isEarlyToRoll() && appender.activeLacksRecords();
-  }
-
-  boolean isEarlyToRoll() {
-    return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES
-        && (isMemoryShort || segmentsInMemory() > FEW_SEGMENTS);
-  }
-
-  /** While memory is short, any number of segments counts as many. For the writer's thread. */
-  public void memoryIsShort(boolean isShort) {
-    isMemoryShort = isShort;
+  /** What this log holds in memory and in open files. */
+  public LogFootprint footprint() {
+    return footprint;
   }
 
   /** Whether a batch would add a producer. For the writer's thread. */
@@ -757,7 +671,7 @@ public final class Log implements Checkpointed {
 
   @Override
   public @Nullable ClosedLog closed() {
-    return closed && broken == null && !awaitsAttention()
+    return closed && broken == null && !footprint.awaitsAttention()
         ? ClosedLog.of(id, view, config, recoveryPoint(), clock.nowMs())
         : null;
   }

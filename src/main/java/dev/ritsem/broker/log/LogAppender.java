@@ -79,7 +79,7 @@ final class LogAppender {
 
   /** Markers are never refused, so they must not be a way to fill the memory with segments. */
   private boolean mayOverfill(ByteBuffer batches, long lastOffset) {
-    return log.isEarlyToRoll()
+    return log.footprint().isEarlyToRoll()
         && chain.active().fits(batches.remaining(), lastOffset)
         && areMarkers(batches);
   }

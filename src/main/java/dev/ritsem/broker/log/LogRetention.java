@@ -33,7 +33,7 @@ final class LogRetention {
   int apply() throws IOException {
     long nowMs = clock.nowMs();
     LogConfig config = log.config();
-    boolean mayRoll = !log.wouldRollOnlyMarkers();
+    boolean mayRoll = !log.footprint().wouldRollOnlyMarkers();
     boolean allExpired = mayRoll && rules(nowMs).hasAllExpired(chain.active());
     if (allExpired || (mayRoll && RollRule.byAge(chain.active(), config, nowMs))) {
       log.roll();

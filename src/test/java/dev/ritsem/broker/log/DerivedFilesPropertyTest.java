@@ -128,8 +128,8 @@ class DerivedFilesPropertyTest {
         damage.remember(derivedFiles());
       } else if (dice < 78) {
         note("idle");
-        log.closeIdleFiles();
-        log.closeIdleFiles();
+        log.footprint().closeIdleFiles();
+        log.footprint().closeIdleFiles();
       } else if (dice < 85) {
         removeOldRecords();
       } else if (dice < 87) {

@@ -61,9 +61,9 @@ class LogTest extends LogFixture {
     List<String> all = fill(30);
     assertThat(values(0)).isEqualTo(all);
 
-    log.closeIdleFiles();
+    log.footprint().closeIdleFiles();
     assertThat(disk.openFiles()).isPositive();
-    log.closeIdleFiles();
+    log.footprint().closeIdleFiles();
     assertThat(disk.openFiles()).isZero();
 
     assertThat(values(0)).isEqualTo(all);

@@ -43,7 +43,7 @@ class SegmentsOfMarkersTest extends LogFixture {
 
     abortOften();
 
-    assertThat(log.segmentsInMemory()).isEqualTo(9);
+    assertThat(log.footprint().segmentsInMemory()).isEqualTo(9);
   }
 
   @Test
@@ -52,7 +52,7 @@ class SegmentsOfMarkersTest extends LogFixture {
 
     abortOften();
 
-    assertThat(log.segmentsInMemory()).isEqualTo(9);
+    assertThat(log.footprint().segmentsInMemory()).isEqualTo(9);
   }
 
   @Test
@@ -61,12 +61,12 @@ class SegmentsOfMarkersTest extends LogFixture {
     abortOften();
     log.roll();
     appendMarker();
-    int segments = log.segmentsInMemory();
+    int segments = log.footprint().segmentsInMemory();
 
-    assertThat(log.wouldRollEarly(TestBatches.of(clock.nowMs(), "a"))).isTrue();
+    assertThat(log.footprint().wouldRollEarly(TestBatches.of(clock.nowMs(), "a"))).isTrue();
     append("a");
-    assertThat(log.wouldRollEarly(TestBatches.of(clock.nowMs(), "b"))).isFalse();
+    assertThat(log.footprint().wouldRollEarly(TestBatches.of(clock.nowMs(), "b"))).isFalse();
     checkRetentionLater();
-    assertThat(log.segmentsInMemory()).isEqualTo(segments + 1);
+    assertThat(log.footprint().segmentsInMemory()).isEqualTo(segments + 1);
   }
 }

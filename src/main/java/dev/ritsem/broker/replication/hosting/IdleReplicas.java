@@ -149,7 +149,7 @@ final class IdleReplicas {
     // It may have been deleted or moved since it was found.
     return registry.find(partition.id().topicPartition()) == partition
         && status.log() != null
-        && status.log().isUnused()
+        && status.log().footprint().isUnused()
         && !partition.isMoving()
         && !isClosing(partition.id().topicPartition())
         && canBeIdle(partition.id(), status.config());

@@ -79,12 +79,15 @@ final class LogMemory {
   /** Decides whether an append may add a producer or a segment; empty if it may. */
   Optional<MemoryBudget.Refusal> admit(
       AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {
-    log.memoryIsShort(budget.isShort());
+    log.footprint().memoryIsShort(budget.isShort());
     String account = accountOf(request);
     boolean addsProducer = request.account() != null && log.isNewProducer(request.firstBatch());
     return producers
         .admit(addsProducer, account, followers)
-        .or(() -> segments.admit(log.wouldRollEarly(request.batches()), account, followers));
+        .or(
+            () ->
+                segments.admit(
+                    log.footprint().wouldRollEarly(request.batches()), account, followers));
   }
 
   private static String accountOf(AppendRequest request) {
@@ -111,11 +114,13 @@ final class LogMemory {
 
   /** What has been added since, such as a remote segment, is charged to the last writer. */
   void follow(Log log) {
-    log.memoryIsShort(budget.isShort());
+    log.footprint().memoryIsShort(budget.isShort());
     log.shedProducers(budget::isCrowded);
-    producers.follow(log.producerCount(), lastWriter);
+    producers.follow(log.footprint().producerCount(), lastWriter);
     followSegments(
-        log.segmentsInMemory(), log.published().segmentCount(), log.published().sizeInBytes());
+        log.footprint().segmentsInMemory(),
+        log.published().segmentCount(),
+        log.published().sizeInBytes());
   }
 
   /** The first segment is a part of the replica's own charge. */

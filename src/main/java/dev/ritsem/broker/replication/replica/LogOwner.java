@@ -454,7 +454,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
           // Only renames expired files, which is fast; another task deletes them.
           applyRetention(open);
           manifests.sendIfChanged(open);
-          open.closeIdleFiles();
+          open.footprint().closeIdleFiles();
           role.extension().logChanged();
           partition.waiters().fireNews();
           rebuildDerivedFiles();
@@ -583,7 +583,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         || !role.canBeIdle()
         || tasks.isRunning()
         || partition.isMoving()
-        || !log.isUnused()) {
+        || !log.footprint().isUnused()) {
       request.refuse();
       return this;
     }

@@ -186,13 +186,13 @@ class ClosedLogsTest {
     LogDirectory directory = start();
     Log log = open(directory);
     append(log, 0, "a".repeat(10));
-    log.closeIdleFiles();
-    log.closeIdleFiles();
-    assertThat(log.isUnused()).isTrue();
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    assertThat(log.footprint().isUnused()).isTrue();
     append(log, 0, "b".repeat(100));
-    log.closeIdleFiles();
-    log.closeIdleFiles();
-    assertThat(log.isUnused()).isFalse();
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    assertThat(log.footprint().isUnused()).isFalse();
     stop(directory, log);
 
     assertThat(start().takeClosed(ID)).isNull();
@@ -206,9 +206,9 @@ class ClosedLogsTest {
     for (int id = 1; id <= 17; id++) {
       log.appendAsLeader(TestBatches.idempotent(id, 0, 0, clock.nowMs(), 1), 0);
       log.advanceHighWatermark(Long.MAX_VALUE);
-      log.closeIdleFiles();
-      log.closeIdleFiles();
-      assertThat(log.isUnused()).isEqualTo(id <= 16);
+      log.footprint().closeIdleFiles();
+      log.footprint().closeIdleFiles();
+      assertThat(log.footprint().isUnused()).isEqualTo(id <= 16);
     }
     stop(directory, log);
 
@@ -221,9 +221,9 @@ class ClosedLogsTest {
     Log log = open(directory);
     append(log, 0, "a");
     log.copyMark().add(new OffsetRange(0, 1));
-    log.closeIdleFiles();
-    log.closeIdleFiles();
-    assertThat(log.isUnused()).isFalse();
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    assertThat(log.footprint().isUnused()).isFalse();
     stop(directory, log);
 
     assertThat(start().takeClosed(ID)).isNull();

@@ -313,8 +313,8 @@ class MissingSegmentsTest extends TwinLogFixture {
   @Test
   void anActiveSegmentThatIsCutWhileItsFileIsClosedIsRepaired() throws IOException {
     Path active = segments().get(segments().size() - 1);
-    log.closeIdleFiles();
-    log.closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
     disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));
 
     log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);

@@ -62,8 +62,8 @@ class DamagedFreshRecordsTest {
   @Test
   void aReadDoesNotPassDamageThatIsLocatedMeanwhile() throws IOException {
     Running running = new Running(Trust.VERIFIED_IN_CLOSED_SEGMENT);
-    running.log.closeIdleFiles();
-    running.log.closeIdleFiles();
+    running.log.footprint().closeIdleFiles();
+    running.log.footprint().closeIdleFiles();
     running.disk.corrupt(SEGMENT, RecordBatch.MAGIC_AT);
     SegmentHealth health = running.log.published().segments().get(0).health();
     int batchBytes = running.disk.content(SEGMENT).length / BATCHES;

@@ -253,8 +253,8 @@ class LogDamageTest extends TwinLogFixture {
     Path active = segments().get(segments().size() - 1);
     disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));
     log.view().readAhead(RECORDS, 300);
-    log.closeIdleFiles();
-    log.closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
 
     log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
 

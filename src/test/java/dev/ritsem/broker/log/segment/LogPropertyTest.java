@@ -132,8 +132,8 @@ class LogPropertyTest {
       } else if (dice < 92) {
         clock.advanceMs(random.nextInt(60_000));
         log.removeDeletedFiles();
-        log.closeIdleFiles();
-        log.closeIdleFiles();
+        log.footprint().closeIdleFiles();
+        log.footprint().closeIdleFiles();
       } else if (dice < 94) {
         leaderEpoch += 1 + random.nextInt(2);
       } else if (dice < 95) {

@@ -376,8 +376,8 @@ class ReplicaDirectoryTest {
     Log log = home.open(replica, FOLLOWER).toCompletableFuture().join();
     ReplicaHandles.opened(replica, log);
     if (wasIdle) {
-      log.closeIdleFiles();
-      log.closeIdleFiles();
+      log.footprint().closeIdleFiles();
+      log.footprint().closeIdleFiles();
     }
     disk.restore(backup, log.directory());
     log.integrity().journaled(log.integrity().manifest().withGeneration(9));
@@ -404,8 +404,8 @@ class ReplicaDirectoryTest {
     disk.loseDirectory(Path.of("/data/topic-0"));
     Log log = open(home(), NEW, FOLLOWER);
     log.appendAsLeader(Batches.of("new"), 0);
-    log.closeIdleFiles();
-    log.closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
 
     disk.loseDirectory(log.directory());
     disk.restore(backup, log.directory());

@@ -1,0 +1,131 @@
+package dev.ritsem.broker.log;
+
+import dev.ritsem.broker.log.producer.ProducerStates;
+import dev.ritsem.broker.log.read.PublishedView;
+import dev.ritsem.broker.log.segment.RecentFiles;
+import dev.ritsem.broker.log.segment.RollRule;
+import dev.ritsem.wire.record.ValidatedBatches;
+
+/**
+ * What an open log holds in memory and in open files: how much it is, whether an append would add
+ * to it, and whether the log is unused and could give it up.
+ */
+public final class LogFootprint {
+  private static final int FEW_SEGMENTS = 8;
+  private static final int LARGE_SEGMENT_BYTES = 64 << 20;
+
+  private final Log log;
+  private final SegmentChain chain;
+  private final ProducerStates producers;
+  private final LogAppender appender;
+  private final RecentFiles recentFiles;
+
+  /** See {@link #isUnused}. */
+  private volatile boolean unused;
+
+  private volatile long endAtIdleCheck = -1;
+
+  /** The writer's own. */
+  private boolean isMemoryShort;
+
+  LogFootprint(
+      Log log,
+      SegmentChain chain,
+      ProducerStates producers,
+      LogAppender appender,
+      RecentFiles recentFiles) {
+    this.log = log;
+    this.chain = chain;
+    this.producers = producers;
+    this.appender = appender;
+    this.recentFiles = recentFiles;
+  }
+
+  /**
+   * Closes the files that were not used since the last call. The next append or read opens them
+   * again. For the writer's thread, every few minutes.
+   */
+  public void closeIdleFiles() {
+    log.checkUsable();
+    boolean notRead = recentFiles.releaseIdle();
+    boolean notWritten = endAtIdleCheck == logEndOffset();
+    if (notWritten) {
+      chain.closeActiveFile();
+    }
+    chain.unloadUnusedIndexes();
+    endAtIdleCheck = logEndOffset();
+    unused = notRead && notWritten;
+  }
+
+  /**
+   * Whether the log was neither read nor written between the last two calls of {@link
+   * #closeIdleFiles}, nor written since, and nothing is lost if it is closed now: all records are
+   * committed, no transaction is open, and no background work waits for it. Any thread.
+   */
+  public boolean isUnused() {
+    return unused
+        && logEndOffset() == endAtIdleCheck
+        && ClosedLog.canDescribe(log.published(), log.config())
+        && !awaitsAttention();
+  }
+
+  /**
+   * Whether files wait for their removal, damage for a repair, copies for a comparison, or many
+   * producers or small segments for their expiry: a closed log would keep them for longer, and hide
+   * its producers from the memory budget after a restart.
+   */
+  boolean awaitsAttention() {
+    PublishedView view = log.published();
+    return !chain.deleted().isEmpty()
+        || log.integrity().isSuspect()
+        || log.copyMark().exists()
+        || producers.size() > ClosedLog.PRODUCERS_MAX
+        || (view.segmentCount() > FEW_SEGMENTS
+            && view.sizeInBytes() / view.segmentCount() < ClosedLog.SEGMENT_BYTES_MIN);
+  }
+
+  /** How many producers take memory. For the writer's thread. */
+  public int producerCount() {
+    return producers.size();
+  }
+
+  /** How many segments take memory, with deleted and remote ones. For the writer's thread. */
+  public int segmentsInMemory() {
+    return chain.list().size() + chain.deleted().size() + log.published().remote().segmentCount();
+  }
+
+  /**
+   * Whether an append would begin a segment after a small one, in a log that has many: then memory
+   * grows much faster than the data. For the writer's thread.
+   */
+  public boolean wouldRollEarly(ValidatedBatches batches) {
+    return isEarlyToRoll()
+        && ((appender.activeLacksRecords() && segmentsInMemory() > 1)
+            || RollRule.beforeAppend(
+                chain.active(),
+                log.config(),
+                batches.sizeInBytes(),
+                logEndOffset() + batches.recordCount() - 1,
+                batches.maxTimestamp(),
+                log.nowMs()));
+  }
+
+  /** Whether a roll would add a segment that was not admitted: markers are never refused. */
+  boolean wouldRollOnlyMarkers() {
+    return isEarlyToRoll() && appender.activeLacksRecords();
+  }
+
+  boolean isEarlyToRoll() {
+    return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES
+        && (isMemoryShort || segmentsInMemory() > FEW_SEGMENTS);
+  }
+
+  /** While memory is short, any number of segments counts as many. For the writer's thread. */
+  public void memoryIsShort(boolean isShort) {
+    isMemoryShort = isShort;
+  }
+
+  private long logEndOffset() {
+    return log.published().logEndOffset();
+  }
+}

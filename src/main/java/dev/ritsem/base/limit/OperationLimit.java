@@ -32,8 +32,6 @@ public enum OperationLimit {
   LISTED_NAMES(32),
   /** The requests that wait for the controller. */
   CONTROLLER_REQUESTS(32),
-  /** The controller's reply to another node, as it is encoded. */
-  CONTROLLER_REPLY(16),
   /** The state of the share partitions that one account initializes. */
   SHARE_INITIALIZATIONS(16),
   /** A schema and its references, parsed. One user can have four in work. */

@@ -14,7 +14,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ritsem.base.ControlMessage;
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.controller.ChangeVoters;
 import dev.ritsem.broker.metadata.controller.ControllerActor;
@@ -162,17 +161,12 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
 
   private byte[] write(Object message) throws IOException {
     RecordFormats.Format format = formats.of(type(manifest(message)));
-    OperationLimit limit =
-        message instanceof ControllerReply
-            ? OperationLimit.CONTROLLER_REPLY
-            : OperationLimit.CONTROLLER_REQUESTS;
     return FramedBytes.of(
         target -> {
           try (JsonGenerator to = cbor.createGenerator(target)) {
             format.write(message, to);
           }
-        },
-        limit.bytes());
+        });
   }
 
   /** Only here is it known that a request leaves its node, whose client would wait in vain. */
@@ -194,10 +188,7 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     RecordFormats.Format format = formats.of(type(manifest));
-    try (JsonParser from =
-        FramedBytes.areCompressed(bytes)
-            ? cbor.createParser(FramedBytes.inflated(bytes))
-            : cbor.createParser(bytes)) {
+    try (JsonParser from = cbor.createParser(FramedBytes.contentOf(bytes))) {
       from.nextToken();
       return format.read(from);
     } catch (IOException e) {

@@ -17,6 +17,9 @@ final class FramedBytes {
   /** Akka's {@code maximum-frame-size}, without room for its header. */
   private static final int BYTES_MAX = (2 << 20) - 1024;
 
+  /** The same on all nodes, so that each reads what another has sent. */
+  static final int INFLATED_BYTES_MAX = 8 << 20;
+
   private static final byte GZIP = (byte) GZIPInputStream.GZIP_MAGIC;
 
   private FramedBytes() {}
@@ -36,10 +39,9 @@ final class FramedBytes {
   }
 
   /**
-   * @param inflatedMax the limit for the content of a compressed message
-   * @throws FrameOverflowException if it exceeds that, or the frame
+   * @throws FrameOverflowException if the content exceeds its limit, or the frame
    */
-  static byte[] of(Content content, long inflatedMax) throws IOException {
+  static byte[] of(Content content) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
       content.writeTo(new LimitedOutput(bytes, BYTES_MAX));
@@ -47,17 +49,25 @@ final class FramedBytes {
       bytes.reset();
       content.writeTo(
           new LimitedOutput(
-              new GZIPOutputStream(new LimitedOutput(bytes, BYTES_MAX)), inflatedMax));
+              new GZIPOutputStream(new LimitedOutput(bytes, BYTES_MAX)), INFLATED_BYTES_MAX));
     }
     return bytes.toByteArray();
   }
 
-  static boolean areCompressed(byte[] bytes) {
-    return bytes.length > 0 && bytes[0] == GZIP;
-  }
-
-  static InputStream inflated(byte[] bytes) throws IOException {
-    return new GZIPInputStream(new ByteArrayInputStream(bytes));
+  /**
+   * The content of a received message.
+   *
+   * @throws FrameOverflowException if it exceeds its limit
+   */
+  static byte[] contentOf(byte[] bytes) throws IOException {
+    if (bytes.length == 0 || bytes[0] != GZIP) {
+      return bytes;
+    }
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    try (InputStream inflated = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+      inflated.transferTo(new LimitedOutput(content, INFLATED_BYTES_MAX));
+    }
+    return content.toByteArray();
   }
 
   private static final class LimitedOutput extends FilterOutputStream {

@@ -31,6 +31,7 @@ import dev.ritsem.node.internal.cluster.ClusterAkkaConfig;
 import dev.ritsem.testing.ProductClasses;
 import dev.ritsem.testing.TestActors;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -194,6 +196,20 @@ class ControlMessagesTest {
     assertThat(sender.receiveMessage().error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
     assertThat(((ControllerReply<?>) inAFrame(replyAbout(topics))).error())
         .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
+  @Test
+  void aMessageThatInflatesBeyondAnySendersLimitIsNotRead() throws IOException {
+    ByteArrayOutputStream bomb = new ByteArrayOutputStream();
+    try (GZIPOutputStream zeros = new GZIPOutputStream(bomb)) {
+      zeros.write(new byte[FramedBytes.INFLATED_BYTES_MAX + 1]);
+    }
+    Serialization serialization = SerializationExtension.get(actors.system());
+    int identifier = serialization.findSerializerFor(replyAbout(List.of())).identifier();
+
+    assertThat(
+            serialization.deserialize(bomb.toByteArray(), identifier, "VoteRequest").failed().get())
+        .hasStackTraceContaining("the message has more than");
   }
 
   private static ControllerReply<List<TopicResult>> replyAbout(List<TopicRef> topics) {

@@ -8,6 +8,7 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
@@ -71,8 +72,8 @@ public final class NodeRegistry {
   private static final int IN_WORK_OF_USER_MAX = 4;
 
   private final Parts parts;
-  private final RegistryWorkers threads =
-      new RegistryWorkers(IdleThreads.of("ritsem-registry", THREADS), THREADS);
+  private final UserThreads threads =
+      new UserThreads(IdleThreads.of("ritsem-registry", THREADS), THREADS);
   private final OpenCalls calls;
   private final RecentReplies recent;
   private final Limiter<Object> forwarded = new Limiter<>();

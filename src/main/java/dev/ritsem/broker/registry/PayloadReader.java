@@ -2,10 +2,10 @@ package dev.ritsem.broker.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.record.BatchRejected;
@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  */
 final class PayloadReader {
   private static final int THREADS = 2;
+  private static final int BATCHES_OF_USER_MAX = 2;
 
   /** As many errors as the validation of a batch reports. */
   private static final int ERRORS_MAX = 100;
@@ -62,8 +64,8 @@ final class PayloadReader {
   private final Clock clock;
   private final SchemaCache<NamedSchema, Known> schemas;
   private final int valueBytesMax;
-  private final FairExecutor threads =
-      FairExecutor.inOrder(IdleThreads.of("ritsem-validation", THREADS), THREADS);
+  private final UserThreads threads =
+      new UserThreads(IdleThreads.of("ritsem-validation", THREADS), THREADS);
 
   /** A batch holds its parsed schemas and its codec's buffers between its turns. */
   private final Limiter<Object> batchesInWork = new Limiter<>();
@@ -104,10 +106,10 @@ final class PayloadReader {
       List<NamedSchema> used,
       RequestAccess client) {
     Object owner = NodeRegistry.ownerOf(client);
-    Executor place = task -> threads.place(owner).execute(task);
+    Executor place = threads.of(owner);
     Map<NamedSchema, Known> parsed = new HashMap<>();
     CompletionStage<Long> length =
-        batchesInWork.acquireWhenFree(owner, THREADS, place).thenApply(acquired -> 0L);
+        batchesInWork.acquireWhenFree(owner, BATCHES_OF_USER_MAX, place).thenApply(acquired -> 0L);
     for (NamedSchema schema : used) {
       length =
           length.thenCompose(
@@ -167,7 +169,7 @@ final class PayloadReader {
     } catch (InvalidSchemaException e) {
       throw new BatchRejected(
           ErrorCode.INVALID_RECORD,
-          "Schema %s, which the records use, is invalid: %s".formatted(schema, e.getMessage()));
+          "Schema %s, which the records use, is invalid: %.300s".formatted(schema, e.getMessage()));
     }
   }
 
@@ -206,9 +208,10 @@ final class PayloadReader {
     // Each failure belongs to the batch.
     private void readSlice() {
       long begun = clock.nanoTime();
+      BooleanSupplier isTimeUp = () -> workedNanos + (clock.nanoTime() - begun) > WORK_NANOS;
       try {
         while (records.hasNext() && errors.size() < ERRORS_MAX) {
-          readNext();
+          readNext(isTimeUp);
           long nanos = clock.nanoTime() - begun;
           if (workedNanos + nanos > WORK_NANOS) {
             throw new BatchRejected(
@@ -228,11 +231,11 @@ final class PayloadReader {
       }
     }
 
-    private void readNext() {
+    private void readNext(BooleanSupplier isTimeUp) {
       LogRecord record = records.next();
-      String problem = keys ? problem(record, true, parsed) : "";
+      String problem = keys ? problem(record, true, parsed, isTimeUp) : "";
       if (problem.isEmpty() && values) {
-        problem = problem(record, false, parsed);
+        problem = problem(record, false, parsed, isTimeUp);
       }
       if (!problem.isEmpty()) {
         errors.add(new RecordError(index, problem));
@@ -241,7 +244,8 @@ final class PayloadReader {
     }
   }
 
-  private String problem(LogRecord record, boolean ofKey, Map<NamedSchema, Known> parsed) {
+  private String problem(
+      LogRecord record, boolean ofKey, Map<NamedSchema, Known> parsed, BooleanSupplier isTimeUp) {
     ByteBuffer whole = ofKey ? record.key() : record.value();
     if (whole == null) {
       return "";
@@ -260,7 +264,7 @@ final class PayloadReader {
     if (payload == null || schema == null) {
       return "The record has too many headers to find the schema of its %s".formatted(what);
     }
-    String problem = schema.parsed().problemOf(payload.data());
+    String problem = schema.parsed().problemOf(payload.data(), isTimeUp);
     return problem.isEmpty()
         ? ""
         : "The record's %s does not match schema %s: %s".formatted(what, payload.schema(), problem);

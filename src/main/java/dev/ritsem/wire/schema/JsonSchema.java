@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** A schema of JSON Schema, from draft 4 to 2020-12. */
 final class JsonSchema implements ParsedSchema {
@@ -113,8 +114,13 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public byte[] bytesOf(String json) {
+    return bytesOf(json, () -> false);
+  }
+
+  @Override
+  public byte[] bytesOf(String json, BooleanSupplier isTimeUp) {
     byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-    String problem = problemOf(ByteBuffer.wrap(bytes));
+    String problem = problemOf(ByteBuffer.wrap(bytes), isTimeUp);
     if (!problem.isEmpty()) {
       throw new IllegalArgumentException(problem);
     }
@@ -123,13 +129,18 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public String problemOf(ByteBuffer value) {
+    return problemOf(value, () -> false);
+  }
+
+  @Override
+  public String problemOf(ByteBuffer value, BooleanSupplier isTimeUp) {
     try {
       JsonNode json = JsonText.readValue(StandardCharsets.UTF_8.decode(value.slice()).toString());
       return json.isMissingNode()
           ? "the value is empty"
-          : new JsonSchemaValidator(schema).problem(json);
+          : ValueCheck.cut(new JsonSchemaValidator(schema, isTimeUp).problem(json));
     } catch (JsonProcessingException e) {
-      return e.getOriginalMessage();
+      return ValueCheck.cut(e.getOriginalMessage());
     } catch (SchemaLimitException e) {
       return String.valueOf(e.getMessage());
     }

@@ -11,7 +11,7 @@ final class JsonSchemaTypes {
     return switch (type) {
       case "null" -> value.isNull();
       case "boolean" -> value.isBoolean();
-      case "integer" -> value.isNumber() && value.decimalValue().stripTrailingZeros().scale() <= 0;
+      case "integer" -> value.isNumber() && ShortestDecimal.isWhole(value.decimalValue());
       case "number" -> value.isNumber();
       case "string" -> value.isTextual();
       case "array" -> value.isArray();

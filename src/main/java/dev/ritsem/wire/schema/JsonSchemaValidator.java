@@ -9,7 +9,9 @@ import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
@@ -22,6 +24,9 @@ final class JsonSchemaValidator {
   static final int STEPS_MAX = 1_000_000;
 
   private static final int DEPTH_MAX = 200;
+
+  /** The time is checked by the number of counts, not by their sum, which is only an estimate. */
+  private static final int COUNTS_PER_TIME_CHECK = 32;
 
   private static final int NAMES_PER_STEP = 8;
   private static final int CHARACTERS_PER_STEP = 64;
@@ -39,23 +44,30 @@ final class JsonSchemaValidator {
   private static final int SHOWN_MAX = 100;
 
   private final LinkedJsonSchema schema;
+  private final BooleanSupplier isTimeUp;
   private final JsonSchemaPatterns patterns = new JsonSchemaPatterns();
 
   /** The values of each {@code enum}, as {@link JsonText#key} gives them. */
   private final IdentityHashMap<JsonNode, Set<String>> values = new IdentityHashMap<>();
 
   private long steps;
+  private long counts;
   private int depth;
 
   JsonSchemaValidator(LinkedJsonSchema schema) {
+    this(schema, () -> false);
+  }
+
+  JsonSchemaValidator(LinkedJsonSchema schema, BooleanSupplier isTimeUp) {
     this.schema = schema;
+    this.isTimeUp = isTimeUp;
   }
 
   /**
    * Checks a value.
    *
    * @return what is wrong with it, with the place; empty if it is accepted
-   * @throws SchemaLimitException if it would take too much work
+   * @throws SchemaLimitException if it would take too much work, or the time is up
    */
   String problem(JsonNode value) {
     return problem(schema.root(), value);
@@ -77,6 +89,9 @@ final class JsonSchemaValidator {
     if (steps > STEPS_MAX || depth >= DEPTH_MAX) {
       throw new SchemaLimitException("the schema is too expensive to evaluate for this value");
     }
+    if (++counts % COUNTS_PER_TIME_CHECK == 0 && isTimeUp.getAsBoolean()) {
+      throw new SchemaLimitException("evaluating the schema took too long");
+    }
   }
 
   /** Counts the work that grows with the number of names or types in a keyword. */
@@ -86,7 +101,7 @@ final class JsonSchemaValidator {
   }
 
   private String key(JsonNode value) {
-    String key = JsonText.key(value);
+    String key = JsonText.key(value, digits -> countSteps(digits / CHARACTERS_PER_STEP));
     countSteps(key.length() / KEY_CHARACTERS_PER_STEP);
     return key;
   }
@@ -138,10 +153,10 @@ final class JsonSchemaValidator {
     if (types.isTextual() && !JsonSchemaTypes.has(types.textValue(), value)) {
       return "is not of type " + types.textValue();
     }
-    if (types.isArray()
-        && StreamSupport.stream(types.spliterator(), false)
-            .noneMatch(type -> JsonSchemaTypes.has(type.textValue(), value))) {
-      return "is not one of the types " + types;
+    if (types.isArray() && distinct(types).noneMatch(type -> JsonSchemaTypes.has(type, value))) {
+      return distinct(types)
+          .map(type -> '"' + type + '"')
+          .collect(Collectors.joining(",", "is not one of the types [", "]"));
     }
     if (part.has("const") && !key(part.get("const")).equals(key(value))) {
       return "is not the allowed value";
@@ -152,12 +167,17 @@ final class JsonSchemaValidator {
                 part,
                 one ->
                     StreamSupport.stream(one.get("enum").spliterator(), false)
-                        .map(JsonText::key)
+                        .map(this::key)
                         .collect(Collectors.toSet()))
             .contains(key(value))) {
       return "is not one of the allowed values";
     }
     return "";
+  }
+
+  /** A schema may repeat a type any number of times. */
+  private static Stream<String> distinct(JsonNode types) {
+    return StreamSupport.stream(types.spliterator(), false).map(JsonNode::textValue).distinct();
   }
 
   private static String number(JsonNode part, BigDecimal value) {

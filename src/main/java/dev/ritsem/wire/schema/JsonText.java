@@ -9,12 +9,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /** Reads and writes the JSON of schemas and values. Numbers keep all their digits. */
 final class JsonText {
@@ -98,13 +101,13 @@ final class JsonText {
 
   /** The same value with the keys of all objects in order. */
   static JsonNode sorted(JsonNode value) {
-    return sorted(value, false);
+    return sorted(value, number -> number);
   }
 
-  private static JsonNode sorted(JsonNode value, boolean simplifiesNumbers) {
+  private static JsonNode sorted(JsonNode value, UnaryOperator<JsonNode> ofNumber) {
     if (value instanceof ArrayNode array) {
       ArrayNode sorted = JSON.createArrayNode();
-      array.forEach(member -> sorted.add(sorted(member, simplifiesNumbers)));
+      array.forEach(member -> sorted.add(sorted(member, ofNumber)));
       return sorted;
     }
     if (value instanceof ObjectNode object) {
@@ -112,17 +115,26 @@ final class JsonText {
       object
           .fields()
           .forEachRemaining(
-              member -> members.put(member.getKey(), sorted(member.getValue(), simplifiesNumbers)));
+              member -> members.put(member.getKey(), sorted(member.getValue(), ofNumber)));
       return JSON.createObjectNode().setAll(members);
     }
-    if (simplifiesNumbers && value.isNumber()) {
-      return DecimalNode.valueOf(value.decimalValue().stripTrailingZeros());
-    }
-    return value;
+    return value.isNumber() ? ofNumber.apply(value) : value;
   }
 
-  /** A text that is the same for equal values, as JSON Schema compares them: 1 equals 1.0. */
-  static String key(JsonNode value) {
-    return write(sorted(value, true));
+  /**
+   * A text that is the same for equal values, as JSON Schema compares them: 1 equals 1.0.
+   *
+   * @param work gets the number of digits of each number, which the text may not show
+   */
+  static String key(JsonNode value, IntConsumer work) {
+    return write(
+        sorted(
+            value,
+            number -> {
+              BigDecimal exact = number.decimalValue();
+              work.accept(exact.precision());
+              return JSON.getNodeFactory()
+                  .rawValueNode(new RawValue(ShortestDecimal.of(exact).text()));
+            }));
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** A schema that was read from its text. Immutable. */
 public interface ParsedSchema {
@@ -98,12 +99,30 @@ public interface ParsedSchema {
   byte[] bytesOf(String json) throws IOException;
 
   /**
+   * As {@link #bytesOf(String)}, with the deadline of {@link #problemOf(ByteBuffer,
+   * BooleanSupplier)}.
+   */
+  default byte[] bytesOf(String json, BooleanSupplier isTimeUp) throws IOException {
+    return bytesOf(json);
+  }
+
+  /**
    * Whether a value fits this schema.
    *
    * @param value as for {@link #writeJson}
    * @return what is wrong with it; empty if it fits
    */
   String problemOf(ByteBuffer value);
+
+  /**
+   * As {@link #problemOf(ByteBuffer)}, with a deadline for schemas that can go over a value many
+   * times.
+   *
+   * @param isTimeUp asked now and then; if it is true, that is the problem of the value
+   */
+  default String problemOf(ByteBuffer value, BooleanSupplier isTimeUp) {
+    return problemOf(value);
+  }
 
   /**
    * The bytes behind the id of the schema, for a value as {@link #writeJson} writes it and people

@@ -14,6 +14,8 @@ final class ValueCheck {
   /** Each level takes some of the thread's stack. */
   private static final int NESTED_MAX = 200;
 
+  private static final int PROBLEM_LENGTH_MAX = 300;
+
   private static final JsonFactory JSON =
       UntrustedJson.factory()
           .streamWriteConstraints(
@@ -45,6 +47,11 @@ final class ValueCheck {
 
   private ValueCheck() {}
 
+  /** A problem may quote much of a schema or value, and each record of a batch keeps its own. */
+  static String cut(String problem) {
+    return problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
+  }
+
   /** What is wrong with a value; empty if all its bytes fit. */
   // Bytes that do not fit make the libraries throw many kinds of exceptions.
   static String problem(ByteBuffer value, Reader reader) {
@@ -52,8 +59,7 @@ final class ValueCheck {
     try (JsonGenerator nowhere = new Nowhere()) {
       reader.read(left, nowhere);
     } catch (IOException | RuntimeException e) {
-      // A library may list all that is missing, and each record of a batch keeps its own.
-      return e.getMessage() == null ? "the value is truncated" : "%.300s".formatted(e.getMessage());
+      return e.getMessage() == null ? "the value is truncated" : cut(e.getMessage());
     }
     return left.hasRemaining()
         ? String.format(Locale.ROOT, "%,d trailing bytes", left.remaining())

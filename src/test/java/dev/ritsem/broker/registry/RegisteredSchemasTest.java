@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
@@ -18,16 +19,23 @@ import dev.ritsem.wire.record.NamedSchema;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The schemas of records at a node that does not lead the topic of the registry. */
 class RegisteredSchemasTest {
+  private static final List<NamedSchema> FIRST = List.of(new NamedSchema(1, null));
+
   private final LeaderElsewhere leader = new LeaderElsewhere();
   private final RequestAccess ada = new RequestAccess(new SomeRequest("ada"), null);
 
@@ -67,20 +75,8 @@ class RegisteredSchemasTest {
   @Test
   void aBatchThatTakesTooLongToReadIsTooLarge() {
     leader.reply = number -> avro("guid", "int");
-    Clock slow =
-        new Clock() {
-          private final AtomicLong seconds = new AtomicLong();
-
-          @Override
-          public long nowMs() {
-            return 0;
-          }
-
-          @Override
-          public long nanoTime() {
-            return TimeUnit.SECONDS.toNanos(seconds.incrementAndGet());
-          }
-        };
+    AtomicLong seconds = new AtomicLong();
+    Clock slow = clock(() -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet()));
     PayloadReader reader = new PayloadReader(leader.registry(), slow, 1_000_000);
 
     assertThat(read(reader, 4)).isEqualTo("[]");
@@ -118,9 +114,15 @@ class RegisteredSchemasTest {
 
   /** Records with schema 1 and the byte 10. */
   private static ValidatedBatches batch(int records) {
+    return batch(records, new byte[] {10});
+  }
+
+  private static ValidatedBatches batch(int records, byte[] data) {
+    ByteBuffer value =
+        ByteBuffer.allocate(5 + data.length).put((byte) 0).putInt(1).put(data).flip();
     try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
       for (int i = 0; i < records; i++) {
-        batch.append(0, null, ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 1, 10}), List.of());
+        batch.append(0, null, value.duplicate(), List.of());
       }
       return BatchValidator.validate(batch.build(), BatchRules.DEFAULTS, 0, Origin.CLIENT);
     }
@@ -152,5 +154,72 @@ class RegisteredSchemasTest {
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  /** Each look at the clock takes a second. */
+  @Test
+  void theTimeEndsWithinARecord() {
+    leader.reply =
+        number -> "{\"type\":\"JSON\",\"text\":\"{}\",\"guid\":\"guid\",\"references\":{}}";
+    AtomicLong seconds = new AtomicLong();
+    PayloadReader reader =
+        new PayloadReader(
+            leader.registry(),
+            clock(() -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet())),
+            1_000_000);
+    byte[] zeros = ("[" + "0,".repeat(10_000) + "0]").getBytes(StandardCharsets.UTF_8);
+
+    assertThatThrownBy(() -> get(reader.read(batch(1, zeros), false, true, FIRST, ada)))
+        .hasMessageContaining("took too long");
+    assertThat(seconds).hasValueLessThan(20);
+  }
+
+  @Test
+  void aUserLeavesAThreadToTheOthers() throws Exception {
+    leader.reply = number -> avro("guid", "int");
+    AtomicReference<CompletableFuture<?>> gate =
+        new AtomicReference<>(CompletableFuture.completedFuture(0));
+    Semaphore looks = new Semaphore(0);
+    PayloadReader reader =
+        new PayloadReader(
+            leader.registry(),
+            clock(
+                () -> {
+                  CompletableFuture<?> mine = gate.get();
+                  looks.release();
+                  var unused = mine.join();
+                  return 0;
+                }),
+            1_000_000);
+    get(reader.read(batch(1), false, true, FIRST, ada));
+    looks.drainPermits();
+    CompletableFuture<Integer> stuck = new CompletableFuture<>();
+    gate.set(stuck);
+    try {
+      var unused = reader.read(batch(1), false, true, FIRST, ada);
+      looks.acquire();
+      gate.set(CompletableFuture.completedFuture(0));
+      var second = reader.read(batch(1), false, true, FIRST, ada);
+
+      RequestAccess bob = new RequestAccess(new SomeRequest("bob"), null);
+      assertThat(get(reader.read(batch(1), false, true, FIRST, bob))).isEmpty();
+      assertThat(second.toCompletableFuture()).isNotDone();
+    } finally {
+      stuck.complete(0);
+    }
+  }
+
+  private static Clock clock(LongSupplier nanos) {
+    return new Clock() {
+      @Override
+      public long nowMs() {
+        return 0;
+      }
+
+      @Override
+      public long nanoTime() {
+        return nanos.getAsLong();
+      }
+    };
   }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -139,5 +141,99 @@ class CostlyValuesTest {
         parse(SchemaType.JSON, "{'properties':{'a':".repeat(100) + "true" + "}}".repeat(100));
 
     assertThat(now.problemsReading(before)).singleElement().asString().contains("500,000 steps");
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void zerosOfNestedNumbersCountAsSteps() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.JSON,
+            "{'allOf':[%s]}".formatted(each(5_000, ",", i -> "{'not':{'const':0}}")));
+
+    assertThat(problemOf(schema, "[" + each(900, ",", i -> "1" + "0".repeat(998)) + "]"))
+        .contains("too expensive");
+  }
+
+  @Test
+  void theValuesOfAnEnumCountAsSteps() throws Exception {
+    String values = each(20_000, ",", i -> "1" + "0".repeat(63));
+    LinkedJsonSchema schema = linked("{\"enum\":[" + values + "]}");
+    JsonSchemaValidator validator = new JsonSchemaValidator(schema);
+    for (int i = 0; i < JsonSchemaValidator.STEPS_MAX - 10_000; i++) {
+      var unused = validator.problem(BooleanNode.TRUE, BooleanNode.TRUE);
+    }
+
+    assertThatThrownBy(() -> validator.problem(BooleanNode.TRUE))
+        .isInstanceOf(SchemaLimitException.class);
+  }
+
+  @Test
+  void numbersAreEqualHoweverTheyAreWritten() throws Exception {
+    ParsedSchema unique = parse(SchemaType.JSON, "{'uniqueItems':true,'items':{'type':'integer'}}");
+
+    for (String same :
+        List.of(
+            "[100,1e2]",
+            "[0,-0.00]",
+            "[-10,-10.0]",
+            "[0e9,0e-9]",
+            "[100e2147483647,1000e2147483646]")) {
+      assertThat(problemOf(unique, same)).isEqualTo("/1 is a duplicate");
+    }
+    assertThat(problemOf(unique, "[0,1,-1,10,101,110,1.10e3]")).isEmpty();
+    assertThat(problemOf(unique, "[1.10]")).contains("not of type");
+    assertThat(problemOf(unique, "[10e-2]")).contains("not of type");
+  }
+
+  @Test
+  void theProblemOfAJsonValueIsShort() throws Exception {
+    assertThat(
+            problemOf(
+                parse(
+                    SchemaType.JSON,
+                    "{'type':[%s,'null']}".formatted(each(50_000, ",", i -> "'string'"))),
+                "1"))
+        .isEqualTo("is not one of the types [\"string\",\"null\"]");
+    assertThat(
+            problemOf(
+                parse(SchemaType.JSON, "{'type':'object','additionalProperties':{'$ref':'#'}}"),
+                "{\"%s\":".formatted("a".repeat(100)).repeat(50) + "1" + "}".repeat(50)))
+        .hasSizeLessThan(400);
+  }
+
+  private static String problemOf(ParsedSchema schema, String json) {
+    return schema.problemOf(StandardCharsets.UTF_8.encode(json));
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void protobufDoesNotComputeHugeNumbers() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.PROTOBUF,
+            "syntax = 'proto3'; message M { uint64 u = 1; double d = 2; map<uint32, string> m = 3; }");
+
+    for (String json :
+        List.of(
+            "{'u':1e300000000}",
+            "{'u':'1\\u0065-300000000'}",
+            "{'m':{'1e300000000':''}}",
+            "{'d':'%s'}".formatted("7".repeat(3_900_000)))) {
+      assertThatThrownBy(() -> schema.bytesOf(json.replace('\'', '"')))
+          .isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void mergingAProtobufMessageDoesNotCopyIt() throws Exception {
+    ParsedSchema schema =
+        parse(SchemaType.PROTOBUF, "message M { optional M m = 1; repeated int32 n = 2; }");
+
+    assertThat(
+            schema.problemOf(
+                ByteBuffer.wrap(HexFormat.of().parseHex("00" + "0a021001".repeat(60_000)))))
+        .isEmpty();
   }
 }

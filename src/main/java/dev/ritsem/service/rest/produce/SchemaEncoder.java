@@ -1,9 +1,9 @@
 package dev.ritsem.service.rest.produce;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +67,8 @@ public final class SchemaEncoder {
 
   private final Function<RequestAccess, RemoteRegistry> registries;
   private final Clock clock;
-  private final FairExecutor fairExecutor =
-      FairExecutor.inOrder(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
+  private final UserThreads workers =
+      new UserThreads(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
 
   /** A request holds its parsed schemas between its turns, however small it is itself. */
   private final Limiter<Object> requests = new Limiter<>();
@@ -111,7 +112,7 @@ public final class SchemaEncoder {
               .toList());
     }
     RemoteRegistry registry = registries.apply(user);
-    Executor threads = task -> fairExecutor.place(owner).execute(task);
+    Executor threads = workers.of(owner);
     return requests
         .acquireWhenFree(owner, REQUESTS_OF_USER_MAX, threads)
         .thenCompose(
@@ -193,6 +194,7 @@ public final class SchemaEncoder {
 
     private void runTimeSlice() {
       long begun = clock.nanoTime();
+      BooleanSupplier isTimeUp = () -> workedNanos + (clock.nanoTime() - begun) > WORK_NANOS;
       long nanos = 0;
       while (done.size() < given.size() && nanos <= TIME_SLICE_NANOS) {
         TypedRecord record = given.get(done.size());
@@ -203,7 +205,8 @@ public final class SchemaEncoder {
             encoded(
                 record,
                 record.key().schema() == null ? Lookup.NONE : key,
-                record.value().schema() == null ? Lookup.NONE : value);
+                record.value().schema() == null ? Lookup.NONE : value,
+                isTimeUp);
         encodedBytes += encoded.record().bytes();
         if (encodedBytes > ENCODED_BYTES_MAX) {
           throw new HttpException(
@@ -220,15 +223,16 @@ public final class SchemaEncoder {
     }
   }
 
-  private static EncodedRecord encoded(TypedRecord sent, Lookup key, Lookup value) {
+  private static EncodedRecord encoded(
+      TypedRecord sent, Lookup key, Lookup value, BooleanSupplier isTimeUp) {
     RecordToWrite record = sent.record();
     try {
       return new EncodedRecord(
           sent,
           new RecordToWrite(
               record.partition(),
-              encoded(key, record.key()),
-              encoded(value, record.value()),
+              encoded(key, record.key(), isTimeUp),
+              encoded(value, record.value(), isTimeUp),
               record.headers(),
               record.timestampMs()),
           key.version(),
@@ -240,7 +244,8 @@ public final class SchemaEncoder {
   }
 
   // Values that do not fit make the libraries throw many kinds of exceptions.
-  private static @Nullable ByteBuffer encoded(Lookup found, @Nullable ByteBuffer json) {
+  private static @Nullable ByteBuffer encoded(
+      Lookup found, @Nullable ByteBuffer json, BooleanSupplier isTimeUp) {
     if (found.fault() != null) {
       throw found.fault();
     }
@@ -258,7 +263,8 @@ public final class SchemaEncoder {
               JSON_BYTES_MAX));
     }
     try {
-      byte[] value = schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString());
+      byte[] value =
+          schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString(), isTimeUp);
       return ByteBuffer.allocate(PREFIX_BYTES + value.length)
           .put((byte) 0)
           .putInt(known.id())

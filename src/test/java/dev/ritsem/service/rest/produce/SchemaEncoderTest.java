@@ -69,6 +69,32 @@ class SchemaEncoderTest {
     assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer records per request");
   }
 
+  @Test
+  void theTimeEndsWithinARecord() throws Exception {
+    RegistryReply any =
+        RegistryReply.json(Map.of("subject", "rides-value", "schemaType", "JSON", "schema", "{}"));
+    TypedRecord record =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.JSON)
+            .typed(
+                new RecordToWrite(
+                    0, null, UTF_8.encode("[" + "0,".repeat(10_000) + "0]"), List.of(), null));
+
+    List<EncodedRecord> encoded =
+        new SchemaEncoder(
+                user ->
+                    new RemoteRegistry(
+                        (broker, api, request, version) ->
+                            CompletableFuture.completedFuture(any.toEnvelope()),
+                        new BrokerId(1)),
+                new SlowClock())
+            .encode(
+                new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", List.of(record))
+            .toCompletableFuture()
+            .get(60, TimeUnit.SECONDS);
+
+    assertThat(encoded.get(0).fault()).hasMessageContaining("took too long");
+  }
+
   /** Each holds its parsed schemas, which can be a million times as large as the request. */
   @Test
   void onlyTwoRequestsOfAUserAreEncodedAtATime() throws Exception {

@@ -1,24 +1,23 @@
-package dev.ritsem.broker.registry;
+package dev.ritsem.base.limit;
 
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
-import dev.ritsem.base.limit.Limiter;
 import java.util.concurrent.Executor;
 
 /**
- * The threads that read and compare schemas. Users take turns, and each has one thread at most: a
- * comparison cannot be interrupted, and may take long. Thread-safe.
+ * Threads for tasks that may take long and cannot be interrupted. Users take turns, and each has
+ * one thread at most, so that the others are served whatever its tasks cost. Thread-safe.
  */
-final class RegistryWorkers {
+public final class UserThreads {
   private final FairExecutor threads;
   private final Limiter<Object> running = new Limiter<>();
 
-  RegistryWorkers(Executor target, int count) {
+  public UserThreads(Executor target, int count) {
     this.threads = FairExecutor.inOrder(target, count);
   }
 
-  /** Runs the tasks of a user in their order. {@link OpenCalls} bounds those that wait. */
-  Executor of(Object user) {
+  /** Runs the tasks of a user in their order. The caller must bound those that wait. */
+  public Executor of(Object user) {
     return task ->
         Callbacks.onSuccess(
             running.acquireWhenFree(user, 1, Runnable::run),

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.registry;
+package dev.ritsem.base.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-class RegistryWorkersTest {
+class UserThreadsTest {
   @Test
   void aUserLeavesAThreadToTheOthers() {
     Queue<Runnable> threads = new ArrayDeque<>();
-    RegistryWorkers workers = new RegistryWorkers(threads::add, 2);
+    UserThreads workers = new UserThreads(threads::add, 2);
     List<String> done = new ArrayList<>();
 
     workers.of("ada").execute(() -> done.add("first"));

@@ -81,6 +81,9 @@ final class ProduceOperation {
   /** A small compressed request can contain millions of rejected records. */
   private static final int RECORD_ERRORS_MAX = KeySequences.BATCH_RECORDS_MAX;
 
+  /** Batches that wait for their schemas together. Each keeps its errors until all have ended. */
+  private static final int WAITING_MAX = 64;
+
   /** The objects for the error of a record, without its text. */
   private static final int RECORD_ERROR_BYTES = 100;
 
@@ -188,7 +191,7 @@ final class ProduceOperation {
     List<Part> waiting = new ArrayList<>(0);
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
-      if (i > 0 && isTimeUp.getAsBoolean()) {
+      if (round.ends.size() >= WAITING_MAX || (i > 0 && isTimeUp.getAsBoolean())) {
         waiting.addAll(parts.subList(i, parts.size()));
         break;
       } else if (!mayUseId) {
@@ -292,7 +295,7 @@ final class ProduceOperation {
       return validate(records, rules, round, null);
     }
     try {
-      return check.validate(scan -> validate(records, rules, round, scan));
+      return check.validate(scan -> validate(records, rules, round, scan), reply::hold);
     } catch (BatchRejected e) {
       partition.refused(batch, e.error());
       throw e;

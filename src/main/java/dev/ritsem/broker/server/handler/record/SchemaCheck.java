@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler.record;
 
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.log.config.SchemaValidation;
 import dev.ritsem.broker.log.config.SchemaValidation.Level;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,12 @@ import org.jspecify.annotations.Nullable;
 final class SchemaCheck {
   /** A round finds all schemas of almost any batch. */
   private static final int ROUNDS_MAX = 3;
+
+  /** The objects of a batch that waits. */
+  private static final int WAITING_BYTES = 1_500;
+
+  /** What a waiting batch keeps about each of its schemas, which take a few bytes of a request. */
+  private static final int SCHEMA_BYTES = 400;
 
   private final TopicSchemas schemas;
   private final RequestAccess client;
@@ -133,10 +141,11 @@ final class SchemaCheck {
    * The batch with all that is known.
    *
    * @param validation of the rest
+   * @param hold charges the client for what the batch keeps while it waits, on any thread
    * @throws Waiting if this has to be called again later
    * @throws BatchRejected if a schema is wrong, or the registry does not respond
    */
-  ValidatedBatches validate(Function<SchemaScan, ValidatedBatches> validation) {
+  ValidatedBatches validate(Function<SchemaScan, ValidatedBatches> validation, LongConsumer hold) {
     if (result != null) {
       return result.get();
     }
@@ -147,6 +156,7 @@ final class SchemaCheck {
       if (++rounds > ROUNDS_MAX) {
         throw BatchRejected.withoutSchemas("The batch has too many schemas for one lookup");
       }
+      hold.accept(bytesWaitingWith(unknown.keys(), unknown.values()));
       throw new Waiting(
           CompletableFuture.allOf(find(keys, unknown.keys()), find(values, unknown.values())));
     }
@@ -155,10 +165,24 @@ final class SchemaCheck {
     if (ofKeys == null && ofValues == null) {
       return batches;
     }
+    hold.accept(bytesWaitingWith(ofKeys, ofValues));
     throw new Waiting(
         schemas
             .read(batches, ofKeys, ofValues, client)
-            .handle((errors, failure) -> result = resultOf(batches, errors, failure)));
+            .handle(
+                (errors, failure) -> {
+                  if (errors != null && !errors.isEmpty()) {
+                    hold.accept(HeapSize.of(errors));
+                  }
+                  result = resultOf(batches, errors, failure);
+                  return null;
+                }));
+  }
+
+  private static long bytesWaitingWith(
+      @Nullable Set<NamedSchema> keys, @Nullable Set<NamedSchema> values) {
+    long count = (keys == null ? 0L : keys.size()) + (values == null ? 0L : values.size());
+    return WAITING_BYTES + SCHEMA_BYTES * count;
   }
 
   private CompletableFuture<?> find(@Nullable Side side, Set<NamedSchema> unknown) {

@@ -31,6 +31,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -157,6 +160,30 @@ class ProduceSchemasTest {
     assertThat(sent.only().baseOffset()).isZero();
   }
 
+  @Test
+  void fewBatchesOfARequestWaitAtATimeAndTheyAreCharged() {
+    demand("full");
+    Sent sent = send(connection, records(1), 200);
+    assertThat(registry.readings).hasSize(64);
+    assertThat(sent.held()).hasValueGreaterThan(64_000);
+
+    long before = sent.held().get();
+    registry.read(List.of(new RecordError(0, "!".repeat(300))));
+    assertThat(sent.held()).hasValueGreaterThan(before + 300);
+    for (int i = 1; i < 200; i++) {
+      registry.read(List.of());
+    }
+    assertThat(sent.isAnswered()).isTrue();
+    assertThat(partition.log().view().logEndOffset()).isEqualTo(199);
+  }
+
+  @Test
+  void theSchemasThatABatchLooksUpAreCharged() {
+    Sent sent = send(connection, records(IntStream.range(2, 1_002).toArray()));
+
+    assertThat(sent.held()).hasValueGreaterThan(200_000);
+  }
+
   private static SimpleRecord record(int schema) {
     return new SimpleRecord(ByteBuffer.allocate(6).put((byte) 0).putInt(schema).array());
   }
@@ -176,6 +203,10 @@ class ProduceSchemasTest {
   }
 
   private Sent send(Connection from, ByteBuffer batch) {
+    return send(from, batch, 1);
+  }
+
+  private Sent send(Connection from, ByteBuffer batch, int times) {
     ProduceRequestData request =
         new ProduceRequestData()
             .setTransactionalId("id")
@@ -187,17 +218,32 @@ class ProduceSchemasTest {
                             new TopicProduceData()
                                 .setName("t")
                                 .setPartitionData(
-                                    List.of(
-                                        new PartitionProduceData()
-                                            .setRecords(MemoryRecords.readableRecords(batch)))))
+                                    Stream.generate(
+                                            () ->
+                                                new PartitionProduceData()
+                                                    .setRecords(copyOf(batch)))
+                                        .limit(times)
+                                        .toList()))
                         .iterator()));
-    Sent sent = new Sent(new CompletableFuture<>());
+    Sent sent = new Sent(new CompletableFuture<>(), new AtomicLong());
     handler.handle(
         request, new RequestContext(from, ApiKeys.PRODUCE, (short) 11, 0, "client", false), sent);
     return sent;
   }
 
-  private record Sent(CompletableFuture<ProduceResponseData> answer) implements Reply {
+  /** An append writes its offsets into the batch. */
+  private static MemoryRecords copyOf(ByteBuffer batch) {
+    return MemoryRecords.readableRecords(
+        ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip());
+  }
+
+  private record Sent(CompletableFuture<ProduceResponseData> answer, AtomicLong held)
+      implements Reply {
+    @Override
+    public void hold(long bytes) {
+      held.addAndGet(bytes);
+    }
+
     boolean isAnswered() {
       return answer.isDone();
     }

@@ -262,7 +262,11 @@ final class Operator {
     }
   }
 
+  /** It replaces the partition's clients, and a coordinator's partition has none. */
   private void failOverQuietly(ObservedPartition partition) {
+    if (partition.isInternal()) {
+      return;
+    }
     new QuietFailover(
             cluster,
             workload,

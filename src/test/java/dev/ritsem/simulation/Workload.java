@@ -25,6 +25,9 @@ final class Workload {
   /** Above the producer ids that transaction coordinators assign. */
   private long lastProducerId = 1_000_000;
 
+  /** How many sets of clients were started. Each has its own group, since it counts from 1. */
+  private int generations;
+
   private final Set<TopicIdPartition> suspended = new LinkedHashSet<>();
   private final List<Client> open = new ArrayList<>();
   private boolean ending;
@@ -62,6 +65,7 @@ final class Workload {
   }
 
   private Clients start(TopicIdPartition partition) {
+    int generation = generations++;
     ClusterObserver observer = cluster.observer();
     List<SimulatedProducer> producers = new ArrayList<>();
     if (cluster.scenario().keyIndex()) {
@@ -77,13 +81,12 @@ final class Workload {
       producers.add(
           new CommittingProducer(
               client(partition, 2),
-              "transactions-" + byPartition.size(),
+              "transactions-" + generation,
               cluster.scenario().groups(),
               observer));
     }
     if (cluster.scenario().groups()) {
-      producers.add(
-          new CommittingConsumer(client(partition, 4), "group-" + byPartition.size(), observer));
+      producers.add(new CommittingConsumer(client(partition, 4), "group-" + generation, observer));
     }
     producers.addAll(
         cluster

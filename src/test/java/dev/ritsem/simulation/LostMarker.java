@@ -6,7 +6,9 @@ import dev.ritsem.simulation.invariant.StoredBatch;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +54,14 @@ final class LostMarker {
   private @Nullable StoredBatch abortBeforeCommit() {
     StoredBatch abort = null;
     boolean hasRecords = false;
+    Set<Long> writers = new HashSet<>();
     for (StoredBatch batch : partition.log().batches()) {
+      if (batch.kind() == StoredBatch.Kind.TRANSACTIONAL) {
+        writers.add(batch.producerId());
+      } else if (batch.kind() != StoredBatch.Kind.PLAIN && !writers.contains(batch.producerId())) {
+        // It ends no transaction of this log.
+        continue;
+      }
       if (batch.kind() == StoredBatch.Kind.COMMIT_MARKER && abort != null) {
         return abort;
       }

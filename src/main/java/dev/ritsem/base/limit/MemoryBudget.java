@@ -193,7 +193,7 @@ public final class MemoryBudget {
   /** Decides whether an account may add durable state; charges nothing. Empty if it may. */
   public synchronized Optional<Refusal> admit(String owner, MemoryUse use, long bytes) {
     long all = bytes * copiesOf(use);
-    if (hasRoom(owner, all, TIMES_THE_REST) || fitsBesideMetadata(owner, use, all)) {
+    if (hasRoom(owner, all, TIMES_THE_REST) || fitsBesideLargeAccounts(owner, use, all)) {
       return Optional.empty();
     }
     return Optional.of(refuse(owner, use, null));
@@ -300,16 +300,22 @@ public final class MemoryBudget {
   }
 
   /**
-   * Replicas that wake, or that another node has admitted, can overfill the room that a large
-   * account has left. That must not shut out the small ones.
+   * The room that large accounts have left can be gone: replicas have woken or come from another
+   * node, or the failover that it was kept for has happened. That must not shut out the small ones,
+   * so for them, large accounts count with what they hold now, and metadata with a fixed part.
    */
-  private boolean fitsBesideMetadata(String owner, MemoryUse use, long bytes) {
-    long others = total.afterFailover() - total.of(MemoryUse.METADATA);
-    return !heapIsNearlyFull
-        && use != MemoryUse.METADATA
-        && !owner.equals(NODE)
-        && isSmall(afterFailover(owner) + bytes)
-        && others + bytes <= durableLimit - durableLimit / METADATA_PART;
+  private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
+    if (heapIsNearlyFull
+        || use == MemoryUse.METADATA
+        || owner.equals(NODE)
+        || !isSmall(afterFailover(owner) + bytes)) {
+      return false;
+    }
+    long all = bytes - total.of(MemoryUse.METADATA);
+    for (Account account : accounts.values()) {
+      all += isSmall(account.afterFailover()) ? account.afterFailover() : account.held();
+    }
+    return all <= durableLimit - durableLimit / METADATA_PART;
   }
 
   private long afterFailover(String owner) {

@@ -120,6 +120,28 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void aSmallUserIsServedAfterTheGroupsOfAFailedNodeHaveArrived() {
+    budget.coordinatorsHave(3);
+    long ofOneNode = fill("mallory").bytes();
+
+    budget.charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(ofOneNode);
+
+    assertThat(admits("alice")).isTrue();
+    assertThat(admits("mallory")).isFalse();
+  }
+
+  @Test
+  void anyNumberOfUsersLeavesRoomForTheGroupsOfOneFailedNode() {
+    budget.coordinatorsHave(3);
+
+    for (int user = 0; user < 100; user++) {
+      fill("user-" + user);
+    }
+
+    assertThat(2 * budget.used()).isLessThanOrEqualTo(LIMIT);
+  }
+
+  @Test
   void aNearlyFullHeapRefusesStateAndShedsTheHeaviest() {
     List<String> lost = new ArrayList<>();
     budget.transients().claim("mallory", LIMIT / 2, () -> lost.add("mallory"));

@@ -2,8 +2,8 @@ package dev.ritsem.broker.coordinator.group.record;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,8 +18,11 @@ public record StreamsTopology(int epoch, List<Subtopology> subtopologies) {
 
   /** Whether the other one has the same epoch and subtopologies, in any order. */
   public boolean isSameAs(StreamsTopology other) {
-    return epoch == other.epoch
-        && Set.copyOf(subtopologies).equals(Set.copyOf(other.subtopologies));
+    return epoch == other.epoch && sortedById().equals(other.sortedById());
+  }
+
+  private List<Subtopology> sortedById() {
+    return subtopologies.stream().sorted(Comparator.comparing(Subtopology::id)).toList();
   }
 
   /**

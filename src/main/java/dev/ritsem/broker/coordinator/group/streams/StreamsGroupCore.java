@@ -51,6 +51,9 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
   /** The topology with the topics of the image; null if it has to be computed. */
   private @Nullable ResolvedTopology resolved;
 
+  /** The hash of the topics that {@link #resolved} follows from. */
+  private long resolvedHash;
+
   /** The holders of all tasks in the state; null if they have to be computed. */
   private @Nullable TaskHolders holders;
 
@@ -80,7 +83,9 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
 
   void topicsAre(TopicsImage newTopics) {
     topics = newTopics;
-    resolved = null;
+    if (resolved != null && TopicsHash.of(topicNames(), topics) != resolvedHash) {
+      resolved = null;
+    }
   }
 
   @Override
@@ -97,6 +102,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     StreamsTopology topology = state().topology();
     if (resolved == null && topology != null) {
       resolved = ResolvedTopology.of(topology, this::partitions);
+      resolvedHash = TopicsHash.of(topicNames(), topics);
     }
     return topology == null ? null : resolved;
   }
@@ -324,6 +330,6 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
   }
 
   private long topicsHash() {
-    return TopicsHash.of(topicNames(), topics);
+    return resolved() == null ? 0 : resolvedHash;
   }
 }

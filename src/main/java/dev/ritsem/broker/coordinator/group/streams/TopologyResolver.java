@@ -10,8 +10,12 @@ import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -177,18 +181,7 @@ final class TopologyResolver {
         }
       }
     }
-    boolean progress = true;
-    while (progress) {
-      progress = false;
-      for (Subtopology subtopology : topology.subtopologies()) {
-        int inputs = knownInputs(subtopology);
-        for (String written : subtopology.repartitionSinkTopics()) {
-          if (inputs > 0 && decided.putIfAbsent(written, inputs) == null) {
-            progress = true;
-          }
-        }
-      }
-    }
+    decideWrittenTopics();
     toDecide.removeAll(decided.keySet());
     if (toDecide.isEmpty()) {
       return null;
@@ -201,6 +194,38 @@ final class TopologyResolver {
         + (written
             ? ". There may be loops in the topology that cannot be resolved."
             : ", because a repartition source topic is never used as a sink topic.");
+  }
+
+  /**
+   * Goes round the subtopologies in their order, and visits each once, when it has a known input.
+   * The first one that writes a topic decides its count.
+   */
+  private void decideWrittenTopics() {
+    List<Subtopology> subtopologies = topology.subtopologies();
+    Map<String, List<Integer>> readers = new HashMap<>();
+    NavigableSet<Integer> ready = new TreeSet<>();
+    for (int i = 0; i < subtopologies.size(); i++) {
+      for (InternalTopic topic : subtopologies.get(i).repartitionSourceTopics()) {
+        readers.computeIfAbsent(topic.name(), first -> new ArrayList<>()).add(i);
+      }
+      if (knownInputs(subtopologies.get(i)) > 0) {
+        ready.add(i);
+      }
+    }
+    Set<Integer> reached = new HashSet<>(ready);
+    int index = -1;
+    while (!ready.isEmpty()) {
+      index = Objects.requireNonNullElse(ready.higher(index), ready.first());
+      ready.remove(index);
+      int inputs = knownInputs(subtopologies.get(index));
+      for (String written : subtopologies.get(index).repartitionSinkTopics()) {
+        if (decided.putIfAbsent(written, inputs) == null) {
+          readers.getOrDefault(written, List.of()).stream()
+              .filter(reached::add)
+              .forEach(ready::add);
+        }
+      }
+    }
   }
 
   /** The largest known input: existing repartition topics do not count, because they may be old. */

@@ -62,7 +62,7 @@ public final class StreamsGroupHeartbeatHandler
 
   private static final int FIRST_VERSION_WITH_TAG_STATUS = 1;
 
-  /** Resolving a topology runs on an event loop, and takes subtopologies times topics steps. */
+  /** A topology is checked and resolved in one step, on an event loop. */
   private static final int SUBTOPOLOGIES_MAX = 1_000;
 
   /** The most topics in a topology, with repetitions. */

@@ -9,11 +9,13 @@ import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
+import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -100,6 +102,37 @@ class ExpensiveTopologiesTest {
             answer));
 
     assertThat(Set.copyOf(answer.response())).containsExactly(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
+  }
+
+  @Test
+  void aTopologyIsResolvedAgainOnlyWhenItsOwnTopicsChange() {
+    group.tell(Beat.join("m", "p").running(reading("0", 1)));
+    ResolvedTopology first = resolved();
+
+    group.topic("other", 1);
+    assertThat(resolved()).isSameAs(first);
+
+    group.topic("in", 2);
+    assertThat(resolved().tasks()).containsEntry("0", 2);
+  }
+
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void subtopologiesWithEqualHashCodesAreComparedQuickly() {
+    List<Subtopology> colliding =
+        IntStream.range(1 << 16, 1 << 17)
+            .mapToObj(i -> Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"))
+            .map(id -> reading(id, 1).subtopologies().get(0))
+            .toList();
+
+    assertThat(new StreamsTopology(0, colliding).isSameAs(new StreamsTopology(0, colliding)))
+        .isTrue();
+  }
+
+  private ResolvedTopology resolved() {
+    Answer<StreamsGroupDescription> answer = new Answer<>();
+    group.log.tell(new DescribeStreamsGroup(StreamsGroupDriver.GROUP, answer));
+    return Objects.requireNonNull(answer.response().resolved());
   }
 
   private static StreamsTopology reading(String id, int times) {

@@ -11,11 +11,13 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology.CopartitionGro
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +122,40 @@ class TopologyResolverTest {
     assertThat(resolve(twice, Map.of("a", 50_000)).isReady()).isTrue();
     assertThat(status(resolve(twice, Map.of("a", 50_001))))
         .isEqualTo(Code.INCORRECTLY_PARTITIONED_TOPICS);
+  }
+
+  @Test
+  void aChainInReverseOrderTakesLinearWork() {
+    List<Subtopology> chain = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      chain.add(reading("link" + i).repartition("r" + (i + 1), 0).writing("r" + i).build());
+    }
+    chain.add(reading("first", "a").writing("r500").build());
+    AtomicInteger lookUps = new AtomicInteger();
+
+    ResolvedTopology resolved =
+        ResolvedTopology.of(
+            new StreamsTopology(0, chain),
+            topic -> {
+              lookUps.addAndGet(topic.equals("a") ? 1 : 0);
+              return topic.equals("a") ? 3 : 0;
+            });
+
+    assertThat(resolved.tasks()).hasSize(501).containsEntry("link0", 3);
+    assertThat(lookUps).hasValueLessThan(10);
+  }
+
+  @Test
+  void theFirstWriterInEachPassOverTheSubtopologiesDecides() {
+    StreamsTopology topology =
+        topology(
+            reading("0").repartition("r", 0).writing("s").build(),
+            reading("1", "a").writing("r").build(),
+            reading("2", "b").writing("s").build(),
+            reading("3").repartition("s", 0).build());
+
+    assertThat(resolve(topology, Map.of("a", 2, "b", 5)).internalPartitions())
+        .isEqualTo(Map.of("r", 2, "s", 5));
   }
 
   private static void assertInvalid(String message, Subtopology... subtopologies) {

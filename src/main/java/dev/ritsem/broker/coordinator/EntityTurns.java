@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 /**
  * Keeps entities with slow requests from holding up the others of their partition, and the thread.
  * Once slow requests have used up a {@link #TURN}, further ones of the same entities wait, in
- * order. These entities then take turns. For one actor.
+ * order. These entities then take turns. If other entities go on to use up {@link #OVERRUN}, all
+ * requests wait. For one actor.
  */
 final class EntityTurns {
   /** How long slow work goes on before other work has a turn. */
@@ -24,6 +25,8 @@ final class EntityTurns {
 
   /** Leaves places in the partition's queue for the other entities. */
   static final int WAITING_MAX = CoordinatorHandle.REQUESTS_MAX / 2;
+
+  private static final Duration OVERRUN = TURN.multipliedBy(4);
 
   private static final Duration SLOW = Duration.ofMillis(1);
 
@@ -48,13 +51,14 @@ final class EntityTurns {
   /** Handles a request now, or in a later turn. */
   void offer(Request request) {
     String entityId = request.request().entityId();
-    if (!waiting.containsKey(entityId) && !(isOver() && slow.contains(entityId))) {
+    boolean isBehind = waiting.containsKey(entityId) || (isOver() && slow.contains(entityId));
+    if (!isBehind && spentNanos < OVERRUN.toNanos()) {
       long nanos = handle(request);
       if (nanos >= SLOW.toNanos()) {
         slow.add(entityId);
         spentNanos += nanos;
       }
-    } else if (waitingCount < WAITING_MAX) {
+    } else if (!isBehind || waitingCount < WAITING_MAX) {
       waiting.computeIfAbsent(entityId, first -> new ArrayDeque<>()).add(request);
       waitingCount++;
     } else {

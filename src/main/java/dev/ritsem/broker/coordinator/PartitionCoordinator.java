@@ -51,7 +51,7 @@ final class PartitionCoordinator<
   /** Markers that may wait to be appended; others are refused with a retriable error. */
   private static final int MARKERS_MAX = 10_000;
 
-  /** State machines that have work before other actors of this thread have a turn. */
+  /** State machines whose timers run before other actors of this thread have a turn. */
   private static final int ENTITIES_PER_BATCH = 100;
 
   private static final Logger logger = LoggerFactory.getLogger(PartitionCoordinator.class);
@@ -144,12 +144,13 @@ final class PartitionCoordinator<
       Runnable end,
       Runnable ifStopped)
       implements Command, Undeliverable {
-    /** Returns whether all entities are processed. */
-    boolean runBatch() {
-      for (int i = 0; i < ENTITIES_PER_BATCH && rest.hasNext() && !mustWait.getAsBoolean(); i++) {
-        work.accept(rest.next());
+    /** Processes the next entity; returns false if there is none, or it has to wait. */
+    boolean step() {
+      if (!rest.hasNext() || mustWait.getAsBoolean()) {
+        return false;
       }
-      return !rest.hasNext();
+      work.accept(rest.next());
+      return true;
     }
 
     @Override
@@ -181,6 +182,7 @@ final class PartitionCoordinator<
   private final TimerScheduler<Command> timers;
   private final HeldRequests held;
   private final EntityTurns turns;
+  private final RoundTurns<Round<?>> rounds;
   private final AppendQueue appends;
   private final AppendBacklog.Part backlog;
   private final RunningStateMachines<E, Q, M> machines;
@@ -209,6 +211,7 @@ final class PartitionCoordinator<
     super(context);
     this.held = held;
     this.turns = new EntityTurns(shared.clock(), this::handle);
+    this.rounds = new RoundTurns<>(shared.clock());
     this.shared = shared;
     this.leadership = leadership;
     this.epochs = leadership.epochs();
@@ -283,6 +286,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onNextTurn() {
     turns.next();
+    rounds.next().forEach(getContext().getSelf()::tell);
     return proceed();
   }
 
@@ -352,10 +356,12 @@ final class PartitionCoordinator<
   }
 
   private Behavior<Command> onRound(Round<?> round) {
-    boolean isOver = round.runBatch();
+    if (!rounds.run(round, round::step)) {
+      return proceed();
+    }
     if (machines.failure() != null) {
       round.undelivered();
-    } else if (isOver) {
+    } else if (!round.rest().hasNext()) {
       round.end().run();
     } else if (round.mustWait().getAsBoolean()) {
       timers.startSingleTimer(round, Duration.ofMillis(TIMER_MS_MIN));
@@ -383,7 +389,7 @@ final class PartitionCoordinator<
           failure.fault());
       return end();
     }
-    if (turns.needsNext() && !timers.isTimerActive(NEXT_TURN)) {
+    if ((turns.needsNext() || rounds.needsNext()) && !timers.isTimerActive(NEXT_TURN)) {
       timers.startSingleTimer(NEXT_TURN, Duration.ofMillis(TIMER_MS_MIN));
     }
     long nextMs = machines.nextDeadlineMs();
@@ -556,6 +562,7 @@ final class PartitionCoordinator<
     leadership.handle().deactivate();
     held.abandon();
     turns.abandon();
+    rounds.next().forEach(Round::undelivered);
     machines.stopAll();
     return Behaviors.receive(Command.class)
         .onMessage(AppendEnded.class, this::onLastAppends)
@@ -580,6 +587,7 @@ final class PartitionCoordinator<
     leadership.handle().deactivate();
     held.abandon();
     turns.abandon();
+    rounds.next().forEach(Round::undelivered);
     if (clientRecords != null) {
       clientRecords.cancel();
     }

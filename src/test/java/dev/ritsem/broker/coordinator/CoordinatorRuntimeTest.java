@@ -14,6 +14,7 @@ import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -527,11 +528,7 @@ class CoordinatorRuntimeTest {
               Counters.onResponse(
                   () -> {
                     allSent.join();
-                    long endNanos =
-                        SystemClock.INSTANCE.nanoTime() + EntityTurns.TURN.toNanos() / 4;
-                    while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
-                      Thread.onSpinWait();
-                    }
+                    workFor(EntityTurns.TURN.dividedBy(4));
                     order.add("slow");
                   })));
     }
@@ -543,6 +540,34 @@ class CoordinatorRuntimeTest {
 
     assertThat(last.await()).isEqualTo("0");
     assertThat(order).hasSize(21).endsWith("slow");
+  }
+
+  @Test
+  void aSlowRoundOverEntitiesLetsRequestsGoFirst() {
+    serve(1);
+    add(1);
+    broker.tell(otherEntity(), Action.ADD, 1).await();
+    Queue<String> order = new ConcurrentLinkedQueue<>();
+
+    CompletionStage<?> round =
+        broker.runtime.collect(
+            counter -> {
+              broker.runtime.tell(
+                  new Counters.Request(
+                      ENTITY, Action.READ, 0, Counters.onResponse(() -> order.add("request"))));
+              workFor(EntityTurns.TURN);
+              return order.add("entity");
+            });
+
+    assertThat(round).succeedsWithin(20, TimeUnit.SECONDS);
+    assertThat(order).startsWith("entity", "request", "entity");
+  }
+
+  private static void workFor(Duration time) {
+    long endNanos = SystemClock.INSTANCE.nanoTime() + time.toNanos();
+    while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
+      Thread.onSpinWait();
+    }
   }
 
   /** Timers remove offsets and members, and no refusal slows them down. */

@@ -41,6 +41,33 @@ class EntityTurnsTest {
     assertThat(last.refusal()).isEqualTo(ErrorCode.NOT_COORDINATOR);
   }
 
+  @Test
+  void manyEntitiesWithOneSlowRequestEachCannotKeepTheThread() {
+    for (int i = 0; i < 100; i++) {
+      offer("slow-" + i, 0);
+    }
+    assertThat(handled).hasSizeLessThan(10);
+
+    while (turns.needsNext()) {
+      turns.next();
+    }
+    assertThat(handled).hasSize(100);
+  }
+
+  @Test
+  void anEntityIsNotRefusedBecauseOthersWait() {
+    for (int i = 0; i < 2 * EntityTurns.WAITING_MAX; i++) {
+      offer("slow-" + i % 10, i);
+    }
+
+    offer("quick", 1);
+    for (int i = 0; i <= 10; i++) {
+      turns.next();
+    }
+
+    assertThat(handled).contains("quick1");
+  }
+
   private Answer<Long> offer(String entityId, int number) {
     Answer<Long> answer = new Answer<>();
     turns.offer(

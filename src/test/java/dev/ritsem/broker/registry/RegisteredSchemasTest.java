@@ -21,6 +21,7 @@ import dev.ritsem.wire.record.ValidatedBatches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -185,7 +186,7 @@ class RegisteredSchemasTest {
             leader.registry(),
             clock(
                 () -> {
-                  CompletableFuture<?> mine = gate.get();
+                  CompletableFuture<?> mine = Objects.requireNonNull(gate.get());
                   looks.release();
                   var unused = mine.join();
                   return 0;

@@ -39,7 +39,7 @@ final class SharePartitionStates {
 
   private final ShareGroupCore core;
 
-  /** Attempts of this coordinator by topic; the time of the newest. */
+  /** Attempts of this coordinator by initializing topic; the time of the newest. */
   private final Map<TopicId, Long> attempts = new HashMap<>();
 
   SharePartitionStates(ShareGroupCore core) {
@@ -200,6 +200,7 @@ final class SharePartitionStates {
       Map<TopicId, TopicPartitions> initialized,
       Map<TopicId, String> deleting,
       StateMachineOutput<GroupEvent> output) {
+    attempts.keySet().retainAll(initializing.keySet());
     output.append(
         new ShareGroupStatePartitionMetadata(core.groupId(), initializing, initialized, deleting));
   }

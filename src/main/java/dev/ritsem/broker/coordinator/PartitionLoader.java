@@ -40,9 +40,6 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
   /** Without blank ones: the log may hold far more deleted entities than the heap could. */
   private final Map<String, M> machines = new HashMap<>();
 
-  /** One copy of the ID of each of the machines; each record is decoded with its own. */
-  private final Map<String, String> ids = new HashMap<>();
-
   /** By producer id: the entities with events of its open transaction. */
   private final Map<Long, Set<String>> openTransactions = new HashMap<>();
 
@@ -192,7 +189,8 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       unknownCount++;
       return;
     }
-    String entityId = ids.computeIfAbsent(format.entityId(event), first -> first);
+    // One copy for the runtime, the state machine and the events that it keeps.
+    String entityId = format.entityId(event).intern();
     long producerId = producerOf(batch);
     machines.computeIfAbsent(entityId, factory::create).replay(event, producerId);
     if (producerId != CoordinatorStateMachine.NO_PRODUCER) {
@@ -203,10 +201,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
   }
 
   private void forgetIfBlank(String entityId) {
-    if (machines.computeIfPresent(entityId, (id, machine) -> machine.isBlank() ? null : machine)
-        == null) {
-      ids.remove(entityId);
-    }
+    machines.computeIfPresent(entityId, (id, machine) -> machine.isBlank() ? null : machine);
   }
 
   private void endTransaction(long producerId, ControlRecordType type) {

@@ -32,7 +32,9 @@ final class StateMachineTimers {
   private record Deadline(String timer, long atMs, long order) {}
 
   void schedule(String timer, long atMs) {
-    deadlines.put(timer, new Deadline(timer, atMs, scheduled++));
+    Deadline known = deadlines.get(timer);
+    // The map keeps its first copy of the name, which may be long.
+    deadlines.put(timer, new Deadline(known == null ? timer : known.timer(), atMs, scheduled++));
     boundMs = Math.min(boundMs, atMs);
     peak = Math.max(peak, deadlines.size());
   }

@@ -51,6 +51,8 @@ public record ConsumerHeartbeat(
     ResponseCallback<ConsumerHeartbeatResult> reply)
     implements ModernHeartbeat {
   public ConsumerHeartbeat {
+    // The group's records and indexes then share one copy, whichever heartbeat they come from.
+    memberId = memberId.intern();
     subscribedTopicNames = subscribedTopicNames == null ? null : List.copyOf(subscribedTopicNames);
     // Map.copyOf is slow with the equal hashes that a client can choose.
     ownedPartitions =

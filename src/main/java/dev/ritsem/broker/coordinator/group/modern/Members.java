@@ -21,7 +21,7 @@ public record Members<M extends ModernMember>(
     long heapBytes,
     PersistentMap<String, String> instances) {
   /** The timers of a member, and its entries in the group's indexes. */
-  static final int MEMBER_BYTES = 600;
+  private static final int MEMBER_BYTES = 600;
 
   public static <M extends ModernMember> Members<M> none() {
     return new Members<>(PersistentMap.empty(), 0, 0, PersistentMap.empty());
@@ -84,6 +84,11 @@ public record Members<M extends ModernMember>(
   }
 
   private static long bytesOf(@Nullable ModernMember member) {
-    return member == null ? 0 : MEMBER_BYTES + HeapSize.of(member);
+    return member == null ? 0 : bytesBeside(member.id()) + HeapSize.of(member);
+  }
+
+  /** What a member takes beside its records. The names of its timers repeat its id. */
+  static long bytesBeside(String memberId) {
+    return MEMBER_BYTES + HeapSize.of(memberId);
   }
 }

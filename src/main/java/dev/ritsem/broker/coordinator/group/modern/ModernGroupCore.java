@@ -154,7 +154,8 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   public void requireMemory(MemberMetadata next, StateMachineOutput<GroupEvent> output) {
     M before = predecessor(next.memberId(), next.instanceId());
     if (before == null) {
-      output.requireMemory(WITH_INDEXES * (Members.MEMBER_BYTES + HeapSize.of(next)));
+      output.requireMemory(
+          WITH_INDEXES * (Members.bytesBeside(next.memberId()) + HeapSize.of(next)));
     } else if (!next.equals(before.metadata())) {
       output.requireMemory(WITH_INDEXES * (HeapSize.of(next) - HeapSize.of(before.metadata())));
     }

@@ -54,7 +54,7 @@ final class ClassicGroupRecords {
   }
 
   static ClassicGroupEvent decode(FieldReader key, @Nullable ByteBuffer value) {
-    String group = key.string();
+    String group = key.string().intern();
     return value == null ? new ClassicGroupRemoved(group) : decodeValue(group, value);
   }
 

@@ -56,8 +56,9 @@ public record RecordSchema<E extends GroupEvent>(
   }
 
   GroupEvent decode(FieldReader key, @Nullable ByteBuffer value) {
-    String group = key.string();
-    String keyPart = part == null ? null : key.string();
+    // A group keeps many events, which share these IDs as they do before they are written.
+    String group = key.string().intern();
+    String keyPart = part == null ? null : key.string().intern();
     if (value == null) {
       return new RecordRemoved(group, type, keyPart);
     }

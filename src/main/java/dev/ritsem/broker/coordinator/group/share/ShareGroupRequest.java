@@ -31,7 +31,12 @@ public sealed interface ShareGroupRequest extends GroupRequest {
       String clientId,
       String clientHost,
       ResponseCallback<ShareHeartbeatResult> reply)
-      implements ShareGroupRequest, ModernHeartbeat {}
+      implements ShareGroupRequest, ModernHeartbeat {
+    public ShareHeartbeat {
+      // The group's records and indexes then share one copy, whichever heartbeat they come from.
+      memberId = memberId.intern();
+    }
+  }
 
   /**
    * The response to a heartbeat.

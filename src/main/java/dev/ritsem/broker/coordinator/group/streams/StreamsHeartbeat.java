@@ -46,4 +46,9 @@ public record StreamsHeartbeat(
     String clientId,
     String clientHost,
     ResponseCallback<StreamsHeartbeatResult> reply)
-    implements ModernHeartbeat {}
+    implements ModernHeartbeat {
+  public StreamsHeartbeat {
+    // The group's records and indexes then share one copy, whichever heartbeat they come from.
+    memberId = memberId.intern();
+  }
+}

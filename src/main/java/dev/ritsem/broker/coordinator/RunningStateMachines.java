@@ -8,7 +8,6 @@ import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,9 +37,7 @@ final class RunningStateMachines<
   private final WriteQueue writes;
   private final Map<String, StateMachineCore<E, Q, M>> running = new HashMap<>();
   private final EntityDeadlines deadlines = new EntityDeadlines();
-
-  /** By producer id: the entities with events of its open transaction. */
-  private final Map<Long, Set<String>> openTransactions = new HashMap<>();
+  private final AwaitedTransactions openTransactions = new AwaitedTransactions();
 
   private ClusterImage image;
   private @Nullable Failure failure;
@@ -83,7 +80,9 @@ final class RunningStateMachines<
 
   /** Adds the open transactions of loaded entities. */
   void loaded(Map<Long, Set<String>> transactions) {
-    openTransactions.putAll(transactions);
+    transactions.forEach(
+        (producerId, entityIds) ->
+            entityIds.forEach(entityId -> openTransactions.add(producerId, entityId)));
   }
 
   /** Starts a loaded state machine. */
@@ -133,7 +132,9 @@ final class RunningStateMachines<
       if (core.isIdle()) {
         remove(entityId, core);
       } else {
-        deadlines.atLatest(entityId, core.nextDeadlineMs());
+        core.waitsFor(openTransactions.countOf(entityId));
+        // Not the request's copy of the ID, which is not charged.
+        deadlines.atLatest(core.entityId(), core.nextDeadlineMs());
       }
     } catch (RuntimeException | Error fault) {
       HeapExhaustion.report(fault);
@@ -145,6 +146,7 @@ final class RunningStateMachines<
   private void remove(String entityId, StateMachineCore<E, Q, M> core) {
     running.remove(entityId);
     deadlines.remove(entityId);
+    openTransactions.forget(entityId);
     core.unloaded();
   }
 
@@ -220,19 +222,14 @@ final class RunningStateMachines<
 
   private void settle(PendingWrite write, AppendOutcome outcome, ErrorCode clientError) {
     if (write.isTransactional() && outcome != AppendOutcome.REFUSED) {
-      openTransactions
-          .computeIfAbsent(write.producerId(), first -> new HashSet<>())
-          .add(write.entityId());
+      openTransactions.add(write.producerId(), write.entityId());
     }
     call(write.entityId(), core -> core.settled(write.number(), outcome, clientError));
   }
 
   private void transactionEnded(long producerId, boolean committed) {
-    Set<String> entityIds = openTransactions.remove(producerId);
-    if (entityIds != null) {
-      for (String entityId : entityIds) {
-        call(entityId, core -> core.transactionEnded(producerId, committed));
-      }
+    for (String entityId : openTransactions.end(producerId)) {
+      call(entityId, core -> core.transactionEnded(producerId, committed));
     }
   }
 

@@ -49,6 +49,9 @@ final class StateMachineCore<
   /** A partition's number has four bytes in a record, and about 64 in a sorted set. */
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 16;
 
+  /** An entry of {@link AwaitedTransactions}. */
+  private static final long TRANSACTION_BYTES = 250;
+
   private final String entityId;
   private final StateMachineFactory<M> factory;
   private final CoordinatorEventFormat<E> format;
@@ -67,6 +70,8 @@ final class StateMachineCore<
 
   /** About what only the savepoints of the unsettled writes keep in the heap. */
   private long savepointBytes;
+
+  private int openTransactions;
 
   /**
    * Creates an entity, with its state machine if it was loaded.
@@ -149,6 +154,10 @@ final class StateMachineCore<
     }
   }
 
+  String entityId() {
+    return entityId;
+  }
+
   M machine() {
     return machine;
   }
@@ -185,7 +194,15 @@ final class StateMachineCore<
 
   /** Removed state stays charged until that is settled, because a rollback brings it back. */
   private void charge() {
-    memory.resize(machine.heapBytes() + savepointBytes);
+    memory.resize(machine.heapBytes() + savepointBytes + openTransactions * TRANSACTION_BYTES);
+  }
+
+  /** Charges the transactions that it waits for: they stay even if their events are deleted. */
+  void waitsFor(int transactions) {
+    if (transactions != openTransactions) {
+      openTransactions = transactions;
+      charge();
+    }
   }
 
   void topicsChanged(ClusterImage topics) {

@@ -24,13 +24,18 @@ import org.jspecify.annotations.Nullable;
 public final class SharedBudget<K> {
   private static final int UNPINNED_PART = 4;
 
+  /** An owner whose pins stay within this part of the limit holds little. */
+  private static final int LITTLE_PART = 16;
+
   private final long ownerLimit;
+  private final BackgroundWork<K> background = new BackgroundWork<>(this);
 
   /** Guarded by this, like all below. */
   private long limit;
 
   private long used;
   private long pinned;
+  private long pinnedInReserve;
   private long lostClaims;
 
   /** Numbers claims and owners, the oldest lowest. A sorted set drops what compares as equal. */
@@ -77,6 +82,7 @@ public final class SharedBudget<K> {
     private volatile long amount;
     private volatile boolean lost;
     private boolean released;
+    private boolean isInReserve;
 
     private Claim(K owner, long number, @Nullable Runnable onLost) {
       this.owner = owner;
@@ -164,19 +170,31 @@ public final class SharedBudget<K> {
 
   /**
    * The same, unless pinned claims would take half of the limit for this owner, or three quarters
-   * for all; then returns null. One claim always fits, however large.
+   * for all; then returns null. One claim always fits, however large. Background work counts as a
+   * quarter at most. Owners that hold little have a reserve of another quarter, which the others
+   * cannot use up.
    */
   public @Nullable Claim tryPin(K owner, long amount) {
     Claim claim = pin(owner, 0);
+    long ofBackground = background.held();
     change(
         () -> {
           Owner known = owners.get(owner);
           long own = known == null ? 0 : known.pinnedAmount;
-          if (own < limit / 2 && pinned < limit - limit / UNPINNED_PART) {
+          long quarter = limit / UNPINNED_PART;
+          long counted = pinned - Math.max(0, ofBackground - quarter);
+          boolean fits = own < limit / 2 && counted < limit - quarter;
+          claim.isInReserve = !fits && own + amount <= limit / LITTLE_PART;
+          if (fits || (claim.isInReserve && pinnedInReserve < quarter)) {
             claim.set(owner, Math.max(1, amount));
           }
         });
     return claim.amount == 0 ? null : claim;
+  }
+
+  /** Pins memory for work that can wait. */
+  public BackgroundWork<K> background() {
+    return background;
   }
 
   private Claim open(K owner, long amount, @Nullable Runnable onLost) {
@@ -245,6 +263,7 @@ public final class SharedBudget<K> {
     if (claim.onLost == null) {
       owner.pinnedAmount += sign * claim.amount;
       pinned += sign * claim.amount;
+      pinnedInReserve += claim.isInReserve ? sign * claim.amount : 0;
     } else if (sign > 0) {
       owner.largestClaims.add(claim);
     } else {

@@ -99,6 +99,28 @@ class SharedBudgetTest {
   }
 
   @Test
+  void pinsOfOthersDoNotRefuseAnOwnerThatHoldsLittle() {
+    budget.pin("greedy", 500);
+
+    assertThat(budget.tryPin("greedy", 1)).isNull();
+    assertThat(budget.tryPin("modest", 5)).isNotNull();
+    assertThat(budget.tryPin("modest", 5)).isNull();
+  }
+
+  @Test
+  void ownersThatHoldLittleAreBoundedTogether() {
+    budget.pin("greedy", 500);
+    SharedBudget<String>.Claim first = Objects.requireNonNull(budget.tryPin("first", 5));
+    for (int i = 0; i < 4; i++) {
+      assertThat(budget.tryPin("modest " + i, 5)).isNotNull();
+    }
+
+    assertThat(budget.tryPin("late", 5)).isNull();
+    first.release();
+    assertThat(budget.tryPin("late", 5)).isNotNull();
+  }
+
+  @Test
   void amongEqualOwnersTheFirstLoses() {
     for (int i = 0; i < 12; i++) {
       claim("address " + i, 10, "claim " + i);

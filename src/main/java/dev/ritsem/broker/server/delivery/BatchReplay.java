@@ -7,11 +7,15 @@ import dev.ritsem.wire.record.RecordBatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Passes every committed batch of a log to a reader, also those in the remote storage. */
 final class BatchReplay {
-  private static final int READ_BYTES = 1 << 20;
+  private static final int DOWNLOAD_BYTES = 1 << 20;
+
+  /** The reader may inflate them a thousandfold before the replay can pause. */
+  private static final int READ_BYTES = 1 << 17;
 
   private final LogView log;
   private final Executor blocking;
@@ -26,29 +30,36 @@ final class BatchReplay {
     this.reader = reader;
   }
 
-  /** Fails rather than leave a batch out. */
-  CompletionStage<Void> from(long offset) {
+  /**
+   * Replays a part of the batches below an offset. Fails rather than leave a batch out.
+   *
+   * @param mayGoOn asked after each read
+   * @return the offset with which to go on; at least the end if all is done
+   */
+  CompletionStage<Long> from(long offset, long end, BooleanSupplier mayGoOn) {
     long start = Math.max(offset, log.logStartOffset());
     CompletionStage<Void> available =
         start < log.localLogStartOffset()
-            ? log.remote().fetch(start, READ_BYTES)
+            ? log.remote().fetch(start, DOWNLOAD_BYTES)
             : CompletableFuture.completedStage(null);
-    return available.thenComposeAsync(downloaded -> readAvailable(start), blocking);
+    return available.thenApplyAsync(downloaded -> readAvailable(start, end, mayGoOn), blocking);
   }
 
-  private CompletionStage<Void> readAvailable(long start) {
-    long end = log.highWatermark();
+  private long readAvailable(long start, long end, BooleanSupplier mayGoOn) {
     for (long offset = start; offset < end; ) {
       LogRead read = log.read(offset, READ_BYTES, true, end);
       if (!read.isEmpty()) {
         offset = read.replay(reader);
+        if (!mayGoOn.getAsBoolean()) {
+          return offset;
+        }
       } else if (start < offset && offset < log.localLogStartOffset()) {
-        return from(offset);
+        return offset;
       } else {
         log.requireGap(new OffsetRange(offset, end));
         break;
       }
     }
-    return CompletableFuture.completedStage(null);
+    return end;
   }
 }

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
@@ -149,15 +150,21 @@ final class CommittedRecords {
   /**
    * Reads records at these offsets; deleted ones are missing in the result.
    *
+   * @param mayGoOn asked between two fetches. If it refuses, the result fails with
+   *     THROTTLING_QUOTA_EXCEEDED
    * @return fails with OFFSET_NOT_AVAILABLE if one cannot be read yet: a new leader may not know
    *     for a moment that the last records are committed
    */
-  CompletionStage<Map<Long, LogRecord>> find(NavigableSet<Long> offsets, LongPredicate mayHold) {
-    return find(new TreeSet<>(offsets), new HashMap<>(), mayHold);
+  CompletionStage<Map<Long, LogRecord>> find(
+      NavigableSet<Long> offsets, LongPredicate mayHold, BooleanSupplier mayGoOn) {
+    return find(new TreeSet<>(offsets), new HashMap<>(), mayHold, mayGoOn);
   }
 
   private CompletionStage<Map<Long, LogRecord>> find(
-      NavigableSet<Long> offsets, Map<Long, LogRecord> found, LongPredicate mayHold) {
+      NavigableSet<Long> offsets,
+      Map<Long, LogRecord> found,
+      LongPredicate mayHold,
+      BooleanSupplier mayGoOn) {
     if (offsets.isEmpty()) {
       return CompletableFuture.completedFuture(found);
     }
@@ -175,7 +182,11 @@ final class CommittedRecords {
                 }
               }
               offsets.headSet(read.next()).clear();
-              return find(offsets, found, mayHold);
+              if (!offsets.isEmpty() && !mayGoOn.getAsBoolean()) {
+                throw new WireException(
+                    ErrorCode.THROTTLING_QUOTA_EXCEEDED, "Reading " + id + " takes too long");
+              }
+              return find(offsets, found, mayHold, mayGoOn);
             });
   }
 

@@ -6,6 +6,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
@@ -48,7 +49,7 @@ public final class DelayedDelivery {
   private final MemoryBudget memory;
   private final Clock clock;
   private final BiConsumer<Long, Runnable> scheduler;
-  private final Executor blocking;
+  private final FairExecutor readers;
   private final Set<Key> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -63,7 +64,7 @@ public final class DelayedDelivery {
   /**
    * @param groups finds group coordinators
    * @param scheduler runs a task after some ms on a thread that may block
-   * @param blocking runs what reads files
+   * @param readers run what reads files; topics take turns
    */
   public DelayedDelivery(
       Replicas replicas,
@@ -73,7 +74,7 @@ public final class DelayedDelivery {
       MemoryBudget memory,
       Clock clock,
       BiConsumer<Long, Runnable> scheduler,
-      Executor blocking) {
+      FairExecutor readers) {
     this.replicas = replicas;
     this.images = images;
     this.brokers = brokers;
@@ -81,7 +82,7 @@ public final class DelayedDelivery {
     this.memory = memory;
     this.clock = clock;
     this.scheduler = scheduler;
-    this.blocking = blocking;
+    this.readers = readers;
   }
 
   /** The topic into which records of a delay topic come; empty for other topics. */
@@ -195,6 +196,7 @@ public final class DelayedDelivery {
     for (int n = target.id().partition(); n < delayed.partitions().size(); n += step) {
       Key key = new Key(delayed.id(), n, leaderEpoch);
       if (running.add(key)) {
+        Executor blocking = readers.of(delayed.id());
         DelayTopic source = new DelayTopic(delayed, n, images, brokers, groups, blocking);
         step(key, new DelayedPartition(source, target, leaderEpoch, memory, clock, blocking));
       }

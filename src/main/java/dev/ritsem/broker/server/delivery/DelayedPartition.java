@@ -3,8 +3,8 @@ package dev.ritsem.broker.server.delivery;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.BackgroundWork;
 import dev.ritsem.base.limit.MemoryBudget;
-import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.read.LogView;
@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * state in its own log. The group of the delay topic keeps a copy with the offset from which on the
  * log has to be searched; an old copy only makes the search longer.
  *
- * <p>Runs one step at a time. A step may block on file reads.
+ * <p>Runs one step at a time. A step may block on file reads. Topics take turns, so a step holds
+ * memory only while it runs, and leaves long work to further steps.
  */
 final class DelayedPartition {
   /** The result of a step after which there is no other one. */
@@ -63,6 +64,12 @@ final class DelayedPartition {
 
   /** A record is in a response, then apart from it, then in the new batch. */
   private static final int COPIES = 3;
+
+  /** A step begins no further read after this time. */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** After a step that found its records in time, the next one looks for this part more. */
+  private static final int GROWTH_PART = 8;
 
   private static final int READS_IN_A_ROW = 20;
   private static final int APPEND_TIMEOUT_MS = 5_000;
@@ -83,8 +90,11 @@ final class DelayedPartition {
   private final MemoryBudget budget;
   private final ScheduleMemory memory;
 
-  /** Null between steps. */
-  private SharedBudget<String>.@Nullable Claim stepMemory;
+  /** The step that runs, or the last one; null before the first. */
+  private @Nullable Step last;
+
+  /** Null unless the state is being searched in the target's log. */
+  private @Nullable Search search;
 
   /** Null before the state is known. */
   private @Nullable DeliverySchedule schedule;
@@ -97,10 +107,66 @@ final class DelayedPartition {
 
   private int readsInRow;
   private int recordsMax = RECORDS_MAX;
+
+  /** Fewer if records are so slow to find that it takes more than one step. */
+  private int foundMax = RECORDS_MAX;
+
   private long savedNanos;
   private long trimmedNanos;
   private long trimmedTo;
   private boolean failing;
+
+  /**
+   * A search in the target's log.
+   *
+   * @param newest the state in the log below {@code next}
+   * @param start the first offset of the delay partition
+   */
+  private record Search(DeliveredRecords newest, long next, long end, long start) {}
+
+  /** The memory and the time of one step. */
+  private final class Step {
+    private final BackgroundWork<String>.Turn turn;
+    private final long begunNanos = clock.nanoTime();
+
+    /** The most that it has asked for, with which the next step begins. */
+    private long wantedBytes = COPIES * READ_BYTES;
+
+    /** Whether it was refused memory or time, before it changed anything. */
+    private boolean isRefused;
+
+    private Step(BackgroundWork<String>.Turn turn) {
+      this.turn = turn;
+    }
+
+    /** Claims the memory for a response and what is made of it, until the end of the step. */
+    private boolean mayHold(long responseBytes) {
+      wantedBytes = Math.max(wantedBytes, COPIES * responseBytes);
+      isRefused = !turn.tryHold(wantedBytes);
+      return !isRefused;
+    }
+
+    private boolean hasTime() {
+      return clock.nanoTime() - begunNanos < SLICE_NANOS;
+    }
+
+    private boolean mayFindMoreOf(int records) {
+      if (!hasTime()) {
+        foundMax = Math.max(1, records / 2);
+        isRefused = true;
+      }
+      return !isRefused;
+    }
+
+    private CompletionStage<Long> run() {
+      return work(this)
+          .exceptionallyCompose(
+              failure ->
+                  isRefused
+                      ? CompletableFuture.completedFuture(0L)
+                      : CompletableFuture.failedFuture(failure));
+    }
+  }
 
   /**
    * @param blocking reads the target's log
@@ -131,33 +197,21 @@ final class DelayedPartition {
     if (schedule != null) {
       memory.charge(schedule);
     }
-    if (!mayHold(READ_BYTES)) {
-      return CompletableFuture.completedFuture(POLL_MS);
-    }
-    return CompletableFuture.completedFuture(this)
-        .thenCompose(DelayedPartition::work)
-        .whenComplete((nextMs, failure) -> endStep());
+    long bytes = last == null ? COPIES * READ_BYTES : last.wantedBytes;
+    return budget
+        .transients()
+        .background()
+        .run(
+            accountOf(target),
+            bytes,
+            blocking,
+            turn -> {
+              last = new Step(turn);
+              return last.run();
+            });
   }
 
-  /** Claims the memory for a response and what is made of it, until the end of the step. */
-  private boolean mayHold(long responseBytes) {
-    SharedBudget<String>.Claim before = stepMemory;
-    if (before != null && before.amount() >= COPIES * responseBytes) {
-      return true;
-    }
-    endStep();
-    stepMemory = budget.transients().tryPin(accountOf(target), COPIES * responseBytes);
-    return stepMemory != null;
-  }
-
-  private void endStep() {
-    if (stepMemory != null) {
-      stepMemory.release();
-      stepMemory = null;
-    }
-  }
-
-  private CompletionStage<Long> work() {
+  private CompletionStage<Long> work(Step step) {
     PartitionView view = target.view();
     LogView targetLog = view.log();
     if (view.role() != Role.LEADER
@@ -170,11 +224,14 @@ final class DelayedPartition {
     }
     DeliverySchedule known = schedule;
     if (known == null) {
+      if (search != null) {
+        return search(targetLog, search, step);
+      }
       if (unsettledEnd == UNKNOWN) {
         unsettledEnd = targetLog.logEndOffset();
       }
       return targetLog.highWatermark() >= unsettledEnd
-          ? load(targetLog)
+          ? load(targetLog, step)
           : CompletableFuture.completedFuture(POLL_MS);
     }
     if (known.mustReadAgain()) {
@@ -190,14 +247,15 @@ final class DelayedPartition {
     if (known.mayRead() && readsInRow < READS_IN_A_ROW) {
       return source
           .records()
-          .fetch(known.next(), READ_BYTES, this::mayHold)
-          .thenCompose(read -> onRead(known, read));
+          .fetch(known.next(), READ_BYTES, step::mayHold)
+          .thenCompose(read -> onRead(known, read, step));
     }
     readsInRow = 0;
-    return deliver(known, 0L);
+    return deliver(known, 0L, step);
   }
 
-  private CompletionStage<Long> onRead(DeliverySchedule known, CommittedRecords.Fetched read) {
+  private CompletionStage<Long> onRead(
+      DeliverySchedule known, CommittedRecords.Fetched read, Step step) {
     long next = read.next();
     for (LogRecord record : read.records()) {
       if (!known.mayRead()) {
@@ -214,70 +272,83 @@ final class DelayedPartition {
       return CompletableFuture.completedFuture(0L);
     }
     readsInRow = 0;
-    return deliver(known, POLL_MS);
+    return deliver(known, POLL_MS, step);
   }
 
-  private CompletionStage<Long> load(LogView targetLog) {
+  private CompletionStage<Long> load(LogView targetLog, Step step) {
     return source
         .savedState()
         .thenCombine(source.records().firstOffset(), (text, start) -> begin(targetLog, text, start))
-        .thenCompose(beginning -> beginning)
-        .thenCompose(
-            begun ->
-                save(begun.state(), targetLog.highWatermark())
-                    .thenApply(
-                        saved -> {
-                          schedule =
-                              begun; // not before: without a saved state all would come again
-                          return 0L;
-                        }));
+        .thenCompose(begun -> search(targetLog, begun, step));
   }
 
-  private CompletionStage<DeliverySchedule> begin(LogView targetLog, String text, long start) {
+  private Search begin(LogView targetLog, String text, long start) {
     int split = text.indexOf(',');
     DeliveredRecords state =
         split < 0 ? DeliveredRecords.NONE : DeliveredRecords.read(text.substring(split + 1));
     if (state == null) {
       throw new IllegalStateException("invalid saved state for " + source.source() + ": " + text);
     }
-    CompletionStage<DeliveredRecords> newest =
-        split < 0
-            ? CompletableFuture.completedStage(state)
-            : newest(targetLog, Long.parseLong(text.substring(0, split)), state);
-    return newest.thenApply(found -> new DeliverySchedule(found, start, WAITING_MAX, LATE_MAX));
+    // Only this object delivers from now on, so later batches have no newer state.
+    long end = targetLog.highWatermark();
+    return new Search(
+        state, split < 0 ? end : Long.parseLong(text.substring(0, split)), end, start);
   }
 
-  /** The newest state in the target's log from an offset on. */
-  private CompletionStage<DeliveredRecords> newest(
-      LogView targetLog, long from, DeliveredRecords saved) {
-    AtomicReference<DeliveredRecords> newest = new AtomicReference<>(saved);
+  /** Goes on with the search for the newest state in the target's log. */
+  private CompletionStage<Long> search(LogView targetLog, Search begun, Step step) {
+    if (begun.next() >= begun.end()) {
+      return resume(targetLog, begun);
+    }
+    AtomicReference<DeliveredRecords> newest = new AtomicReference<>(begun.newest());
     return new BatchReplay(
             targetLog,
             blocking,
             batch ->
                 newest.updateAndGet(
                     before -> DeliveryHeaders.stateAfter(batch, source.source(), before)))
-        .from(from)
-        .thenApply(done -> Objects.requireNonNull(newest.get()));
+        .from(begun.next(), begun.end(), step::hasTime)
+        .thenApply(
+            next -> {
+              search =
+                  new Search(
+                      Objects.requireNonNull(newest.get()), next, begun.end(), begun.start());
+              return 0L;
+            });
+  }
+
+  private CompletionStage<Long> resume(LogView targetLog, Search ended) {
+    search = null;
+    return save(ended.newest(), targetLog.highWatermark())
+        .thenApply(
+            saved -> {
+              // Not before: without a saved state all would come again.
+              schedule = new DeliverySchedule(ended.newest(), ended.start(), WAITING_MAX, LATE_MAX);
+              return 0L;
+            });
   }
 
   /** Delivers the records that are due. */
-  private CompletionStage<Long> deliver(DeliverySchedule known, long idleMs) {
+  private CompletionStage<Long> deliver(DeliverySchedule known, long idleMs, Step step) {
     long nowMs = clock.nowMs();
-    List<WaitingRecord> due = known.due(nowMs, recordsMax, READ_BYTES);
+    List<WaitingRecord> due = known.due(nowMs, Math.min(recordsMax, foundMax), READ_BYTES);
     if (due.isEmpty()) {
       return maintain(known)
           .thenApply(done -> Math.min(idleMs, Math.max(0, known.nextDueMs() - nowMs)));
     }
-    if (!mayHold(due.stream().mapToLong(WaitingRecord::bytes).sum())) {
-      return CompletableFuture.completedFuture(POLL_MS);
+    if (!step.mayHold(due.stream().mapToLong(WaitingRecord::bytes).sum())) {
+      return CompletableFuture.completedFuture(0L);
     }
     TreeSet<Long> offsets = new TreeSet<>();
     due.forEach(waiting -> offsets.add(waiting.offset()));
     return source
         .records()
-        .find(offsets, this::mayHold)
-        .thenCompose(records -> append(known, due, records));
+        .find(offsets, step::mayHold, () -> step.mayFindMoreOf(due.size()))
+        .thenCompose(
+            records -> {
+              foundMax = Math.min(RECORDS_MAX, foundMax + 1 + foundMax / GROWTH_PART);
+              return append(known, due, records);
+            });
   }
 
   private static int sizeOf(LogRecord record) {
@@ -406,6 +477,7 @@ final class DelayedPartition {
 
   private void loadAgain() {
     schedule = null;
+    search = null;
     unsettledEnd = UNKNOWN;
   }
 

@@ -1,7 +1,7 @@
 package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.concurrent.Callbacks;
-import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.BackgroundWork;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.wire.record.RecordIterator;
@@ -23,8 +23,6 @@ final class DeadLetterSender {
   private static final Logger logger = LoggerFactory.getLogger(DeadLetterSender.class);
   private static final long RETRY_MS_MIN = 1_000;
   private static final long RETRY_MS_MAX = 30_000;
-
-  private static final long MEMORY_RETRY_MS = 100;
 
   /** Charged until the size of a batch is known: without copies of the records, and with them. */
   private static final long BATCH_BYTES = 2 << 20;
@@ -75,28 +73,28 @@ final class DeadLetterSender {
 
   private void send(List<GivenUpRecord> letters, long retryMs) {
     DeadLetterQueue.Target target = parts.values().deadLetterTarget(key.groupId());
-    SharedBudget<String>.Claim memory =
-        parts.memory().tryPin(account, target.copiesRecords() ? COPYING_BATCH_BYTES : BATCH_BYTES);
-    if (memory == null) {
-      repeatIn(MEMORY_RETRY_MS, retryMs);
-      return;
+    CompletionStage<Integer> done =
+        parts
+            .memory()
+            .background()
+            .run(
+                account,
+                target.copiesRecords() ? COPYING_BATCH_BYTES : BATCH_BYTES,
+                parts.blockingIo().of(account),
+                turn -> write(letters, target, turn));
+    Callbacks.onComplete(done, (count, fault) -> ended(letters, count, fault, retryMs));
+  }
+
+  private CompletionStage<Integer> write(
+      List<GivenUpRecord> letters,
+      DeadLetterQueue.Target target,
+      BackgroundWork<String>.Turn turn) {
+    if (next.get().isEmpty()) {
+      return CompletableFuture.completedStage(0); // another broker leads now
     }
     long recordBytesMax =
         Math.max(RecordIterator.BOUNDED_BYTES_MAX, parts.memory().limit() / RECORD_PART);
-    CompletionStage<Integer> done =
-        CompletableFuture.supplyAsync(
-                () ->
-                    parts
-                        .deadLetters()
-                        .write(key, target, partition, letters, recordBytesMax, memory::resize),
-                parts.blockingIo().of(account))
-            .thenCompose(count -> count);
-    Callbacks.onComplete(
-        done,
-        (count, fault) -> {
-          memory.release();
-          ended(letters, count, fault, retryMs);
-        });
+    return parts.deadLetters().write(key, target, partition, letters, recordBytesMax, turn::resize);
   }
 
   private void ended(

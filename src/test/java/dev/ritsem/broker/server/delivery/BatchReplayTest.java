@@ -14,12 +14,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** The log has four batches. The first two are in the remote storage. */
 class BatchReplayTest {
   private final Set<Long> readable = new HashSet<>(Set.of(2L, 3L));
   private final List<Long> replayed = new ArrayList<>();
+  private final BatchReplay replay =
+      new BatchReplay(log(), Runnable::run, batch -> replayed.add(batch.baseOffset()));
   private boolean keepsDownloads = true;
 
   @Test
@@ -42,10 +45,20 @@ class BatchReplayTest {
     assertThat(replay()).isCompletedExceptionally();
   }
 
-  private CompletableFuture<Void> replay() {
-    return new BatchReplay(log(), Runnable::run, batch -> replayed.add(batch.baseOffset()))
-        .from(0)
-        .toCompletableFuture();
+  @Test
+  void pausesWhenItsTimeIsUp() {
+    assertThat(replay.from(2, 4, () -> false)).isCompletedWithValue(3L);
+    assertThat(replayed).containsExactly(2L);
+  }
+
+  private CompletionStage<Long> replay() {
+    return replayFrom(0);
+  }
+
+  private CompletionStage<Long> replayFrom(long offset) {
+    return replay
+        .from(offset, 4, () -> true)
+        .thenCompose(next -> next < 4 ? replayFrom(next) : CompletableFuture.completedFuture(next));
   }
 
   private LogView log() {

@@ -90,10 +90,19 @@ class CommittedRecordsTest {
 
     assertThat(
             records
-                .find(new TreeSet<>(List.of(5L, 6L, 8L)), size -> true)
+                .find(new TreeSet<>(List.of(5L, 6L, 8L)), size -> true, () -> true)
                 .toCompletableFuture()
                 .get())
         .containsOnlyKeys(6L);
+  }
+
+  @Test
+  void aSearchThatIsGivenUpDoesNotMakeRecordsLookDeleted() {
+    CommittedRecords records = records(offset -> response(batch(offset, NO_PRODUCER)));
+
+    assertThat(records.find(new TreeSet<>(List.of(5L)), size -> true, () -> false)).isCompleted();
+    assertThat(records.find(new TreeSet<>(List.of(5L, 7L)), size -> true, () -> false))
+        .isCompletedExceptionally();
   }
 
   /** Its high watermark may be behind that of the leader before. */
@@ -106,7 +115,7 @@ class CommittedRecordsTest {
     assertThatThrownBy(
             () ->
                 records
-                    .find(new TreeSet<>(List.of(5L, 7L)), size -> true)
+                    .find(new TreeSet<>(List.of(5L, 7L)), size -> true, () -> true)
                     .toCompletableFuture()
                     .get())
         .cause()
@@ -188,7 +197,7 @@ class CommittedRecordsTest {
 
     assertThat(
             records
-                .find(new TreeSet<>(List.of(0L, 1L, 2L)), size -> true)
+                .find(new TreeSet<>(List.of(0L, 1L, 2L)), size -> true, () -> true)
                 .toCompletableFuture()
                 .get()
                 .keySet())

@@ -33,11 +33,11 @@ class EntityMemoryTest {
         .isInstanceOf(WireException.class);
   }
 
-  /** As after a failover, when the node keeps room for more than it would have admitted. */
+  /** As after a failover, when the node holds more than it would have admitted. */
   @Test
   void anEntityOfASmallUserGrowsWhenThereIsNoRoomForNewOnes() {
     entity.resize(STEP);
-    budget.charge("mallory", MemoryUse.GROUPS).resize(LIMIT / 3);
+    budget.charge("mallory", MemoryUse.GROUPS).resize(LIMIT / 5 * 4);
     budget.coordinatorsHave(3);
 
     assertThatThrownBy(() -> entity.require("alice", STEP, /* exists= */ false))

@@ -4,7 +4,6 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.producer.ProducerListing;
-import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
@@ -46,7 +45,6 @@ class CrowdedMemorySimulationTest {
   private static final int WATCH_MS = 10;
 
   private enum Mechanism {
-    OLD_PRODUCER_SHED,
     PRODUCER_WITHOUT_RECORDS_SHED,
     REFUSED_FOR_SHORT_FOLLOWER,
     REFUSED_FOR_ABSENT_FOLLOWER,
@@ -156,9 +154,6 @@ class CrowdedMemorySimulationTest {
         }
         if (only.kind() == StoredBatch.Kind.ABORT_MARKER) {
           reached.add(Mechanism.PRODUCER_WITHOUT_RECORDS_SHED);
-        } else if (MachineClock.START_MS - only.timestampMs()
-            > ProducerStates.CROWDED_EXPIRATION_MS) {
-          reached.add(Mechanism.OLD_PRODUCER_SHED);
         }
       }
     }

@@ -103,7 +103,7 @@ final class LogFloods {
           attacker,
           LARGE,
           1,
-          MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[30 << 20])));
+          MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[7 << 20])));
     }
     attacker.pipeline(
         10,

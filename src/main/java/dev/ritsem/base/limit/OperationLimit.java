@@ -6,14 +6,14 @@ package dev.ritsem.base.limit;
  * a small part of the JVM's heap, whatever the budget of a node in it.
  */
 public enum OperationLimit {
-  /** A batch in a log. A follower holds one of each leader at once, and a lookup reads it whole. */
-  STORED_BATCH(8),
+  /** A batch in a log. Filtering one takes four copies, and several kinds of work run at once. */
+  STORED_BATCH(32),
   /** The aborted transactions in the response to a fetch. */
   ABORTED_TRANSACTIONS(32),
   /** The metadata events since the last snapshot, which a recovery may hold all at once. */
   REPLAYED_METADATA(16),
   /** A batch that is decompressed as a whole. */
-  INFLATED_BATCH(8),
+  INFLATED_BATCH(16),
   /** A batch that is compressed again. */
   REWRITTEN_BATCH(16),
   /** The batches that a reader within the node copies. */

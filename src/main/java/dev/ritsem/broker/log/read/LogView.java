@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LogView {
   /**
-   * How many lookups by time one caller should run at once. Each holds a batch, and up to an eighth
-   * of the heap to decompress it.
+   * How many lookups by time one caller should run at once. Each holds a batch, and up to a
+   * sixteenth of the heap to decompress it.
    */
-  int TIME_LOOKUPS_MAX = (int) Math.max(1, OperationLimit.INFLATED_BATCH.bytes() / (25 << 20));
+  int TIME_LOOKUPS_MAX = (int) Math.max(1, OperationLimit.INFLATED_BATCH.bytes() / (12 << 20));
 
   /** The first offset that may be read. */
   long logStartOffset();

@@ -45,7 +45,7 @@ final class AppendAdmission {
     if (first.sizeInBytes() > BATCH_BYTES_MAX) {
       return new Refusal(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "A batch of %s bytes is too large: the limit is %s, an eighth of the node's heap"
+          "A batch of %s bytes is too large: the limit is %s, a 32nd of the node's heap"
               .formatted(first.sizeInBytes(), BATCH_BYTES_MAX));
     }
     if (!first.isControl() && (account != null || !isOfBrokers)) {

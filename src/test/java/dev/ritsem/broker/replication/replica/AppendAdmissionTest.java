@@ -94,8 +94,9 @@ class AppendAdmissionTest extends LogOwnerFixture {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
     ValidatedBatches batches = Batches.of("a");
     ByteBuffer header = batches.buffer();
-    // Only the length is read, so the test need not fill an eighth of its heap.
-    header.putInt(header.position() + Long.BYTES, Integer.MAX_VALUE - 100);
+    // Only the length is read, so the test need not fill its heap.
+    long twentieth = Math.min(Runtime.getRuntime().maxMemory() / 20, 1 << 30);
+    header.putInt(header.position() + Long.BYTES, (int) twentieth);
 
     partition.append(request(batches), answers);
 

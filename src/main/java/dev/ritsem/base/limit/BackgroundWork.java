@@ -87,7 +87,7 @@ public final class BackgroundWork<K> {
 
     private Turn(K owner, long bytes) {
       this.owner = owner;
-      this.claim = budget.pin(owner, 0);
+      this.claim = budget.pinForBackground(owner);
       this.lane = laneFor(bytes);
       this.bytes = bytes;
     }
@@ -149,11 +149,6 @@ public final class BackgroundWork<K> {
     }
     admit();
     return result;
-  }
-
-  /** What the steps that run hold. */
-  synchronized long held() {
-    return small.total + large.total;
   }
 
   private Lane laneFor(long bytes) {

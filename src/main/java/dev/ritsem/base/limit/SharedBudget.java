@@ -36,6 +36,7 @@ public final class SharedBudget<K> {
   private long used;
   private long pinned;
   private long pinnedInReserve;
+  private long pinnedInBackground;
   private long lostClaims;
 
   /** Numbers claims and owners, the oldest lowest. A sorted set drops what compares as equal. */
@@ -83,6 +84,7 @@ public final class SharedBudget<K> {
     private volatile boolean lost;
     private boolean released;
     private boolean isInReserve;
+    private boolean isOfBackground;
 
     private Claim(K owner, long number, @Nullable Runnable onLost) {
       this.owner = owner;
@@ -176,13 +178,12 @@ public final class SharedBudget<K> {
    */
   public @Nullable Claim tryPin(K owner, long amount) {
     Claim claim = pin(owner, 0);
-    long ofBackground = background.held();
     change(
         () -> {
           Owner known = owners.get(owner);
           long own = known == null ? 0 : known.pinnedAmount;
           long quarter = limit / UNPINNED_PART;
-          long counted = pinned - Math.max(0, ofBackground - quarter);
+          long counted = pinned - backgroundExcess();
           boolean fits = own < limit / 2 && counted < limit - quarter;
           claim.isInReserve = !fits && own + amount <= limit / LITTLE_PART;
           if (fits || (claim.isInReserve && pinnedInReserve < quarter)) {
@@ -195,6 +196,18 @@ public final class SharedBudget<K> {
   /** Pins memory for work that can wait. */
   public BackgroundWork<K> background() {
     return background;
+  }
+
+  /** An empty pin for a step of {@link #background}. */
+  synchronized Claim pinForBackground(K owner) {
+    Claim claim = new Claim(owner, ++numbers, null);
+    claim.isOfBackground = true;
+    return claim;
+  }
+
+  /** What background work holds beyond a quarter is held against no other owner. */
+  private long backgroundExcess() {
+    return Math.max(0, pinnedInBackground - limit / UNPINNED_PART);
   }
 
   private Claim open(K owner, long amount, @Nullable Runnable onLost) {
@@ -248,7 +261,8 @@ public final class SharedBudget<K> {
 
   private boolean holdsTooMuch(Owner largest) {
     return largest.amount > ownerLimit
-        || (used > limit && (largest.pinnedAmount > 0 || used - pinned > limit / UNPINNED_PART));
+        || (used - backgroundExcess() > limit
+            && (largest.pinnedAmount > 0 || used - pinned > limit / UNPINNED_PART));
   }
 
   /** Adds a claim to the sums, or subtracts it. An empty one is not known to the budget. */
@@ -263,6 +277,7 @@ public final class SharedBudget<K> {
     if (claim.onLost == null) {
       owner.pinnedAmount += sign * claim.amount;
       pinned += sign * claim.amount;
+      pinnedInBackground += claim.isOfBackground ? sign * claim.amount : 0;
       pinnedInReserve += claim.isInReserve ? sign * claim.amount : 0;
     } else if (sign > 0) {
       owner.largestClaims.add(claim);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,20 @@ class SharedBudgetTest {
 
   private SharedBudget<String>.Claim claim(String owner, long amount, String name) {
     return budget.claim(owner, amount, () -> lost.add(name));
+  }
+
+  @Test
+  void oneHugeStepOfBackgroundWorkCostsNoOwnerItsClaims() {
+    SharedBudget<String> full = new SharedBudget<>(1_000);
+    var unused =
+        full.background().run("delivery", 1_200, Runnable::run, turn -> new CompletableFuture<>());
+    SharedBudget<String>.Claim connection = full.claim("alice", 10, () -> {});
+
+    full.pin("alice", 200);
+    assertThat(connection.isLost()).isFalse();
+
+    full.pin("alice", 600);
+    assertThat(connection.isLost()).isTrue();
   }
 
   @Test

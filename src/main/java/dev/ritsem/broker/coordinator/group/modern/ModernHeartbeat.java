@@ -22,6 +22,9 @@ public interface ModernHeartbeat extends GroupRequest {
   /** The value of an unchanged rebalance timeout. */
   int UNCHANGED = -1;
 
+  /** Clients send UUIDs. Assignors compare IDs in each of their steps. */
+  int MEMBER_ID_LENGTH_MAX = 249;
+
   String memberId();
 
   /** One of the constants, or the epoch in the last response. */
@@ -50,6 +53,9 @@ public interface ModernHeartbeat extends GroupRequest {
     refuseIf(isBlank(instanceId()), "InstanceId can't be empty.");
     refuseIf(isBlank(rackId()), "RackId can't be empty.");
     refuseIf(!mayLackId && memberId().isBlank(), "MemberId can't be empty.");
+    refuseIf(
+        joins() && memberId().length() > MEMBER_ID_LENGTH_MAX,
+        "MemberId can't be longer than " + MEMBER_ID_LENGTH_MAX + " characters.");
     refuseIf(
         memberEpoch() == LEAVE_STATIC_EPOCH && instanceId() == null, "InstanceId can't be null.");
   }

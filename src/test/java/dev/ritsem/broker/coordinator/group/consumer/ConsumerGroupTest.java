@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.group.classic.ReleaseHeartbeat;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.broker.coordinator.group.modern.HeartbeatIntervals;
 import dev.ritsem.broker.coordinator.group.modern.ModernGroupDescription;
+import dev.ritsem.broker.coordinator.group.modern.ModernHeartbeat;
 import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import java.util.List;
 import java.util.Map;
@@ -309,6 +310,14 @@ class ConsumerGroupTest {
     }
     refused(Heartbeat.join("late", "one"), ErrorCode.GROUP_MAX_SIZE_REACHED);
     group.join("member-3", "one");
+  }
+
+  @Test
+  void theIdOfANewMemberIsLimited() {
+    String longest = "m".repeat(ModernHeartbeat.MEMBER_ID_LENGTH_MAX);
+
+    refused(Heartbeat.join(longest + "m", "one"), ErrorCode.INVALID_REQUEST);
+    group.join(longest, "one");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
  * @param lease requests are answered only while it is valid
  * @param blockingIo executor that loads partitions
  * @param use under which the entities are charged to the memory budget
+ * @param loops by the dispatcher that runs coordinators
  */
 record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>(
     CoordinatorSettings settings,
@@ -25,4 +27,5 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     Executor blockingIo,
     MemoryBudget memory,
     MemoryUse use,
-    AppendBacklog backlog) {}
+    AppendBacklog backlog,
+    ConcurrentMap<Executor, LoopTurns> loops) {}

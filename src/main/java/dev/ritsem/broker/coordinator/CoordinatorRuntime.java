@@ -119,7 +119,8 @@ public final class CoordinatorRuntime<
             parts.blockingIo(),
             parts.memory(),
             parts.use(),
-            new AppendBacklog(parts.memory().limit()));
+            new AppendBacklog(parts.memory().limit()),
+            new ConcurrentHashMap<>());
     ConcurrentMap<Integer, CoordinatorHandle> handles = new ConcurrentHashMap<>();
     UndeliveredMessages.listen(system);
     ActorRef<CoordinatorSupervisor.Command> supervisor =

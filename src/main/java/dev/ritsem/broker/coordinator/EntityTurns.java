@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * Keeps entities with slow requests from holding up the others of their partition, and the thread.
  * Once slow requests have used up a {@link #TURN}, further ones of the same entities wait, in
  * order. These entities then take turns. If other entities go on to use up {@link #OVERRUN}, all
- * requests wait. For one actor.
+ * requests wait, as they do while it is the turn of another partition ({@link LoopTurns}). For one
+ * actor.
  */
 final class EntityTurns {
   /** How long slow work goes on before other work has a turn. */
@@ -31,6 +32,7 @@ final class EntityTurns {
   private static final Duration SLOW = Duration.ofMillis(1);
 
   private final Clock clock;
+  private final LoopTurns.Part loop;
   private final Consumer<Request> handler;
 
   /** By entity; the first one is next. */
@@ -43,7 +45,8 @@ final class EntityTurns {
 
   private long spentNanos;
 
-  EntityTurns(Clock clock, Consumer<Request> handler) {
+  EntityTurns(Clock clock, LoopTurns loop, Consumer<Request> handler) {
+    this.loop = loop.new Part();
     this.clock = clock;
     this.handler = handler;
   }
@@ -52,11 +55,10 @@ final class EntityTurns {
   void offer(Request request) {
     String entityId = request.request().entityId();
     boolean isBehind = waiting.containsKey(entityId) || (isOver() && slow.contains(entityId));
-    if (!isBehind && spentNanos < OVERRUN.toNanos()) {
+    if (!isBehind && spentNanos < OVERRUN.toNanos() && !loop.mustWait()) {
       long nanos = handle(request);
       if (nanos >= SLOW.toNanos()) {
-        slow.add(entityId);
-        spentNanos += nanos;
+        spend(entityId, nanos);
       }
     } else if (!isBehind || waitingCount < WAITING_MAX) {
       waiting.computeIfAbsent(entityId, first -> new ArrayDeque<>()).add(request);
@@ -75,6 +77,10 @@ final class EntityTurns {
   void next() {
     slow.clear();
     spentNanos = 0;
+    loop.endPause();
+    if (waiting.isEmpty() || !loop.beginTurn()) {
+      return;
+    }
     while (!waiting.isEmpty() && !isOver()) {
       String entityId = waiting.keySet().iterator().next();
       Deque<Request> requests = Objects.requireNonNull(waiting.remove(entityId));
@@ -83,8 +89,7 @@ final class EntityTurns {
       if (!requests.isEmpty()) {
         waiting.put(entityId, requests);
       }
-      slow.add(entityId);
-      spentNanos += handle(oldest);
+      spend(entityId, handle(oldest));
     }
   }
 
@@ -93,6 +98,16 @@ final class EntityTurns {
     waiting.values().forEach(requests -> requests.forEach(Request::undelivered));
     waiting.clear();
     waitingCount = 0;
+    loop.endPause();
+    loop.leaveLine();
+  }
+
+  private void spend(String entityId, long nanos) {
+    slow.add(entityId);
+    spentNanos += nanos;
+    if (isOver()) {
+      loop.beginPause();
+    }
   }
 
   private boolean isOver() {

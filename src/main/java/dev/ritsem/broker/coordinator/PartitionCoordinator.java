@@ -210,7 +210,9 @@ final class PartitionCoordinator<
       HeldRequests held) {
     super(context);
     this.held = held;
-    this.turns = new EntityTurns(shared.clock(), this::handle);
+    LoopTurns loop =
+        shared.loops().computeIfAbsent(context.getExecutionContext(), first -> new LoopTurns());
+    this.turns = new EntityTurns(shared.clock(), loop, this::handle);
     this.rounds = new RoundTurns<>(shared.clock());
     this.shared = shared;
     this.leadership = leadership;

@@ -12,7 +12,8 @@ class EntityTurnsTest {
   private final ManualClock clock = new ManualClock(0);
   private final CoordinatorHandle handle = new CoordinatorHandle();
   private final List<String> handled = new ArrayList<>();
-  private final EntityTurns turns = new EntityTurns(clock, this::handle);
+  private final LoopTurns loop = new LoopTurns();
+  private final EntityTurns turns = new EntityTurns(clock, loop, this::handle);
 
   @Test
   void entitiesWithSlowRequestsTakeTurnsAndKeepTheirOrder() {
@@ -68,9 +69,48 @@ class EntityTurnsTest {
     assertThat(handled).contains("quick1");
   }
 
+  @Test
+  void partitionsOfALoopWaitForAPauseAndThenTakeTurns() {
+    EntityTurns second = new EntityTurns(clock, loop, this::handle);
+    EntityTurns third = new EntityTurns(clock, loop, this::handle);
+    offer("slow-a", 1);
+    offer("slow-a", 2);
+    offer(second, "slow-b", 1);
+    offer(third, "quick", 1);
+    second.next();
+    assertThat(handled).containsExactly("slow-a1");
+
+    List<EntityTurns> all = List.of(turns, second, third);
+    all.forEach(EntityTurns::next);
+    assertThat(handled).containsExactly("slow-a1", "slow-b1");
+
+    all.forEach(EntityTurns::next);
+    all.forEach(EntityTurns::next);
+    assertThat(handled).containsExactly("slow-a1", "slow-b1", "quick1", "slow-a2");
+  }
+
+  @Test
+  void partitionsThatStopHoldUpNoOthers() {
+    EntityTurns second = new EntityTurns(clock, loop, this::handle);
+    EntityTurns third = new EntityTurns(clock, loop, this::handle);
+    offer("slow-a", 1);
+    offer(second, "slow-b", 1);
+    offer(third, "quick", 1);
+
+    turns.abandon();
+    second.abandon();
+    third.next();
+
+    assertThat(handled).containsExactly("slow-a1", "quick1");
+  }
+
   private Answer<Long> offer(String entityId, int number) {
+    return offer(turns, entityId, number);
+  }
+
+  private Answer<Long> offer(EntityTurns partition, String entityId, int number) {
     Answer<Long> answer = new Answer<>();
-    turns.offer(
+    partition.offer(
         new PartitionCoordinator.Request(
             new Counters.Request(entityId, Counters.Action.READ, number, answer), handle));
     return answer;

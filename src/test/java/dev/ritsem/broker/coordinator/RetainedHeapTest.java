@@ -30,6 +30,7 @@ import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerHeartbeat;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerHeartbeatResult;
+import dev.ritsem.broker.coordinator.group.modern.ModernHeartbeat;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.broker.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
@@ -85,6 +86,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +130,9 @@ class RetainedHeapTest {
     TAG;
 
     String copy(Name longOne) {
-      return name() + "\u0100" + "x".repeat(this == longOne ? 32_000 : 1);
+      String start = name() + "\u0100";
+      int most = this == MEMBER ? ModernHeartbeat.MEMBER_ID_LENGTH_MAX - start.length() : 32_000;
+      return start + "x".repeat(this == longOne ? most : 1);
     }
   }
 
@@ -484,7 +488,8 @@ class RetainedHeapTest {
                   Runnable::run,
                   memory,
                   MemoryUse.GROUPS,
-                  new AppendBacklog(Long.MAX_VALUE)),
+                  new AppendBacklog(Long.MAX_VALUE),
+                  new ConcurrentHashMap<>()),
               factory,
               IMAGE,
               writes::add);

@@ -17,6 +17,7 @@ import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.wire.record.Compression;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -84,7 +85,8 @@ public final class SimulatedLeadership<
                 Runnable::run,
                 MemoryBudget.unlimited(),
                 MemoryUse.GROUPS,
-                new AppendBacklog(Long.MAX_VALUE)),
+                new AppendBacklog(Long.MAX_VALUE),
+                new ConcurrentHashMap<>()),
             factory,
             ClusterImage.EMPTY,
             appends::offer);

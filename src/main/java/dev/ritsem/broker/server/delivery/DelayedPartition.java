@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.BackgroundWork;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.read.LogView;
@@ -409,7 +410,10 @@ final class DelayedPartition {
   private ValidatedBatches batch(
       List<LogRecord> records, DeliveredRecords after, BatchRules limits, long nowMs) {
     // A record that was accepted may have been compressed, and lacks the state.
-    boolean isLarge = RecordBatch.HEADER_BYTES + sizeOf(records.get(0)) > limits.maxMessageBytes();
+    long bytesMax =
+        Math.min(
+            limits.maxMessageBytes(), OperationLimit.STORED_BATCH.bytes() - ROOM_FOR_STATE_BYTES);
+    boolean isLarge = RecordBatch.HEADER_BYTES + sizeOf(records.get(0)) > bytesMax;
     BatchRules rules = DeliveryRules.atDelivery(target.view().config());
     try (BatchBuilder builder = new BatchBuilder(isLarge ? Compression.GZIP : Compression.NONE)) {
       for (int i = 0; i < records.size(); i++) {

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.delivery;
 
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.wire.record.BatchRules;
 import dev.ritsem.wire.record.RecordIterator;
@@ -9,15 +10,23 @@ import dev.ritsem.wire.record.RecordIterator;
  * passes {@link #atDelivery}, so that no acknowledged record is skipped.
  */
 public final class DeliveryRules {
-  /** A batch grows by less than this fraction of a segment through the state header and a codec. */
+  /** A batch grows by less than this fraction of its limit through the state header and a codec. */
   private static final int GROWTH_DIVISOR = 64;
 
   private DeliveryRules() {}
 
   /** The rules of a delay topic, narrowed to what the broker can read and the target accepts. */
   public static BatchRules atProduce(BatchRules own, LogConfig target) {
+    return atProduce(own, target, OperationLimit.STORED_BATCH.bytes());
+  }
+
+  /**
+   * @param batchBytesMax what the node's heap allows for any batch
+   */
+  static BatchRules atProduce(BatchRules own, LogConfig target, long batchBytesMax) {
     BatchRules later = target.batchRules();
-    int storableBytes = target.segmentBytes() - target.segmentBytes() / GROWTH_DIVISOR;
+    int deliveredBytes = (int) Math.min(target.segmentBytes(), batchBytesMax);
+    int storableBytes = deliveredBytes - deliveredBytes / GROWTH_DIVISOR;
     int readableBytes = Math.min(storableBytes, RecordIterator.BOUNDED_BYTES_MAX);
     return new BatchRules(
         Math.min(readableBytes, Math.min(own.maxMessageBytes(), later.maxMessageBytes())),

@@ -16,4 +16,14 @@ class DeliveryRulesTest {
     assertThat(DeliveryRules.atProduce(generous.batchRules(), generous).maxMessageBytes())
         .isEqualTo(RecordIterator.BOUNDED_BYTES_MAX);
   }
+
+  @Test
+  void aRecordThatWouldExceedTheLimitOfASmallHeapOnDeliveryIsNotAccepted() {
+    LogConfig generous = LogConfig.of(Map.of("max.message.bytes", "40000000"), Settings.defaults());
+
+    assertThat(
+            DeliveryRules.atProduce(generous.batchRules(), generous, 8 << 20)
+                .decompressedRecordBytesMax())
+        .isBetween(7 << 20, (8 << 20) - 100_000);
+  }
 }

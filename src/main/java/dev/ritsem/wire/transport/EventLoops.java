@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +68,12 @@ public final class EventLoops {
 
   private static MultiThreadIoEventLoopGroup group(int count, String name, boolean daemon) {
     return new MultiThreadIoEventLoopGroup(
-        count, new DefaultThreadFactory(name, daemon), ClosingIoHandler.factory());
+        count, new DefaultThreadFactory(name, daemon), ClosingIoHandler.factory()) {
+      @Override
+      protected IoEventLoop newChild(Executor thread, IoHandlerFactory sockets, Object... rest) {
+        return new PollingEventLoop(this, thread, sockets);
+      }
+    };
   }
 
   /** A node's loops, with the number of {@code num.network.threads}. */

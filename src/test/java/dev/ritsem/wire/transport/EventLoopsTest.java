@@ -2,14 +2,21 @@ package dev.ritsem.wire.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.time.SystemClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,5 +57,51 @@ class EventLoopsTest {
 
     assertThat(socket.isOpen()).isFalse();
     assertThat(socket.isRegistered()).as("the tasks that follow a close were rejected").isFalse();
+  }
+
+  @Test
+  void socketsArePolledBetweenSlowTasks() throws Exception {
+    EventLoops loops = EventLoops.of(1);
+    Queue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Void> connected = new CompletableFuture<>();
+    Channel port =
+        new ServerBootstrap()
+            .group(loops.group())
+            .channel(NioServerSocketChannel.class)
+            .handler(
+                new ChannelInboundHandlerAdapter() {
+                  @Override
+                  public void channelRead(ChannelHandlerContext context, Object connection) {
+                    order.add("socket");
+                    context.fireChannelRead(connection);
+                  }
+                })
+            .childHandler(new ChannelInboundHandlerAdapter())
+            .bind(InetAddress.getLoopbackAddress(), 0)
+            .sync()
+            .channel();
+    CountDownLatch busy = new CountDownLatch(1);
+    port.eventLoop()
+        .execute(
+            () -> {
+              busy.countDown();
+              connected.join();
+              long endNanos = SystemClock.INSTANCE.nanoTime() + PollingEventLoop.TASK_NANOS_MAX;
+              while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
+                Thread.onSpinWait();
+              }
+            });
+    busy.await();
+    Future<?> next = port.eventLoop().submit(() -> order.add("task"));
+
+    try (Socket client = new Socket()) {
+      client.connect(port.localAddress());
+      connected.complete(null);
+      next.get();
+      assertThat(order).containsExactly("socket", "task");
+    } finally {
+      connected.complete(null);
+      loops.close(Duration.ofSeconds(5)).toCompletableFuture().get(20, TimeUnit.SECONDS);
+    }
   }
 }

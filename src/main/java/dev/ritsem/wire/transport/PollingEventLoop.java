@@ -1,0 +1,34 @@
+package dev.ritsem.wire.transport;
+
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event loop that polls its sockets between slow tasks. Netty's own looks at the time only after
+ * every 64 tasks, and a task here can be an actor's whole mailbox.
+ */
+final class PollingEventLoop extends SingleThreadIoEventLoop {
+  /** No further task begins after so much time without a look at the sockets. */
+  static final long TASK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private long tasksBeganNanos;
+
+  PollingEventLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory sockets) {
+    super(parent, thread, sockets);
+  }
+
+  @Override
+  protected boolean runAllTasks(long timeoutNanos) {
+    tasksBeganNanos = ticker().nanoTime();
+    return super.runAllTasks(timeoutNanos);
+  }
+
+  @Override
+  protected @Nullable Runnable pollTask() {
+    return ticker().nanoTime() - tasksBeganNanos < TASK_NANOS_MAX ? super.pollTask() : null;
+  }
+}

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
@@ -16,7 +17,7 @@ import java.util.concurrent.Executor;
  * @param lease requests are answered only while it is valid
  * @param blockingIo executor that loads partitions
  * @param use under which the entities are charged to the memory budget
- * @param loops by the dispatcher that runs coordinators
+ * @param loopTurns for {@link CoordinatorTurns}, by the dispatcher that runs coordinators
  */
 record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>(
     CoordinatorSettings settings,
@@ -28,4 +29,4 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     MemoryBudget memory,
     MemoryUse use,
     AppendBacklog backlog,
-    ConcurrentMap<Executor, LoopTurns> loops) {}
+    ConcurrentMap<Executor, Limiter<String>> loopTurns) {}

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -10,9 +11,12 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.AppendQueue.Batch;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
+import dev.ritsem.broker.coordinator.CoordinatorTurns.Work;
 import dev.ritsem.broker.coordinator.PartitionLoader.Loaded;
 import dev.ritsem.broker.coordinator.RunningStateMachines.Failure;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -25,6 +29,7 @@ import dev.ritsem.wire.record.ValidatedBatches;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,8 +56,11 @@ final class PartitionCoordinator<
   /** Markers that may wait to be appended; others are refused with a retriable error. */
   private static final int MARKERS_MAX = 10_000;
 
-  /** State machines whose timers run before other actors of this thread have a turn. */
+  /** Entities that a round or the timers visit before this actor looks at its other messages. */
   private static final int ENTITIES_PER_BATCH = 100;
+
+  /** Rounds and timers take turns like an account of this name, which no client can have. */
+  private static final String BACKGROUND = "";
 
   private static final Logger logger = LoggerFactory.getLogger(PartitionCoordinator.class);
 
@@ -163,7 +171,7 @@ final class PartitionCoordinator<
 
   private record RecordsCommitted() implements Command {}
 
-  private record NextTurn() implements Command {}
+  private record NextTurn(String account) implements Command, DeadLetterSuppression {}
 
   private record AppendNext() implements Command {}
 
@@ -172,7 +180,6 @@ final class PartitionCoordinator<
   private record AppendEnded(Batch batch, AppendResult result) implements Command {}
 
   private static final TimeReached TIME_REACHED = new TimeReached();
-  private static final NextTurn NEXT_TURN = new NextTurn();
   private static final AppendNext APPEND_NEXT = new AppendNext();
 
   private final CoordinatorParts<E, Q, M> shared;
@@ -181,8 +188,7 @@ final class PartitionCoordinator<
   private final Partition partition;
   private final TimerScheduler<Command> timers;
   private final HeldRequests held;
-  private final EntityTurns turns;
-  private final RoundTurns<Round<?>> rounds;
+  private final CoordinatorTurns turns;
   private final AppendQueue appends;
   private final AppendBacklog.Part backlog;
   private final RunningStateMachines<E, Q, M> machines;
@@ -210,10 +216,14 @@ final class PartitionCoordinator<
       HeldRequests held) {
     super(context);
     this.held = held;
-    LoopTurns loop =
-        shared.loops().computeIfAbsent(context.getExecutionContext(), first -> new LoopTurns());
-    this.turns = new EntityTurns(shared.clock(), loop, this::handle);
-    this.rounds = new RoundTurns<>(shared.clock());
+    ActorRef<Command> self = context.getSelf();
+    Executor loop = context.getExecutionContext();
+    this.turns =
+        new CoordinatorTurns(
+            shared.clock(),
+            shared.loopTurns().computeIfAbsent(loop, first -> new Limiter<>()),
+            loop,
+            account -> self.tell(new NextTurn(account)));
     this.shared = shared;
     this.leadership = leadership;
     this.epochs = leadership.epochs();
@@ -228,7 +238,7 @@ final class PartitionCoordinator<
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Request.class, this::onRequest)
-        .onMessage(NextTurn.class, message -> onNextTurn())
+        .onMessage(NextTurn.class, this::onNextTurn)
         .onMessage(AppendNext.class, message -> onAppendNext())
         .onMessage(AppendStored.class, this::onAppendStored)
         .onMessage(AppendEnded.class, this::onAppendEnded)
@@ -267,7 +277,7 @@ final class PartitionCoordinator<
   private void serve(Loaded<M> loaded) {
     leadership.handle().loaded();
     leadership.onLoaded().loaded(machines.size(), loaded.recordCount());
-    held.takeAll().forEach(turns::offer);
+    held.takeAll().forEach(this::offer);
   }
 
   private Behavior<Command> onHoldExpired() {
@@ -279,16 +289,26 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onRequest(Request message) {
     if (leadership.handle().wasLoaded()) {
-      turns.offer(message);
+      offer(message);
     } else {
       held.add(message);
     }
     return proceed();
   }
 
-  private Behavior<Command> onNextTurn() {
-    turns.next();
-    rounds.next().forEach(getContext().getSelf()::tell);
+  private void offer(Request message) {
+    ResponseCallback<?> reply = message.request().reply();
+    String account = reply == null ? MemoryBudget.NODE : reply.account();
+    String entityId = message.request().entityId();
+    if (turns.isFull(account, entityId)) {
+      message.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    } else {
+      turns.offer(account, entityId, new Work(() -> handle(message), message::undelivered));
+    }
+  }
+
+  private Behavior<Command> onNextTurn(NextTurn turn) {
+    turns.next(turn.account());
     return proceed();
   }
 
@@ -358,8 +378,16 @@ final class PartitionCoordinator<
   }
 
   private Behavior<Command> onRound(Round<?> round) {
-    if (!rounds.run(round, round::step)) {
-      return proceed();
+    turns.offer(BACKGROUND, round, new Work(() -> advance(round), round::undelivered));
+    return proceed();
+  }
+
+  private void advance(Round<?> round) {
+    long endNanos = shared.clock().nanoTime() + CoordinatorTurns.TURN.toNanos();
+    for (int i = 0; i < ENTITIES_PER_BATCH && round.step(); i++) {
+      if (shared.clock().nanoTime() - endNanos >= 0) {
+        break;
+      }
     }
     if (machines.failure() != null) {
       round.undelivered();
@@ -370,13 +398,16 @@ final class PartitionCoordinator<
     } else {
       getContext().getSelf().tell(round);
     }
-    return proceed();
   }
 
   private Behavior<Command> onTimeReached() {
+    turns.offer(BACKGROUND, TIME_REACHED, new Work(this::runTimers, () -> {}));
+    return proceed();
+  }
+
+  private void runTimers() {
     armedForMs = StateMachineTimers.NEVER;
     machines.timeReached(ENTITIES_PER_BATCH, this::hasFullBacklog);
-    return proceed();
   }
 
   /** After each call of state machines: sets their timer, or stops if one cannot go on. */
@@ -390,9 +421,6 @@ final class PartitionCoordinator<
           failure.entityId(),
           failure.fault());
       return end();
-    }
-    if ((turns.needsNext() || rounds.needsNext()) && !timers.isTimerActive(NEXT_TURN)) {
-      timers.startSingleTimer(NEXT_TURN, Duration.ofMillis(TIMER_MS_MIN));
     }
     long nextMs = machines.nextDeadlineMs();
     if (nextMs < armedForMs) {
@@ -564,7 +592,6 @@ final class PartitionCoordinator<
     leadership.handle().deactivate();
     held.abandon();
     turns.abandon();
-    rounds.next().forEach(Round::undelivered);
     machines.stopAll();
     return Behaviors.receive(Command.class)
         .onMessage(AppendEnded.class, this::onLastAppends)
@@ -589,7 +616,6 @@ final class PartitionCoordinator<
     leadership.handle().deactivate();
     held.abandon();
     turns.abandon();
-    rounds.next().forEach(Round::undelivered);
     if (clientRecords != null) {
       clientRecords.cancel();
     }

@@ -178,7 +178,7 @@ final class RunningStateMachines<
   }
 
   /**
-   * Runs the timers that are due, for about one {@link EntityTurns#TURN}.
+   * Runs the timers that are due, for about one {@link CoordinatorTurns#TURN}.
    *
    * @param entitiesMax the others stay due
    * @param mustWait asked before each; if so, they stay due too
@@ -191,7 +191,7 @@ final class RunningStateMachines<
         return;
       }
       call(entityId, StateMachineCore::timeReached);
-      if (monotonicMs() - nowMs >= EntityTurns.TURN.toMillis()) {
+      if (monotonicMs() - nowMs >= CoordinatorTurns.TURN.toMillis()) {
         return;
       }
     }

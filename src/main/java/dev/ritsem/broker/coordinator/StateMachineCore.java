@@ -228,11 +228,11 @@ final class StateMachineCore<
     return clock.nanoTime() / NANOS_PER_MS;
   }
 
-  /** Runs the timers that are due, for one {@link EntityTurns#TURN}; the others stay due. */
+  /** Runs the timers that are due, for one {@link CoordinatorTurns#TURN}; the others stay due. */
   void timeReached() {
     long nowMs = monotonicMs();
     for (String timer : timers.due(nowMs)) {
-      if (monotonicMs() - nowMs >= EntityTurns.TURN.toMillis()) {
+      if (monotonicMs() - nowMs >= CoordinatorTurns.TURN.toMillis()) {
         break;
       }
 

@@ -528,7 +528,7 @@ class CoordinatorRuntimeTest {
               Counters.onResponse(
                   () -> {
                     allSent.join();
-                    workFor(EntityTurns.TURN.dividedBy(4));
+                    workFor(CoordinatorTurns.TURN.dividedBy(4));
                     order.add("slow");
                   })));
     }
@@ -555,7 +555,7 @@ class CoordinatorRuntimeTest {
               broker.runtime.tell(
                   new Counters.Request(
                       ENTITY, Action.READ, 0, Counters.onResponse(() -> order.add("request"))));
-              workFor(EntityTurns.TURN);
+              workFor(CoordinatorTurns.TURN);
               return order.add("entity");
             });
 

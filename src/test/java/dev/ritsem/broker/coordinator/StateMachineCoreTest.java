@@ -228,7 +228,7 @@ class StateMachineCoreTest {
             "slow",
             Action.READ_LATER,
             1,
-            Counters.onResponse(() -> clock.advanceMs(EntityTurns.TURN.toMillis()))));
+            Counters.onResponse(() -> clock.advanceMs(CoordinatorTurns.TURN.toMillis()))));
     Answer<Long> next = new Answer<>();
     slow.tell(new Request("slow", Action.READ_LATER, 1, next));
     clock.advanceMs(1);

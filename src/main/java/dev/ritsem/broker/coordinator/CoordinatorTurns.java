@@ -1,0 +1,141 @@
+package dev.ritsem.broker.coordinator;
+
+import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.time.Clock;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Keeps one account's slow work from holding up an event loop. Work runs at once, until the
+ * partition has spent a {@link #TURN} on it. The account that ended the turn then has to queue, in
+ * all partitions of the loop: it gets one turn at a time, each behind everything else that the loop
+ * has to do. Its partitions take turns, and so do its entities within a partition.
+ *
+ * <p>The loop is never left idle, so an account that queues by chance loses little. For one actor.
+ */
+final class CoordinatorTurns {
+  /** How long work goes on before other work has a turn. */
+  static final Duration TURN = Duration.ofMillis(50);
+
+  /** Leaves places in the partition's queue for the other accounts and entities. */
+  static final int WAITING_MAX = CoordinatorHandle.REQUESTS_MAX / 2;
+
+  /** So many entities of an account find a place even beyond {@link #WAITING_MAX}. */
+  static final int ENTITIES_MIN = 100;
+
+  private final Clock clock;
+  private final Limiter<String> loopTurns;
+  private final Executor loop;
+  private final Consumer<String> onTurn;
+
+  /** By account. */
+  private final Map<String, Line> lines = new HashMap<>();
+
+  private int waitingCount;
+  private long spentNanos;
+
+  /**
+   * @param ifStopped runs instead of the work if the coordinator stops before
+   */
+  record Work(Runnable action, Runnable ifStopped) {}
+
+  /**
+   * @param turn completes when it is this line's turn, which must then be released
+   * @param entities the first one is next
+   */
+  private record Line(CompletionStage<Void> turn, Map<Object, Deque<Work>> entities) {}
+
+  /**
+   * @param loopTurns shared by the partitions of the loop
+   * @param onTurn called on any thread with an account; {@link #next} has to follow
+   */
+  CoordinatorTurns(Clock clock, Limiter<String> loopTurns, Executor loop, Consumer<String> onTurn) {
+    this.clock = clock;
+    this.loopTurns = loopTurns;
+    this.loop = loop;
+    this.onTurn = onTurn;
+  }
+
+  /** Whether so much waits that further work of the entity should be refused. */
+  boolean isFull(String account, Object entity) {
+    Line line = waitingCount < WAITING_MAX ? null : lines.get(account);
+    return line != null
+        && (line.entities().containsKey(entity) || line.entities().size() >= ENTITIES_MIN);
+  }
+
+  /** Runs work now or in a later turn, after the account's earlier work on the entity. */
+  void offer(String account, Object entity, Work work) {
+    if (lines.containsKey(account) || loopTurns.heldBy(account) > 0) {
+      Line line = lines.computeIfAbsent(account, first -> queue(account, new LinkedHashMap<>()));
+      line.entities().computeIfAbsent(entity, first -> new ArrayDeque<>()).add(work);
+      waitingCount++;
+      return;
+    }
+    spentNanos += run(work);
+    if (spentNanos >= TURN.toNanos()) {
+      spentNanos = 0;
+      lines.computeIfAbsent(account, first -> queue(account, new LinkedHashMap<>()));
+    }
+  }
+
+  /** Runs the account's turn: one piece of work of each entity after the other. */
+  void next(String account) {
+    Map<Object, Deque<Work>> entities = Objects.requireNonNull(lines.get(account)).entities();
+    long nanos = 0;
+    while (!entities.isEmpty() && nanos < TURN.toNanos()) {
+      nanos += run(takeNext(entities));
+    }
+    if (nanos < TURN.toNanos()) {
+      lines.remove(account);
+    } else {
+      // Even with nothing left: what arrives next must not run right after this turn.
+      lines.put(account, queue(account, entities));
+    }
+    loopTurns.release(account, 1);
+  }
+
+  /** The coordinator stops. */
+  void abandon() {
+    Map<String, Line> left = new HashMap<>(lines);
+    lines.clear();
+    waitingCount = 0;
+    left.forEach(
+        (account, line) -> {
+          var unused = line.turn().thenRun(() -> loopTurns.release(account, 1));
+          line.entities().values().forEach(all -> all.forEach(work -> work.ifStopped().run()));
+        });
+  }
+
+  private Line queue(String account, Map<Object, Deque<Work>> entities) {
+    CompletionStage<Void> turn = loopTurns.acquireWhenFree(account, 1, Runnable::run);
+    // Through the loop's queue: an actor that gets a message from itself keeps the thread.
+    var unused = turn.thenRunAsync(() -> onTurn.accept(account), loop);
+    return new Line(turn, entities);
+  }
+
+  private Work takeNext(Map<Object, Deque<Work>> entities) {
+    Object entity = entities.keySet().iterator().next();
+    Deque<Work> waiting = Objects.requireNonNull(entities.remove(entity));
+    Work oldest = waiting.remove();
+    waitingCount--;
+    if (!waiting.isEmpty()) {
+      entities.put(entity, waiting);
+    }
+    return oldest;
+  }
+
+  /** Returns how long it took. */
+  private long run(Work work) {
+    long startNanos = clock.nanoTime();
+    work.action().run();
+    return clock.nanoTime() - startNanos;
+  }
+}

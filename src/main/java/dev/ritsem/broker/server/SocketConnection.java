@@ -4,7 +4,6 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
-import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.broker.security.SaslExchange;
@@ -90,12 +89,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final List<Runnable> nextRequestListeners = new ArrayList<>(1);
   private volatile String account = "";
   private Software software = Software.UNKNOWN;
-
-  // Written on the event loop, and read by others without order.
-  private @Nullable String clientId;
-  private long requests;
-  private long bytesIn;
-  private long bytesOut;
+  private final ConnectionUsage usage = new ConnectionUsage();
 
   private final ClientAuthentication authentication = new ClientAuthentication();
 
@@ -284,14 +278,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** What the client uses. Called by any thread: the numbers may be a moment old. */
   ClientConnection describe() {
-    return new ClientConnection(
-        principal().toString(),
-        clientId,
-        remoteAddress == null ? "" : remoteAddress.getHostAddress(),
-        software.name(),
-        requests,
-        bytesIn,
-        bytesOut);
+    return usage.describe(principal(), remoteAddress, software.name());
   }
 
   // What handlers see.
@@ -483,10 +470,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private void accept(RequestFrame request, ByteBuf holder, int length) {
     lastExchangeNanos = connection.lastReadNanos();
-    requests++;
-    bytesIn += length;
-    String named = request.clientId();
-    clientId = named == null ? null : ClientNames.kept(named);
+    usage.received(request.clientId(), length);
     runAll(nextRequestListeners);
     PendingRequest answer = new PendingRequest(this, request, length);
     if (request.api().requiresDelayedAllocation) {
@@ -612,7 +596,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         throttle.charge(answered, response);
       }
       if (response != null) {
-        bytesOut += pending.write(answered, response, connection.sender());
+        usage.sent(pending.write(answered, response, connection.sender()));
         connection.sender().flushIfLarge();
       }
     } catch (RuntimeException | Error e) {

@@ -87,4 +87,18 @@ public record BatchRules(
         compacted,
         boundsHeaders);
   }
+
+  /** Copies the rules with another limit for a record of a compressed batch. */
+  public BatchRules withDecompressedRecordBytesMax(int bytes) {
+    return new BatchRules(
+        maxMessageBytes,
+        bytes,
+        compression,
+        levels,
+        timestampType,
+        timestampBeforeMaxMs,
+        timestampAfterMaxMs,
+        compacted,
+        boundsHeaders);
+  }
 }

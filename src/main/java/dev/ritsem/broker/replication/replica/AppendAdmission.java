@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendAdmission {
   /** Followers and readers within the node hold whole batches, outside of the budget. */
-  private static final long BATCH_BYTES_MAX = OperationLimit.STORED_BATCH.bytes();
+  private final long batchBytesMax;
 
   private final LogMemory memory;
   private final Supplier<List<BrokerId>> followers;
@@ -32,6 +32,11 @@ final class AppendAdmission {
   record Refusal(ErrorCode error, String message) {}
 
   AppendAdmission(ReplicaHandle partition, Supplier<List<BrokerId>> followers) {
+    this(partition, followers, OperationLimit.STORED_BATCH.bytes());
+  }
+
+  AppendAdmission(ReplicaHandle partition, Supplier<List<BrokerId>> followers, long batchBytesMax) {
+    this.batchBytesMax = batchBytesMax;
     this.memory = partition.logMemory();
     this.followers = followers;
     this.reserve = partition.home().reserve();
@@ -42,11 +47,12 @@ final class AppendAdmission {
   @Nullable Refusal refusalOf(AppendRequest request, Log log) {
     RecordBatch first = request.firstBatch();
     String account = request.account();
-    if (first.sizeInBytes() > BATCH_BYTES_MAX) {
+    // A delayed record is acknowledged already, perhaps by a node with a larger heap.
+    if (first.sizeInBytes() > batchBytesMax && !first.isDelivered()) {
       return new Refusal(
           ErrorCode.MESSAGE_TOO_LARGE,
           "A batch of %s bytes is too large: the limit is %s, a 32nd of the node's heap"
-              .formatted(first.sizeInBytes(), BATCH_BYTES_MAX));
+              .formatted(first.sizeInBytes(), batchBytesMax));
     }
     if (!first.isControl() && (account != null || !isOfBrokers)) {
       MemoryBudget.Refusal refusal = memory.admit(request, log, followers).orElse(null);

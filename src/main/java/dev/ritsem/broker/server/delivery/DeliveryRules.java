@@ -43,6 +43,15 @@ public final class DeliveryRules {
   }
 
   /**
+   * The rules of a delay topic whose records are not delivered yet. The limit for a batch does not
+   * apply to their delivery, so it applies here, and without compression.
+   */
+  public static BatchRules whileOff(BatchRules own) {
+    return own.withDecompressedRecordBytesMax(
+        (int) Math.min(own.decompressedRecordBytesMax(), OperationLimit.STORED_BATCH.bytes()));
+  }
+
+  /**
    * The rules of the target without its size limits: the producer may have compressed a record
    * better than the broker does.
    */

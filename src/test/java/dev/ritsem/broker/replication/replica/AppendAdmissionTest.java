@@ -8,8 +8,10 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogAttachment;
+import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.extension.PendingAppend;
@@ -18,10 +20,18 @@ import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -102,6 +112,31 @@ class AppendAdmissionTest extends LogOwnerFixture {
 
     assertThat(answers.next().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     assertThat(partition.view().leaderLog(-1).logEndOffset()).isZero();
+  }
+
+  /** It was acknowledged, and would block its delay partition. */
+  @Test
+  void aHugeDelayedRecordIsDelivered() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    BatchBuilder batch =
+        new BatchBuilder(Compression.NONE)
+            .producer(
+                RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
+    batch.append(0, null, ByteBuffer.allocate(1), List.of());
+    ValidatedBatches batches =
+        BatchValidator.validate(batch.build(), BatchRules.INTERNAL, 0, Origin.COORDINATOR);
+    AppendAdmission ofSmallHeap = new AppendAdmission(partition, List::of, 10);
+
+    Log log =
+        Log.open(
+            new SimulatedDisk(),
+            Path.of("/other"),
+            partition.id(),
+            LogConfig.defaults(),
+            new ManualClock(0),
+            OpenState.UNKNOWN);
+    assertThat(ofSmallHeap.refusalOf(new AppendRequest(batches, (short) 1, 0), log)).isNull();
+    assertThat(ofSmallHeap.refusalOf(request(Batches.of("a")), log)).isNotNull();
   }
 
   @Test

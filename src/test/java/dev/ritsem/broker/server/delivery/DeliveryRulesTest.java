@@ -3,7 +3,9 @@ package dev.ritsem.broker.server.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.wire.record.BatchRules;
 import dev.ritsem.wire.record.RecordIterator;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,5 +27,15 @@ class DeliveryRulesTest {
             DeliveryRules.atProduce(generous.batchRules(), generous, 8 << 20)
                 .decompressedRecordBytesMax())
         .isBetween(7 << 20, (8 << 20) - 100_000);
+  }
+
+  /** Delivery may be turned on later, and then stores the record whatever its size. */
+  @Test
+  void aRecordMayNotInflateBeyondTheLimitOfTheHeapWhileDeliveryIsOff() {
+    BatchRules own = LogConfig.defaults().batchRules();
+
+    assertThat(DeliveryRules.whileOff(own).decompressedRecordBytesMax())
+        .isLessThanOrEqualTo((int) OperationLimit.STORED_BATCH.bytes());
+    assertThat(DeliveryRules.whileOff(own).maxMessageBytes()).isEqualTo(own.maxMessageBytes());
   }
 }

@@ -43,6 +43,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -303,11 +304,15 @@ final class ProduceOperation {
   }
 
   private BatchRules rulesOf(String topic, BatchRules own) {
-    return DelayedDelivery.targetOf(topic)
+    Optional<String> targetName = DelayedDelivery.targetOf(topic);
+    if (targetName.isEmpty()) {
+      return own;
+    }
+    return targetName
         .map(partitions::topic)
         .filter(DelayedDelivery::isOn)
         .map(target -> DeliveryRules.atProduce(own, LogConfig.of(target.configs(), settings.get())))
-        .orElse(own);
+        .orElseGet(() -> DeliveryRules.whileOff(own));
   }
 
   private ValidatedBatches validate(

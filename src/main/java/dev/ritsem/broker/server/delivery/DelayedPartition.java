@@ -106,7 +106,9 @@ final class DelayedPartition {
    */
   private long unsettledEnd = UNKNOWN;
 
+  /** A delivery that is refused memory or time does not end the row, so it comes next again. */
   private int readsInRow;
+
   private int recordsMax = RECORDS_MAX;
 
   /** Fewer if records are so slow to find that it takes more than one step. */
@@ -251,7 +253,6 @@ final class DelayedPartition {
           .fetch(known.next(), READ_BYTES, step::mayHold)
           .thenCompose(read -> onRead(known, read, step));
     }
-    readsInRow = 0;
     return deliver(known, 0L, step);
   }
 
@@ -272,7 +273,6 @@ final class DelayedPartition {
       readsInRow++;
       return CompletableFuture.completedFuture(0L);
     }
-    readsInRow = 0;
     return deliver(known, POLL_MS, step);
   }
 
@@ -334,6 +334,7 @@ final class DelayedPartition {
     long nowMs = clock.nowMs();
     List<WaitingRecord> due = known.due(nowMs, Math.min(recordsMax, foundMax), READ_BYTES);
     if (due.isEmpty()) {
+      readsInRow = 0;
       return maintain(known)
           .thenApply(done -> Math.min(idleMs, Math.max(0, known.nextDueMs() - nowMs)));
     }
@@ -347,6 +348,7 @@ final class DelayedPartition {
         .find(offsets, step::mayHold, () -> step.mayFindMoreOf(due.size()))
         .thenCompose(
             records -> {
+              readsInRow = 0;
               foundMax = Math.min(RECORDS_MAX, foundMax + 1 + foundMax / GROWTH_PART);
               return append(known, due, records);
             });

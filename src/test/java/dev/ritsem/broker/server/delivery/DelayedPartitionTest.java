@@ -1,0 +1,196 @@
+package dev.ritsem.broker.server.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.coordinator.CoordinatorLocator;
+import dev.ritsem.broker.coordinator.CoordinatorTopic;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.handler.LedPartition;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.protocol.WireRecords;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordIterator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
+
+/** Delivers into a real log, from a delay partition of which each fetch returns one record. */
+class DelayedPartitionTest {
+  private static final int RECORDS = 200;
+  private static final long FETCH_MS = 30;
+
+  private final CoreController controller = CoreController.ofBrokers(1);
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final TopicImage delayed = created("t.delayed");
+  private final LedPartition target =
+      new LedPartition(new TopicIdPartition(created("t").id(), "t", 0));
+
+  /** Only the first state is kept, as if all later ones had failed to be saved. */
+  private String saved = "";
+
+  /** The offset after the furthest one that was fetched. */
+  private long fetchedTo;
+
+  @Test
+  void recordsThatTakeManyStepsToFindAreDeliveredOnceAndInOrder() {
+    // So that all are known before the first is due.
+    long dueInMs = 100_000;
+    DelayedPartition partition = leading(dueInMs);
+    while (fetchedTo < RECORDS) {
+      step(partition);
+    }
+    clock.advanceMs(2 * dueInMs);
+
+    step(partition);
+    assertThat(delivered()).as("the first search is given up").isEmpty();
+    while (delivered().size() < RECORDS / 2) {
+      step(partition);
+    }
+    DelayedPartition nextLeader = leading(dueInMs);
+    for (int i = 0; i < 10 * RECORDS; i++) {
+      step(nextLeader);
+    }
+
+    assertThat(delivered())
+        .isEqualTo(
+            IntStream.range(0, RECORDS)
+                .boxed()
+                .sorted(Comparator.comparingLong(offset -> rankOf(offset)))
+                .toList());
+  }
+
+  @Test
+  void aSearchThatIsGivenUpIsNotFollowedByMoreReading() {
+    DelayedPartition partition = leading(-RECORDS);
+
+    while (delivered().isEmpty()) {
+      step(partition);
+    }
+
+    assertThat(fetchedTo).isEqualTo(20);
+  }
+
+  private static long rankOf(long offset) {
+    return offset * 77 % RECORDS;
+  }
+
+  private static void step(DelayedPartition partition) {
+    assertThat(partition.step()).isCompletedWithValueMatching(nextMs -> nextMs >= 0);
+  }
+
+  private TopicImage created(String name) {
+    controller.create(new NewTopic(name, 1, 1, List.of(), Map.of()));
+    return Objects.requireNonNull(TopicsImage.of(controller.image()).find(name));
+  }
+
+  private DelayedPartition leading(long dueInMs) {
+    target.configure(
+        LogConfig.of(Map.of("ritsem.delayed.delivery.enable", "true"), Settings.defaults()));
+    CoordinatorTopic groups = new CoordinatorTopic(SystemTopics.CONSUMER_OFFSETS, 1, 1, Map.of());
+    long firstDueMs = 1_700_000_000_000L + dueInMs;
+    DelayTopic source =
+        new DelayTopic(
+            delayed,
+            0,
+            controller.publisher(),
+            (broker, api, request, version) ->
+                CompletableFuture.completedFuture(answer(request, firstDueMs)),
+            new CoordinatorLocator(groups, controller.publisher(), controller, clock),
+            Runnable::run);
+    return new DelayedPartition(
+        source,
+        target,
+        target.view().leaderEpoch(),
+        MemoryBudget.unlimited(),
+        clock,
+        Runnable::run);
+  }
+
+  private ApiMessage answer(ApiMessage request, long firstDueMs) {
+    if (request instanceof FetchRequestData fetch) {
+      return fetched(fetch.topics().get(0).partitions().get(0).fetchOffset(), firstDueMs);
+    } else if (request instanceof ListOffsetsRequestData) {
+      var first = List.of(new ListOffsetsPartitionResponse().setOffset(0));
+      return new ListOffsetsResponseData()
+          .setTopics(List.of(new ListOffsetsTopicResponse().setPartitions(first)));
+    } else if (request instanceof OffsetCommitRequestData commit) {
+      if (saved.isEmpty()) {
+        saved = commit.topics().get(0).partitions().get(0).committedMetadata();
+      }
+      var stored = List.of(new OffsetCommitResponsePartition());
+      return new OffsetCommitResponseData()
+          .setTopics(List.of(new OffsetCommitResponseTopic().setPartitions(stored)));
+    }
+    var state = List.of(new OffsetFetchResponsePartitions().setMetadata(saved));
+    var topics = List.of(new OffsetFetchResponseTopics().setPartitions(state));
+    return new OffsetFetchResponseData()
+        .setGroups(List.of(new OffsetFetchResponseGroup().setTopics(topics)));
+  }
+
+  private FetchResponseData fetched(long offset, long firstDueMs) {
+    clock.advanceMs(FETCH_MS);
+    ByteBuffer bytes = ByteBuffer.allocate(0);
+    if (offset < RECORDS) {
+      fetchedTo = Math.max(fetchedTo, offset + 1);
+      BatchBuilder batch = new BatchBuilder(Compression.NONE).baseOffset(offset);
+      ByteBuffer value = ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) offset);
+      batch.append(firstDueMs + rankOf(offset), null, value, List.of());
+      bytes = batch.build();
+    }
+    var records = new PartitionData().setRecords(new WireRecords(new MemoryRecordsSlice(bytes)));
+    return new FetchResponseData()
+        .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(records))));
+  }
+
+  /** The offsets in the delay partition, in the order of delivery. */
+  private List<Integer> delivered() {
+    List<Integer> offsets = new ArrayList<>();
+    LogView log = target.log().view();
+    if (log.highWatermark() > 0) {
+      log.read(0, 1 << 20, true, log.highWatermark())
+          .replay(
+              batch -> {
+                try (RecordIterator records = RecordIterator.over(batch)) {
+                  while (records.hasNext()) {
+                    offsets.add(Objects.requireNonNull(records.next().value()).getInt());
+                  }
+                }
+              });
+    }
+    return offsets;
+  }
+}

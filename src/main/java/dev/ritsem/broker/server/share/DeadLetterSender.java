@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.BackgroundWork;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.wire.record.RecordIterator;
@@ -92,9 +93,14 @@ final class DeadLetterSender {
     if (next.get().isEmpty()) {
       return CompletableFuture.completedStage(0); // another broker leads now
     }
-    long recordBytesMax =
-        Math.max(RecordIterator.BOUNDED_BYTES_MAX, parts.memory().limit() / RECORD_PART);
-    return parts.deadLetters().write(key, target, partition, letters, recordBytesMax, turn::resize);
+    long bytesMax = recordBytesMax(parts.memory().limit(), OperationLimit.STORED_BATCH.bytes());
+    return parts.deadLetters().write(key, target, partition, letters, bytesMax, turn::resize);
+  }
+
+  /** A record that no batch may hold would be copied only to be refused. */
+  static long recordBytesMax(long freeBytes, long batchBytesMax) {
+    return Math.min(
+        batchBytesMax, Math.max(RecordIterator.BOUNDED_BYTES_MAX, freeBytes / RECORD_PART));
   }
 
   private void ended(

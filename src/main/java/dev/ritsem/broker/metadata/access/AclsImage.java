@@ -8,6 +8,7 @@ import dev.ritsem.broker.metadata.image.ImagePart;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ACLs of the cluster, like Kafka's AclsImage.
@@ -59,6 +60,11 @@ public record AclsImage(PersistentMap<AclRecord, AclRecord> acls) {
       int resourceType, int patternType, String name, String principal) {
     AclRecord first = new AclRecord(resourceType, patternType, name, principal, "", 0, 0);
     return () -> acls.iteratorFrom(first);
+  }
+
+  /** The first ACL on a resource pattern, or else the next one in the order; null at the end. */
+  public @Nullable AclRecord firstFrom(int resourceType, int patternType, String name) {
+    return acls.firstFrom(new AclRecord(resourceType, patternType, name, "", "", 0, 0));
   }
 
   AclsImage with(AclRecord acl) {

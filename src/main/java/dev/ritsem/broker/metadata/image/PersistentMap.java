@@ -81,6 +81,12 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
     return CollectionConverters.asJava(entries.valuesIteratorFrom(first));
   }
 
+  /** The first value of {@link #iteratorFrom}, which is found much faster; null without one. */
+  public @Nullable V firstFrom(K first) {
+    var entry = entries.minAfter(first);
+    return entry.isEmpty() ? null : entry.get()._2();
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof PersistentMap<?, ?> that && entries.equals(that.entries);

@@ -11,6 +11,7 @@ import dev.ritsem.wire.calls.AccessDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
@@ -70,12 +72,27 @@ public final class AclAuthorizer implements Authorizer {
   private static final class Decisions {
     private final AclsImage acls;
     private final @Nullable Known[] known = new Known[CACHED_DECISIONS];
+    private final @Nullable Searched[] searched = new Searched[CACHED_DECISIONS];
 
     /** One ACL may decide about each of a request's 100,000 names. */
     private final @Nullable ByAcl[] byAcl = new ByAcl[CACHED_DECISIONS];
 
     Decisions(AclsImage acls) {
       this.acls = acls;
+    }
+
+    Searched search(AccessQuestion question) {
+      String name = Objects.requireNonNull(question.name());
+      int place = place(question);
+      Searched made = searched[place];
+      if (made == null || !made.question.equals(question)) {
+        made = new Searched(question, new AclSearchCore(acls, question));
+        // The cache must not keep a name that is too long.
+        if (ClientNames.kept(name).equals(name)) {
+          searched[place] = made;
+        }
+      }
+      return made;
     }
 
     AccessDecision by(AclRecord acl) {
@@ -91,21 +108,31 @@ public final class AclAuthorizer implements Authorizer {
 
   private record ByAcl(AclRecord acl, AccessDecision decision) {}
 
+  /** One search serves all operations on a resource. */
+  private record Searched(AccessQuestion question, AclSearchCore result) {}
+
+  /** A decision about any resource of a type. */
   private record Known(AccessQuestion question, AccessDecision decision) {}
 
   @Override
   public List<AuthorizationResult> authorize(
       AuthorizableRequestContext request, List<Action> actions) {
     List<AuthorizationResult> results = new ArrayList<>(actions.size());
+    Decisions current = decisions();
+    Searched last = null;
     for (Action action : actions) {
-      AccessDecision decision =
-          decide(
-              new AccessQuestion(
-                  request.principal(),
-                  request.clientAddress(),
-                  action.operation(),
-                  action.resourcePattern().resourceType(),
-                  action.resourcePattern().name()));
+      ResourcePattern resource = action.resourcePattern();
+      AccessQuestion ofAll =
+          new AccessQuestion(
+              request.principal(),
+              request.clientAddress(),
+              AclOperation.ALL,
+              resource.resourceType(),
+              resource.name());
+      if (last == null || !last.question.equals(ofAll)) {
+        last = current.search(ofAll);
+      }
+      AccessDecision decision = decide(current, last.result, action.operation());
       audit.add(request, action, decision);
       results.add(result(decision));
     }
@@ -134,32 +161,16 @@ public final class AclAuthorizer implements Authorizer {
     return decision.allowed() ? AuthorizationResult.ALLOWED : AuthorizationResult.DENIED;
   }
 
-  private AccessDecision decide(AccessQuestion question) {
-    Decisions current = decisions();
-    String name = question.name();
-    if (name != null && !ClientNames.kept(name).equals(name)) {
-      return search(current, question); // the cache would keep a name that is too long
-    }
-    int place = place(question);
-    Known known = current.known[place];
-    if (known == null || !known.question.equals(question)) {
-      known = new Known(question, search(current, question));
-      current.known[place] = known;
-    }
-    return known.decision;
-  }
-
   /** Decides a question as for a request, but logs nothing. */
   AccessDecision explain(AccessQuestion question) {
-    return search(decisions(), question);
+    Decisions current = decisions();
+    return decide(current, new AclSearchCore(current.acls, question), question.operation());
   }
 
-  private AccessDecision search(Decisions current, AccessQuestion question) {
-    String principal =
-        question.principal().getPrincipalType() + ":" + question.principal().getName();
-    return superUsers.contains(principal)
+  private AccessDecision decide(Decisions current, AclSearchCore search, AclOperation operation) {
+    return superUsers.contains(search.principal())
         ? AclSearchCore.SUPER_USER
-        : AclSearchCore.decide(current.acls, question, withoutAcl, current::by);
+        : search.decide(operation, withoutAcl, current::by);
   }
 
   // Each change makes another object; comparing 10,000 ACLs would cost too much.

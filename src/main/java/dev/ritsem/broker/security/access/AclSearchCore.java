@@ -4,7 +4,8 @@ import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.access.AclsImage;
 import dev.ritsem.wire.calls.AccessDecision;
 import dev.ritsem.wire.calls.AclText;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
@@ -13,7 +14,7 @@ import org.apache.kafka.server.authorizer.internals.CidrUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for the ACLs that apply to one {@link AccessQuestion}. It decides as Kafka's
+ * The search for the ACLs that apply to one client and resource. It decides as Kafka's
  * StandardAuthorizer does:
  *
  * <ul>
@@ -38,20 +39,24 @@ final class AclSearchCore {
   private final int type;
   private final String principal;
   private final String host;
-  private final AclOperation operation;
+  private final String name;
+
+  /** Those whose pattern, principal and host fit, for any operation. */
+  private final List<AclRecord> applying = new ArrayList<>();
 
   /** Whether the resource has an ACL, of any principal. */
   private boolean found;
 
-  private @Nullable AclRecord allowing;
-  private @Nullable AclRecord denying;
-
-  private AclSearchCore(AclsImage acls, AccessQuestion question) {
+  /** Searches for all operations on the resource of this question; nothing changes afterwards. */
+  AclSearchCore(AclsImage acls, AccessQuestion question) {
     this.acls = acls;
     this.type = question.type().code();
     this.principal = question.principal().getPrincipalType() + ":" + question.principal().getName();
     this.host = question.client().getHostAddress();
-    this.operation = question.operation();
+    this.name = Objects.requireNonNull(question.name());
+    visitLiteral(name);
+    visitLiteral(AclRecord.ANY_NAME);
+    visitPrefixes();
   }
 
   /**
@@ -60,27 +65,33 @@ final class AclSearchCore {
    * @param withoutAcl the decision about a resource without any ACL
    */
   static AccessDecision decide(AclsImage acls, AccessQuestion question, AccessDecision withoutAcl) {
-    return decide(acls, question, withoutAcl, AclSearchCore::decisionBy);
+    return new AclSearchCore(acls, question)
+        .decide(question.operation(), withoutAcl, AclSearchCore::decisionBy);
+  }
+
+  /** As in an ACL, for example {@code User:ann}. */
+  String principal() {
+    return principal;
   }
 
   /**
-   * The same for a caller that keeps the results of {@link #decisionBy}, whose words take longer
-   * than the search.
+   * Decides about one operation.
+   *
+   * @param by may keep the results of {@link #decisionBy}, whose words take longer than the search
    */
-  static AccessDecision decide(
-      AclsImage acls,
-      AccessQuestion question,
-      AccessDecision withoutAcl,
-      Function<AclRecord, AccessDecision> by) {
-    return new AclSearchCore(acls, question)
-        .decide(Objects.requireNonNull(question.name()), withoutAcl, by);
-  }
-
-  private AccessDecision decide(
-      String name, AccessDecision withoutAcl, Function<AclRecord, AccessDecision> by) {
-    visit(AclRecord.LITERAL, name);
-    visit(AclRecord.LITERAL, AclRecord.ANY_NAME);
-    visitPrefixes(name);
+  AccessDecision decide(
+      AclOperation operation, AccessDecision withoutAcl, Function<AclRecord, AccessDecision> by) {
+    AclRecord allowing = null;
+    AclRecord denying = null;
+    for (AclRecord acl : applying) {
+      AclOperation named = AclOperation.fromCode((byte) acl.operation());
+      boolean fits = named == operation || named == AclOperation.ALL;
+      if (acl.permission() == AclPermissionType.DENY.code()) {
+        denying = fits ? acl : denying;
+      } else if (fits || implies(named, operation)) {
+        allowing = acl;
+      }
+    }
     if (denying != null) {
       return by.apply(denying);
     }
@@ -91,7 +102,7 @@ final class AclSearchCore {
   }
 
   /** Visits the prefixed patterns that fit, from the longest to the shortest. */
-  private void visitPrefixes(String name) {
+  private void visitPrefixes() {
     String rest = name;
     while (!rest.isEmpty()) {
       AclRecord next = first(AclRecord.PREFIXED, rest);
@@ -119,33 +130,37 @@ final class AclSearchCore {
   }
 
   /** The first ACL of a pattern type on this name, or the next one below it. */
-  private @Nullable AclRecord first(int patternType, String name) {
-    Iterator<AclRecord> from = acls.from(type, patternType, name, "").iterator();
-    AclRecord first = from.hasNext() ? from.next() : null;
+  private @Nullable AclRecord first(int patternType, String pattern) {
+    AclRecord first = acls.firstFrom(type, patternType, pattern);
     return first != null && first.resourceType() == type && first.patternType() == patternType
         ? first
         : null;
   }
 
-  private void visit(int patternType, String name) {
-    AclRecord first = first(patternType, name);
-    if (first != null && first.resourceName().equals(name)) {
-      found = true;
-      visit(patternType, name, principal);
-      visit(patternType, name, ALL_PRINCIPALS);
+  private void visitLiteral(String pattern) {
+    AclRecord first = first(AclRecord.LITERAL, pattern);
+    if (first != null && first.resourceName().equals(pattern)) {
+      visit(AclRecord.LITERAL, pattern);
     }
   }
 
-  private void visit(int patternType, String name, String of) {
-    for (AclRecord acl : acls.from(type, patternType, name, of)) {
+  /** Visits a pattern that has ACLs. */
+  private void visit(int patternType, String pattern) {
+    found = true;
+    visit(patternType, pattern, principal);
+    visit(patternType, pattern, ALL_PRINCIPALS);
+  }
+
+  private void visit(int patternType, String pattern, String of) {
+    for (AclRecord acl : acls.from(type, patternType, pattern, of)) {
       if (!acl.principal().equals(of)
-          || !acl.resourceName().equals(name)
+          || !acl.resourceName().equals(pattern)
           || acl.patternType() != patternType
           || acl.resourceType() != type) {
         return;
       }
       if (hostFits(acl.host())) {
-        consider(acl);
+        applying.add(acl);
       }
     }
   }
@@ -161,17 +176,7 @@ final class AclSearchCore {
     return pattern.indexOf(':') >= 0 && pattern.indexOf('/') < 0;
   }
 
-  private void consider(AclRecord acl) {
-    AclOperation named = AclOperation.fromCode((byte) acl.operation());
-    boolean fits = named == operation || named == AclOperation.ALL;
-    if (acl.permission() == AclPermissionType.DENY.code()) {
-      denying = fits ? acl : denying;
-    } else if (fits || implies(named)) {
-      allowing = acl;
-    }
-  }
-
-  private boolean implies(AclOperation named) {
+  private static boolean implies(AclOperation named, AclOperation operation) {
     return switch (operation) {
       case DESCRIBE ->
           named == AclOperation.READ

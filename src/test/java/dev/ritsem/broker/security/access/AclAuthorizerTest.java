@@ -24,6 +24,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,31 @@ class AclAuthorizerTest {
 
     assertThat(authorizer.explain(reading("a1")).rule())
         .isSameAs(authorizer.explain(reading("a2")).rule());
+  }
+
+  @Test
+  void severalOperationsOnOneNameTakeOneSearch() {
+    create(mayRead("a"));
+    create(mayRead("b"));
+    int[] uses = {0};
+    KafkaPrincipal counted =
+        new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "ann") {
+          @Override
+          public String getName() {
+            uses[0]++;
+            return super.getName();
+          }
+        };
+    RequestAccess access =
+        new RequestAccess(new SomeRequest(counted, ANN.clientAddress()), authorizer);
+    assertThat(access.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, "a")).isTrue();
+    int ofOneSearch = uses[0];
+
+    List<AclOperation> all = List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE);
+    assertThat(access.allowed(all, ResourceType.TOPIC, "b"))
+        .containsExactly(AclOperation.READ, AclOperation.DESCRIBE);
+    assertThat(access.allowsQuietly(AclOperation.CREATE, ResourceType.TOPIC, "b")).isFalse();
+    assertThat(uses[0]).isEqualTo(2 * ofOneSearch);
   }
 
   private static AccessQuestion reading(String topic) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.LimitedJson;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaLimitException;
@@ -16,11 +17,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
@@ -31,6 +34,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  */
 public record ValueEncoder(int id, ParsedSchema schema) {
   private static final int NOT_FOUND = 404;
+  private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
   private static final JsonMapper JSON =
       JsonMapper.builder(
               UntrustedJson.factory()
@@ -106,8 +110,18 @@ public record ValueEncoder(int id, ParsedSchema schema) {
    * @throws InvalidRequestException if it is no JSON or does not fit the schema; says where
    */
   public ByteBuffer encode(String json) {
+    return encode(json, () -> false);
+  }
+
+  /** The same, but gives up on an expensive schema after 10 s. */
+  public ByteBuffer encode(String json, Clock clock) {
+    long begun = clock.nanoTime();
+    return encode(json, () -> clock.nanoTime() - begun > WORK_NANOS);
+  }
+
+  private ByteBuffer encode(String json, BooleanSupplier isTimeUp) {
     try {
-      ByteBuffer value = schema.readJson(JSON.readTree(json));
+      ByteBuffer value = schema.readJson(JSON.readTree(json), isTimeUp);
       return ByteBuffer.wrap(SchemaPrefix.prepend(id, value));
     } catch (JsonProcessingException e) {
       throw new InvalidRequestException("The value is not JSON: " + e.getOriginalMessage(), e);

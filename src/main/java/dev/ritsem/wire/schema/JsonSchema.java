@@ -148,8 +148,13 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public ByteBuffer readJson(JsonNode value) throws IOException {
+    return readJson(value, () -> false);
+  }
+
+  @Override
+  public ByteBuffer readJson(JsonNode value, BooleanSupplier isTimeUp) throws IOException {
     try {
-      return ByteBuffer.wrap(bytesOf(value.toString()));
+      return ByteBuffer.wrap(bytesOf(value.toString(), isTimeUp));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -133,6 +133,14 @@ public interface ParsedSchema {
   ByteBuffer readJson(JsonNode value) throws IOException;
 
   /**
+   * As {@link #readJson(JsonNode)}, with the deadline of {@link #problemOf(ByteBuffer,
+   * BooleanSupplier)}.
+   */
+  default ByteBuffer readJson(JsonNode value, BooleanSupplier isTimeUp) throws IOException {
+    return readJson(value);
+  }
+
+  /**
    * A value in JSON from which people begin when they write one by hand. Perhaps something is
    * missing that only they know.
    */

@@ -108,7 +108,7 @@ final class RecordActions {
                     schema
                         .orElseThrow(
                             () -> new InvalidRequestException("The topic no longer has a schema."))
-                        .encode(value.asText()))
+                        .encode(value.asText(), cluster.parts().node().clock()))
         : CompletableFuture.completedFuture(bytes(value));
   }
 

@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 public final class ControllerCore {
   private final List<SubjectControl> subjects;
   private final Policies policies;
+  private final GrowthLimit limit;
   private final Decisions decisions = new Decisions();
 
   public ControllerCore(List<SubjectControl> subjects) {
-    this(subjects, Policies.NONE);
+    this(subjects, Policies.NONE, GrowthLimit.NONE);
   }
 
-  private ControllerCore(List<SubjectControl> subjects, Policies policies) {
+  private ControllerCore(List<SubjectControl> subjects, Policies policies, GrowthLimit limit) {
+    this.limit = limit;
     this.subjects = List.copyOf(subjects);
     this.policies = policies;
     subjects.forEach(subject -> subject.register(decisions));
@@ -32,7 +34,12 @@ public final class ControllerCore {
 
   /** The same core with rules of the operator. */
   public ControllerCore withPolicies(Policies operators) {
-    return new ControllerCore(subjects, operators);
+    return new ControllerCore(subjects, operators, limit);
+  }
+
+  /** The same core with a limit on the metadata as a whole. */
+  public ControllerCore within(GrowthLimit another) {
+    return new ControllerCore(subjects, policies, another);
   }
 
   /**
@@ -89,7 +96,9 @@ public final class ControllerCore {
    */
   <R> ControllerResult<R> decide(
       ClusterImage image, ControllerRequest<R> request, PolicyVerdicts verdicts) {
-    return decisions.decide(image, request, verdicts);
+    ControllerResult<R> result = decisions.decide(image, request, verdicts);
+    limit.check(image, request, result.events());
+    return result;
   }
 
   /** The condition of {@link Controller#withAtMost}; null for none. */

@@ -72,6 +72,7 @@ import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.memory.SnapshotRoom;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
@@ -355,7 +356,8 @@ public final class ClusteredControl implements NodeControl {
                     liveness,
                     new MutationQuotas(parts.settings(), parts.clock()),
                     parts.sources())
-                .withPolicies(parts.policies()),
+                .withPolicies(parts.policies())
+                .within(new SnapshotRoom(parts.settings())),
         timings,
         VoterPolicy.of(parts.settings()),
         members,

@@ -39,6 +39,7 @@ import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.node.internal.NodeIdentity;
+import dev.ritsem.node.internal.memory.SnapshotRoom;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +102,8 @@ public final class StandaloneControl implements NodeControl {
                 registered -> false,
                 new MutationQuotas(settings, sources.clock()),
                 sources)
-            .withPolicies(policies);
+            .withPolicies(policies)
+            .within(new SnapshotRoom(settings));
     this.system = system;
     this.actor =
         SupervisionTree.of(system)

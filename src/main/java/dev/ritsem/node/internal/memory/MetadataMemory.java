@@ -68,8 +68,11 @@ public final class MetadataMemory {
   /** Of requests that have ended since the last measurement began. */
   private long unmeasuredBytes;
 
-  /** What the requests that were admitted since the last measurement began add to a snapshot. */
-  private long admittedEncodedBytes;
+  /** What the requests without a response add to a snapshot. */
+  private long pendingEncodedBytes;
+
+  /** The same for those that have ended since the last measurement began. */
+  private long unmeasuredEncodedBytes;
 
   /** Requests that have timed out, the oldest first. The controller may still decide them. */
   private final Deque<Unanswered> unanswered = new ArrayDeque<>();
@@ -140,17 +143,20 @@ public final class MetadataMemory {
                 throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
               });
       pendingBytes += bytes;
-      admittedEncodedBytes += growth.encodedBytes();
+      pendingEncodedBytes += growth.encodedBytes();
     }
     return new Reservation(
         partitionsMax(growth, before),
-        () -> ended(bytes, images.current().version() != before.version()),
-        () -> timedOut(bytes));
+        () -> ended(growth, bytes, images.current().version() != before.version()),
+        () -> timedOut(growth, bytes));
   }
 
   private synchronized void checkSnapshotFits(MetadataGrowth growth) {
     if (!growth.isAdministration()
-        && measured.encodedBytes() + admittedEncodedBytes + growth.encodedBytes()
+        && measured.encodedBytes()
+                + pendingEncodedBytes
+                + unmeasuredEncodedBytes
+                + growth.encodedBytes()
             > ENCODED_BYTES_MAX) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
@@ -198,12 +204,19 @@ public final class MetadataMemory {
     return counts.values().stream().reduce(0L, Math::max);
   }
 
-  private synchronized void ended(long bytes, boolean mayHaveAdded) {
+  private synchronized void ended(MetadataGrowth growth, long bytes, boolean mayHaveAdded) {
+    awaitMeasurement(growth);
     pendingBytes -= bytes;
     unmeasuredBytes += mayHaveAdded ? bytes : 0;
   }
 
-  private synchronized void timedOut(long bytes) {
+  private synchronized void awaitMeasurement(MetadataGrowth growth) {
+    pendingEncodedBytes -= growth.encodedBytes();
+    unmeasuredEncodedBytes += growth.encodedBytes();
+  }
+
+  private synchronized void timedOut(MetadataGrowth growth, long bytes) {
+    awaitMeasurement(growth);
     boolean joins = !unanswered.isEmpty() && unanswered.getLast().measurement() == measurements;
     long earlier = joins ? unanswered.removeLast().bytes() : 0;
     unanswered.add(new Unanswered(measurements, earlier + bytes));
@@ -216,7 +229,7 @@ public final class MetadataMemory {
     Measured last;
     synchronized (this) {
       covered = unmeasuredBytes;
-      coveredEncoded = admittedEncodedBytes;
+      coveredEncoded = unmeasuredEncodedBytes;
       last = measured;
     }
     ClusterImage image = images.current();
@@ -231,7 +244,7 @@ public final class MetadataMemory {
       measured = now;
       replicaBytes = ofReplicas + budget.reserve(ifAllActive - ofReplicas);
       unmeasuredBytes -= covered;
-      admittedEncodedBytes -= coveredEncoded;
+      unmeasuredEncodedBytes -= coveredEncoded;
       measurements++;
       while (!unanswered.isEmpty()
           && measurements - unanswered.element().measurement() >= MEASUREMENTS_UNTIL_DROPPED) {

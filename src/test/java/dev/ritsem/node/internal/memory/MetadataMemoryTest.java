@@ -144,6 +144,7 @@ class MetadataMemoryTest {
     ofLargeHeap.measure();
 
     assertThat(ofLargeHeap.reserve(creationOf("a", 10_000))).isNotNull();
+    ofLargeHeap.measure(); // does not see the pending request
     assertThatThrownBy(() -> ofLargeHeap.reserve(creationOf("b", 10_000)))
         .hasMessageContaining("48 MB");
     assertThat(ofLargeHeap.reserve(creationOf(SystemTopics.CONSUMER_OFFSETS, 5))).isNotNull();

@@ -1,0 +1,71 @@
+package dev.ritsem.node.internal.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.metadata.MetadataSubjects;
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.broker.metadata.controller.ClusterFixture;
+import dev.ritsem.broker.metadata.controller.ControllerCore;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SnapshotRoomTest {
+  private static final long BYTES_MAX = 20_000;
+
+  private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
+  private final ControllerCore core =
+      cluster.core.within(new SnapshotRoom(Settings.defaults(), BYTES_MAX));
+
+  @Test
+  void theControllerRefusesWhatNoSnapshotCouldHold() {
+    fill();
+
+    assertThat(MetadataSubjects.FORMAT.sizeOf(cluster.image))
+        .isBetween(BYTES_MAX - 1_000, BYTES_MAX);
+  }
+
+  @Test
+  void internalTopicsAndChangesThatAddNothingPassWithoutRoom() {
+    fill();
+    commit(creationOf(SystemTopics.CONSUMER_OFFSETS, 50));
+
+    commit(setting("retention.ms", "1000"));
+    assertThatThrownBy(() -> commit(setting("min.insync.replicas", "1")))
+        .hasMessageContaining("would exceed");
+  }
+
+  private void fill() {
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 1_000; i++) {
+                commit(creationOf("t" + i, 1));
+              }
+            })
+        .hasMessageContaining("would exceed");
+  }
+
+  private void commit(ControllerRequest<?> request) {
+    cluster.commit(core.decide(cluster.image, request));
+  }
+
+  private static CreateTopics creationOf(String topic, int partitions) {
+    return new CreateTopics(
+        List.of(new NewTopic(topic, partitions, 1, List.of(), Map.of("retention.ms", "9000"))),
+        false);
+  }
+
+  private static AlterTopicConfigs setting(String key, String value) {
+    return new AlterTopicConfigs(
+        List.of(ConfigAlteration.incremental("t0", List.of(ConfigOperation.set(key, value)))),
+        false);
+  }
+}

@@ -216,7 +216,7 @@ final class KeyedLeader {
       }
     }
     RecordBatch batch = first.append().request().firstBatch();
-    if (conflicts.isEmpty() || log.isDuplicate(batch)) {
+    if (conflicts.isEmpty() || log.producers().isDuplicate(batch)) {
       store(removeFirst());
     } else if (batch.hasProducerId() && leader.errorForGapBefore(batch).retriable()) {
       // The conditions may be met once the producer has resent its earlier batch.

@@ -13,7 +13,6 @@ import dev.ritsem.broker.log.flush.LeaderEpochFile;
 import dev.ritsem.broker.log.flush.LogFlusher;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.manifest.PartitionMetadataFile;
-import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.producer.TransactionTerms;
 import dev.ritsem.broker.log.read.LogView;
@@ -26,20 +25,14 @@ import dev.ritsem.broker.log.recovery.LoadedLog;
 import dev.ritsem.broker.log.recovery.LogLoader;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
-import dev.ritsem.broker.log.recovery.SnapshotAges;
 import dev.ritsem.broker.log.segment.RecentFiles;
 import dev.ritsem.broker.log.segment.Segment;
-import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of one partition on this node. It has one writer thread. After each change it publishes a
@@ -71,8 +64,6 @@ public final class Log implements Checkpointed {
   /** In place of an offset: as far as everything is on all in-sync replicas. */
   public static final long HIGH_WATERMARK = -1L;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Log.class);
-
   private static final int NO_TAIL = -1;
 
   private final Disk disk;
@@ -99,6 +90,7 @@ public final class Log implements Checkpointed {
   private final LogDigests digests;
   private final CopyMark copyMark;
   private final LogFootprint footprint;
+  private final LogProducers logProducers;
   private volatile @Nullable LogAttachment attachment;
 
   private volatile Path directory;
@@ -162,6 +154,7 @@ public final class Log implements Checkpointed {
     this.copyMark = new CopyMark(disk, directory, flusher, loaded);
     this.digests = new LogDigests(this, loaded.needsComparison());
     this.footprint = new LogFootprint(this, chain, producers, appender, source.recentFiles());
+    this.logProducers = new LogProducers(this, producers, snapshots);
     this.truncation =
         new LogTruncation(this, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();
@@ -536,63 +529,9 @@ public final class Log implements Checkpointed {
     return chain.deleted().removeDue(clock.nowMs());
   }
 
-  /**
-   * Forgets producers that have been silent for too long. That is an hour if they are many, or
-   * memory is short. For the writer's thread.
-   */
-  public int expireProducers(boolean isCrowded) {
-    int expired = producers.expire(clock.nowMs(), config.producerIdExpirationMs(), isCrowded);
-    return expired + expireProducersEarly(isCrowded);
-  }
-
-  /** Forgets only those that were silent for an hour by {@link SnapshotAges}, if it is needed. */
-  public int expireProducersEarly(boolean isCrowded) {
-    if (!producers.areMany(isCrowded)) {
-      return 0;
-    }
-    ActiveFile.requireOwnDirectory(this);
-    SnapshotAges ages = snapshotAges();
-    try {
-      ages.note(logEndOffset, producers.all());
-    } catch (IOException e) {
-      // A full disk must not take the log offline. Earlier snapshots still count.
-      LOG.warn("{} cannot be written: {}", snapshots.at(logEndOffset), e.getMessage());
-    }
-    if (!producers.areTooMany(isCrowded)) {
-      return 0;
-    }
-    try {
-      int expired = producers.expireEarly(clock.nowMs(), ages.oldBefore(logEndOffset));
-      changedSinceOpen |= expired > 0;
-      return expired;
-    } catch (IOException e) {
-      LOG.warn("{}: no producers expire early, because {}", directory, e.getMessage());
-      return 0;
-    }
-  }
-
-  private SnapshotAges snapshotAges() {
-    return new SnapshotAges(disk, snapshots, view.history(), clock.nowMs());
-  }
-
-  /** See {@link ProducerStates#shed}. For the writer's thread. */
-  public void shedProducers(BooleanSupplier isCrowded) {
-    producers.shed(isCrowded);
-  }
-
   /** What this log holds in memory and in open files. */
   public LogFootprint footprint() {
     return footprint;
-  }
-
-  /** Whether a batch would add a producer. For the writer's thread. */
-  public boolean isNewProducer(RecordBatch batch) {
-    return producers.isNew(batch);
-  }
-
-  /** A client's batch was refused for a lack of memory or space. For the writer's thread. */
-  public void refusedEarly(RecordBatch batch) {
-    producers.refusedEarly(batch);
   }
 
   /** How this log is compacted. */
@@ -600,30 +539,14 @@ public final class Log implements Checkpointed {
     return cleaning;
   }
 
-  /**
-   * Whether a producer's transaction is open in this log in this epoch: then its batches are
-   * appended without further ado. Any thread; true at one moment and perhaps not at the next.
-   */
-  public boolean hasOpenTransaction(long producerId, short producerEpoch) {
-    return producers.open().has(producerId, producerEpoch);
+  /** The idempotent producers that this log remembers. */
+  public LogProducers producers() {
+    return logProducers;
   }
 
-  /**
-   * The sequence with which a producer's next batch has to begin, in the epoch of the given one. 0
-   * if the log does not know the producer. For the writer's thread.
-   */
-  public int expectedSequence(RecordBatch batch) {
-    return producers.expectedSequence(batch.producerId(), batch.producerEpoch());
-  }
-
-  /** Whether an idempotent producer has appended this batch before. For the writer's thread. */
-  public boolean isDuplicate(RecordBatch batch) {
-    return producers.findDuplicate(batch) != null;
-  }
-
-  /** The idempotent producers that this log remembers. For the writer's thread. */
-  public List<ProducerListing> producers() {
-    return producers.listing();
+  /** The producers must be written down when the log is closed. */
+  void producersExpired() {
+    changedSinceOpen = true;
   }
 
   /** Waits until everything appended so far survives a crash of the machine. Any thread. */
@@ -717,7 +640,7 @@ public final class Log implements Checkpointed {
     if (logEndOffset == chain.firstBase()) {
       return null;
     }
-    snapshotAges().write(logEndOffset, producers.all());
+    logProducers.writeSnapshot();
     return producers.isEmpty() ? null : snapshots.at(logEndOffset);
   }
 

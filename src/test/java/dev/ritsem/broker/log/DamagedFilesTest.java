@@ -189,7 +189,7 @@ class DamagedFilesTest {
         texts(reader.committed),
         byTime,
         epochs,
-        log.producers().size());
+        log.producers().listing().size());
   }
 
   private static List<String> texts(List<LogRecord> records) {

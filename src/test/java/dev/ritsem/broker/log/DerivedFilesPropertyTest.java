@@ -347,12 +347,12 @@ class DerivedFilesPropertyTest {
 
     private void checkDuplicates() {
       Map<Long, Integer> sequences = new HashMap<>();
-      log.producers().forEach(one -> sequences.put(one.producerId(), one.lastSequence()));
+      log.producers().listing().forEach(one -> sequences.put(one.producerId(), one.lastSequence()));
       assertThat(sequences).isEqualTo(model.lastSequences());
       Map.Entry<Long, ValidatedBatches> newest = sent.lastEntry();
       if (newest != null) {
         ByteBuffer batch = newest.getValue().buffer();
-        assertThat(log.isDuplicate(RecordBatch.at(batch, batch.position()))).isTrue();
+        assertThat(log.producers().isDuplicate(RecordBatch.at(batch, batch.position()))).isTrue();
       }
     }
   }

@@ -100,7 +100,7 @@ public final class LogComparison {
 
   private void checkProducers() {
     Map<Long, ProducerListing> actual = new HashMap<>();
-    log.producers().forEach(listing -> actual.put(listing.producerId(), listing));
+    log.producers().listing().forEach(listing -> actual.put(listing.producerId(), listing));
     model
         .producers()
         .forEach(

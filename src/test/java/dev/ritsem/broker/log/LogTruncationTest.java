@@ -180,7 +180,7 @@ class LogTruncationTest extends LogFixture {
 
     log.truncateTo(1);
 
-    assertThat(log.producers()).isEmpty();
+    assertThat(log.producers().listing()).isEmpty();
     assertThat(produce(0).duplicate()).isFalse();
   }
 
@@ -295,7 +295,7 @@ class LogTruncationTest extends LogFixture {
 
     log.setAsideAll();
 
-    assertThat(log.hasOpenTransaction(7, (short) 0)).isFalse();
+    assertThat(log.producers().hasOpenTransaction(7, (short) 0)).isFalse();
   }
 
   @Test
@@ -382,7 +382,7 @@ class LogTruncationTest extends LogFixture {
       assertThat(started.integrity().isSuspect()).as("after %d changes", changes).isFalse();
       assertThat(started.logStartOffset()).isEqualTo(offset);
       assertThat(started.view().logEndOffset()).isEqualTo(offset);
-      assertThat(started.producers()).as("after %d changes", changes).isEmpty();
+      assertThat(started.producers().listing()).as("after %d changes", changes).isEmpty();
     }
   }
 }

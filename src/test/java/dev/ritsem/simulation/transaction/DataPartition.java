@@ -324,6 +324,6 @@ final class DataPartition {
             view.highWatermark(),
             view.logEndOffset(),
             leading == null ? ", not led" : "",
-            log.producers());
+            log.producers().listing());
   }
 }

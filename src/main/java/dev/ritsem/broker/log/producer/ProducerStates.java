@@ -460,7 +460,7 @@ public final class ProducerStates {
     return before - producers.size();
   }
 
-  /** See {@link dev.ritsem.broker.log.Log#expectedSequence}. */
+  /** See {@link dev.ritsem.broker.log.LogProducers#expectedSequence}. */
   public int expectedSequence(long producerId, short epoch) {
     ProducerState known = producers.get(producerId);
     return known == null || known.epoch() != epoch

@@ -81,7 +81,7 @@ final class LogMemory {
       AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {
     log.footprint().memoryIsShort(budget.isShort());
     String account = accountOf(request);
-    boolean addsProducer = request.account() != null && log.isNewProducer(request.firstBatch());
+    boolean addsProducer = request.account() != null && log.producers().isNew(request.firstBatch());
     return producers
         .admit(addsProducer, account, followers)
         .or(
@@ -97,7 +97,7 @@ final class LogMemory {
   /** The log was opened or truncated. Its files also have producers that had expired early. */
   void restored(Log log) {
     replayed(log);
-    log.expireProducersEarly(/* isCrowded= */ budget.isOverfull());
+    log.producers().expireEarly(/* isCrowded= */ budget.isOverfull());
     follow(log);
   }
 
@@ -115,7 +115,7 @@ final class LogMemory {
   /** What has been added since, such as a remote segment, is charged to the last writer. */
   void follow(Log log) {
     log.footprint().memoryIsShort(budget.isShort());
-    log.shedProducers(budget::isCrowded);
+    log.producers().shed(budget::isCrowded);
     producers.follow(log.footprint().producerCount(), lastWriter);
     followSegments(
         log.footprint().segmentsInMemory(),
@@ -133,7 +133,10 @@ final class LogMemory {
   /** The log was closed because it is not used. */
   void closed(Log log) {
     newestProducerMs =
-        log.producers().stream().mapToLong(ProducerListing::lastTimestamp).max().orElse(0);
+        log.producers().listing().stream()
+            .mapToLong(ProducerListing::lastTimestamp)
+            .max()
+            .orElse(0);
   }
 
   /** The replica is idle. Large segments are not charged: the disk limits their number. */

@@ -293,7 +293,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       if (refusal == null) {
         append.applyTo(leader, open);
       } else {
-        open.refusedEarly(request().firstBatch());
+        open.producers().refusedEarly(request().firstBatch());
         leader.refuse(request().firstBatch(), listener(), refusal.error(), refusal.message());
       }
       if (log != null) {
@@ -382,7 +382,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     if (log == null || role.role() == null) {
       UndeliveredRequests.answer(request);
     } else {
-      request.reply().complete(log.producers());
+      request.reply().complete(log.producers().listing());
     }
     return this;
   }
@@ -460,7 +460,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
           rebuildDerivedFiles();
         }
         case PRODUCER_EXPIRATION -> {
-          open.expireProducers(partition.memory().isCrowded());
+          open.producers().expire(partition.memory().isCrowded());
           partition.refusedBatches().forgetOld();
           LeaderRole leader = role.leader();
           if (leader != null) {

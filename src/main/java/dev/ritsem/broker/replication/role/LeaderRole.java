@@ -265,7 +265,7 @@ public final class LeaderRole implements ReplicaRole {
    * may have gone to a new leader of which this one does not know yet.
    */
   public ErrorCode errorForGapBefore(RecordBatch batch) {
-    int missing = log.expectedSequence(batch);
+    int missing = log.producers().expectedSequence(batch);
     ErrorCode error = refused.errorForGapBefore(batch, missing, core.leaderEpoch().value() > 0);
     boolean mayBeElsewhere =
         core.hasLostFollower() && RecordBatch.isSequenceBefore(missing, batch.baseSequence());

@@ -42,14 +42,14 @@ public final class VerificationGuards {
    */
   public @Nullable VerificationGuard guard(
       @Nullable Log log, long producerId, short producerEpoch, int baseSequence, boolean adds) {
-    if (isEmpty() && log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
+    if (isEmpty() && log != null && log.producers().hasOpenTransaction(producerId, producerEpoch)) {
       return null;
     }
     synchronized (this) {
       Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
       VerificationGuard known = ofProducer == null ? null : ofProducer.get(producerEpoch);
       // Again, because a guard goes after its transaction is shown to be open.
-      if (log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
+      if (log != null && log.producers().hasOpenTransaction(producerId, producerEpoch)) {
         return known != null && known.isSought() ? known : null;
       }
       if (ended) {

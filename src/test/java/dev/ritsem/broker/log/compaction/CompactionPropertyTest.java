@@ -380,7 +380,7 @@ class CompactionPropertyTest {
       checkTimes(reader);
       checkOffsets(reader);
       Map<Long, Integer> sequences = new HashMap<>();
-      log.producers().forEach(one -> sequences.put(one.producerId(), one.lastSequence()));
+      log.producers().listing().forEach(one -> sequences.put(one.producerId(), one.lastSequence()));
       assertThat(sequences).isEqualTo(model.lastSequences());
       assertThat(disk.openFiles()).as("open files").isLessThanOrEqualTo(3);
     }

@@ -349,7 +349,7 @@ class CompactionStepsTest extends CompactedLogFixture {
     log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
     closeSegment();
     clock.advanceMs(Duration.ofDays(2).toMillis());
-    log.expireProducers(/* isCrowded= */ false);
+    log.producers().expire(/* isCrowded= */ false);
 
     compact(0);
     compact(0);

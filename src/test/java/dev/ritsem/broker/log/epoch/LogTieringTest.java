@@ -337,13 +337,13 @@ class LogTieringTest extends LogFixture {
     assertThat(replica.view().highWatermark()).isEqualTo(start.startOffset());
     assertThat(replica.recoveryPoint()).isEqualTo(start.startOffset());
     assertThat(replica.view().epochAt(0)).isEqualTo(3);
-    assertThat(replica.producers()).hasSize(1);
+    assertThat(replica.producers().listing()).hasSize(1);
     replica.abandon();
     otherDisk.killProcess();
     Log reopened = Log.open(otherDisk, DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
     assertThat(reopened.view().logStartOffset()).isZero();
     assertThat(reopened.view().logEndOffset()).isEqualTo(start.startOffset());
-    assertThat(reopened.producers()).hasSize(1);
+    assertThat(reopened.producers().listing()).hasSize(1);
   }
 
   private RemoteStart startAfterOneBatch() {
@@ -377,7 +377,7 @@ class LogTieringTest extends LogFixture {
       otherDisk.crash(Seeds.random(operations));
 
       Log reopened = Log.open(other.disk(), DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
-      assertThat(reopened.producers())
+      assertThat(reopened.producers().listing())
           .as("after %d operations", operations)
           .hasSize(reopened.view().logEndOffset() == start.startOffset() ? 1 : 0);
       reopened.abandon();
@@ -547,7 +547,7 @@ class LogTieringTest extends LogFixture {
   void aReplicaThatCopiesItsLogAgainKeepsTheTransactionsOfRemoteRecords() {
     offloadOpenTransaction();
     log.setAsideAll();
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
   @Test
@@ -555,7 +555,7 @@ class LogTieringTest extends LogFixture {
     offloadOpenTransaction();
     disk.lose(FIRST_SNAPSHOT);
     killAndReopen();
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
     assertThat(log.integrity().isSuspect()).isFalse();
   }
 

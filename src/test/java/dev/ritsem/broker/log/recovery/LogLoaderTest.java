@@ -142,7 +142,7 @@ class LogLoaderTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(END + 1);
     assertThat(log.view().sizeInBytes()).isZero();
-    assertThat(log.producers()).isEmpty();
+    assertThat(log.producers().listing()).isEmpty();
     assertThat(log.integrity().takeAsideDirectories()).hasSize(1);
   }
 
@@ -150,7 +150,7 @@ class LogLoaderTest extends LogFixture {
   void aLogThatEndsAtItsStartKeepsItsProducers() {
     crashAndOpen(new OpenState(false, 0, END, END));
 
-    assertThat(log.producers()).hasSize(3);
+    assertThat(log.producers().listing()).hasSize(3);
     assertThat(log.integrity().takeAsideDirectories()).isEmpty();
   }
 
@@ -418,7 +418,7 @@ class LogLoaderTest extends LogFixture {
 
   private void assertIntact() {
     assertThat(log.view().abortedTransactions(0, END)).hasSize(3);
-    assertThat(log.producers()).hasSize(3);
+    assertThat(log.producers().listing()).hasSize(3);
     assertThat(log.integrity().isSuspect()).isFalse();
   }
 

@@ -26,7 +26,7 @@ class LongReplayTest extends LogFixture {
     int producers = 0;
     for (int round = 0; round < 3; round++) {
       clock.advanceMs(HOUR_MS);
-      log.expireProducers(/* isCrowded= */ false);
+      log.producers().expire(/* isCrowded= */ false);
       for (int i = 0; i < 60_000; i++) {
         log.appendAsLeader(TestBatches.idempotent(producers++, 0, 0, clock.nowMs(), 1), 0);
       }
@@ -35,7 +35,7 @@ class LongReplayTest extends LogFixture {
     ProducerStates replayed = replay();
 
     assertThat(replayed.size()).isLessThan(130_000);
-    assertThat(replayed.listing().containsAll(log.producers().subList(0, 100))).isTrue();
+    assertThat(replayed.listing().containsAll(log.producers().listing().subList(0, 100))).isTrue();
   }
 
   @Test

@@ -80,7 +80,7 @@ class MovedBatchesTest extends LogFixture {
 
     log.truncateTo(5);
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
     assertThat(log.integrity().manifest().replayFrom()).isZero();
     assertThat(log.integrity().isSuspect()).isTrue();
   }
@@ -107,7 +107,7 @@ class MovedBatchesTest extends LogFixture {
 
     log.truncateTo(6);
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
   @ParameterizedTest

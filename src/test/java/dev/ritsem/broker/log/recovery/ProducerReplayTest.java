@@ -138,7 +138,7 @@ class ProducerReplayTest extends LogFixture {
 
     killAndReopen();
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
   @Test
@@ -149,7 +149,7 @@ class ProducerReplayTest extends LogFixture {
 
     log.truncateTo(THIRD_BASE + 1);
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
     assertThat(log.integrity().manifest().replayFrom()).isZero();
   }
 
@@ -166,7 +166,7 @@ class ProducerReplayTest extends LogFixture {
 
     log.truncateTo(SECOND_BASE + 9);
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
     assertThat(log.integrity().needsVerification()).isTrue();
     assertThat(log.integrity().manifest().replayFrom()).isEqualTo(LogManifest.NO_REPLAY);
   }
@@ -180,7 +180,7 @@ class ProducerReplayTest extends LogFixture {
 
     log.truncateTo(THIRD_BASE + 1);
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
   }
 
   @ParameterizedTest
@@ -210,7 +210,7 @@ class ProducerReplayTest extends LogFixture {
 
     killAndReopen();
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
   @ParameterizedTest
@@ -240,7 +240,7 @@ class ProducerReplayTest extends LogFixture {
     disk.killProcess();
     log = open(new OpenState(false, SECOND_BASE + 1, SECOND_BASE, SECOND_BASE + 1));
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isEqualTo(!emptied);
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isEqualTo(!emptied);
   }
 
   @Test
@@ -254,7 +254,7 @@ class ProducerReplayTest extends LogFixture {
       disk.killProcess();
       log = open(new OpenState(false, recoveryPoint, SECOND_BASE, 11));
 
-      assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
+      assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
     }
   }
 
@@ -280,7 +280,7 @@ class ProducerReplayTest extends LogFixture {
 
     log.truncateTo(SECOND_BASE);
 
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
+    assertThat(log.producers().hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
   }
 
   private void abortAndCompact() {
@@ -292,7 +292,7 @@ class ProducerReplayTest extends LogFixture {
     // One compaction each removes the batch, sets the marker's delete horizon, and removes it.
     for (int i = 0; i < 3; i++) {
       clock.advanceMs(Duration.ofDays(2).toMillis());
-      log.expireProducers(/* isCrowded= */ false);
+      log.producers().expire(/* isCrowded= */ false);
       compact();
     }
   }

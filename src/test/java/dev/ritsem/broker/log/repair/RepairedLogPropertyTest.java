@@ -162,7 +162,7 @@ public class RepairedLogPropertyTest {
 
     private void produce() {
       long producer = random.nextInt(PRODUCERS);
-      if (leader.hasOpenTransaction(producer, (short) 0) && random.nextBoolean()) {
+      if (leader.producers().hasOpenTransaction(producer, (short) 0) && random.nextBoolean()) {
         endTransaction(producer);
       } else {
         append("records", producer, TestBatches.validated(batchOf(producer), clock.nowMs()));
@@ -192,7 +192,7 @@ public class RepairedLogPropertyTest {
     /** Only the first producer has no transactions. */
     private ByteBuffer batchOf(long producer) {
       int sequence =
-          leader.producers().stream()
+          leader.producers().listing().stream()
               .filter(known -> known.producerId() == producer)
               .mapToInt(known -> known.lastSequence() + 1)
               .findAny()
@@ -289,7 +289,7 @@ public class RepairedLogPropertyTest {
       isDamaged = false;
       // A transaction whose marker was damaged and then deleted holds readers until the next one.
       for (long producer = 1; producer < PRODUCERS; producer++) {
-        if (leader.hasOpenTransaction(producer, (short) 0)) {
+        if (leader.producers().hasOpenTransaction(producer, (short) 0)) {
           endTransaction(producer);
         }
       }
@@ -312,7 +312,7 @@ public class RepairedLogPropertyTest {
 
     private static Map<Long, Integer> sequences(Log log) {
       Map<Long, Integer> sequences = new TreeMap<>();
-      log.producers().forEach(one -> sequences.put(one.producerId(), one.lastSequence()));
+      log.producers().listing().forEach(one -> sequences.put(one.producerId(), one.lastSequence()));
       return sequences;
     }
 

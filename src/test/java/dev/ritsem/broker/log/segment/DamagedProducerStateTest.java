@@ -225,7 +225,9 @@ class DamagedProducerStateTest extends TwinLogFixture {
 
     log.deleteRecordsBefore(RECORDS + 2);
 
-    assertThat(log.producers()).as("an unknown producer may begin with any sequence").isEmpty();
+    assertThat(log.producers().listing())
+        .as("an unknown producer may begin with any sequence")
+        .isEmpty();
   }
 
   @Test
@@ -238,7 +240,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
 
     log = open(new OpenState(false, RECORDS + 1, 0, RECORDS + 1));
 
-    assertThat(log.producers()).isEmpty();
+    assertThat(log.producers().listing()).isEmpty();
     assertThat(log.integrity().needsVerification()).isTrue();
   }
 

@@ -363,7 +363,7 @@ class LogDamageTest extends TwinLogFixture {
 
     log.truncateTo(RECORDS + 3);
 
-    assertThat(log.producers()).hasSize(1);
+    assertThat(log.producers().listing()).hasSize(1);
   }
 
   @Test

@@ -423,7 +423,7 @@ class LogPropertyTest {
       assertThat(view.logStartOffset())
           .isBetween(
               Math.min(checkpoint.logStartOffset(), end), Math.max(model.logStartOffset, end));
-      if (firstSegment() == end && log.producers().isEmpty()) {
+      if (firstSegment() == end && log.producers().listing().isEmpty()) {
         model.restartAt(end);
       } else {
         model.truncateTo(end);

@@ -33,15 +33,15 @@ class OpenedLogMemoryTest extends LogFixture {
   void idleProducersDoNotReturnIfMemoryIsShort() {
     addProducers(PRODUCERS);
     clock.advanceMs(HOUR_MS);
-    assertThat(log.expireProducers(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
     addProducers(1);
     killAndReopen();
 
     new LogMemory(MemoryBudget.unlimited()).restored(log);
-    assertThat(log.producers()).hasSize(PRODUCERS + 1);
+    assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
 
     overfillBudget();
-    assertThat(log.producers()).hasSize(1);
+    assertThat(log.producers().listing()).hasSize(1);
   }
 
   /** From 50,000 on, a log expires producers early even if the node has room. */
@@ -60,12 +60,12 @@ class OpenedLogMemoryTest extends LogFixture {
   void aProducerOfOldRecordsCanRetryForAnHourOnACrowdedNode() {
     addProducers(PRODUCERS);
     for (int minute = 0; minute < 60; minute++) {
-      assertThat(log.expireProducers(/* isCrowded= */ true)).isZero();
+      assertThat(log.producers().expire(/* isCrowded= */ true)).isZero();
       clock.advanceMs(MINUTE_MS);
       addProducers(1);
     }
 
-    assertThat(log.expireProducers(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
     assertThat(isRetryRecognized(PRODUCERS)).isTrue();
   }
 
@@ -73,7 +73,7 @@ class OpenedLogMemoryTest extends LogFixture {
   void aBusyLogReturnsWithLittleMoreThanItsLastHour() {
     for (int minute = 0; minute < 600; minute++) {
       addProducers(1);
-      log.expireProducers(/* isCrowded= */ true);
+      log.producers().expire(/* isCrowded= */ true);
       clock.advanceMs(MINUTE_MS);
     }
     assertThat(snapshotCount()).isLessThan(16);
@@ -81,7 +81,7 @@ class OpenedLogMemoryTest extends LogFixture {
     killAndReopen();
     overfillBudget();
 
-    assertThat(log.producers()).hasSizeBetween(59, 66);
+    assertThat(log.producers().listing()).hasSizeBetween(59, 66);
     assertThat(isRetryRecognized(600 - 59)).isTrue();
   }
 
@@ -89,7 +89,7 @@ class OpenedLogMemoryTest extends LogFixture {
   void expiredProducersDoNotReturnAfterOrderlyStopsAndAKill() {
     addProducers(PRODUCERS);
     clock.advanceMs(HOUR_MS);
-    log.expireProducers(/* isCrowded= */ true);
+    log.producers().expire(/* isCrowded= */ true);
     for (int i = 0; i < 3; i++) {
       closeAndReopen();
       addProducers(1);
@@ -97,7 +97,7 @@ class OpenedLogMemoryTest extends LogFixture {
     killAndReopen();
     overfillBudget();
 
-    assertThat(log.producers()).hasSize(3);
+    assertThat(log.producers().listing()).hasSize(3);
   }
 
   @Test
@@ -105,17 +105,17 @@ class OpenedLogMemoryTest extends LogFixture {
     addProducers(PRODUCERS);
     closeAndReopen();
     clock.advanceMs(HOUR_MS);
-    log.expireProducers(/* isCrowded= */ true);
+    log.producers().expire(/* isCrowded= */ true);
 
     closeAndReopen();
 
-    assertThat(log.producers()).isEmpty();
+    assertThat(log.producers().listing()).isEmpty();
   }
 
   @Test
   void expiredProducersOfDeletedRecordsDoNotReturn() {
     addProducers(PRODUCERS);
-    log.expireProducers(/* isCrowded= */ true);
+    log.producers().expire(/* isCrowded= */ true);
     clock.advanceMs(HOUR_MS - MINUTE_MS);
     addProducers(1);
     log.roll();
@@ -128,18 +128,18 @@ class OpenedLogMemoryTest extends LogFixture {
     killAndReopen();
     overfillBudget();
 
-    assertThat(log.producers()).hasSize(1);
+    assertThat(log.producers().listing()).hasSize(1);
   }
 
   @Test
   void recordsAtTruncatedOffsetsDoNotCountAsOld() {
     addProducers(PRODUCERS);
-    log.expireProducers(/* isCrowded= */ true);
+    log.producers().expire(/* isCrowded= */ true);
     clock.advanceMs(HOUR_MS);
     log.truncateTo(1);
     addProducers(PRODUCERS);
 
-    log.expireProducers(/* isCrowded= */ true);
+    log.producers().expire(/* isCrowded= */ true);
     killAndReopen();
     overfillBudget();
 
@@ -149,12 +149,12 @@ class OpenedLogMemoryTest extends LogFixture {
   @Test
   void aDamagedSnapshotProvesNoAge() throws IOException {
     addProducers(PRODUCERS);
-    log.expireProducers(/* isCrowded= */ true);
+    log.producers().expire(/* isCrowded= */ true);
     disk.corrupt(LogFileNames.file(DIRECTORY, PRODUCERS, LogFileNames.PRODUCER_SNAPSHOT), 12);
     clock.advanceMs(HOUR_MS);
     addProducers(1);
 
-    assertThat(log.expireProducers(/* isCrowded= */ true)).isZero();
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isZero();
   }
 
   private void addProducers(int count) {

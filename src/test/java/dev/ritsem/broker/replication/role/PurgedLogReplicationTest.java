@@ -96,7 +96,7 @@ class PurgedLogReplicationTest {
     leader.append(
         BatchBuilder.endTransaction(ControlRecordType.ABORT, 0, 5, (short) 0, clock.nowMs()));
     clock.advanceMs(CONFIG.producerIdExpirationMs());
-    leader.log.expireProducers(/* isCrowded= */ false);
+    leader.log.producers().expire(/* isCrowded= */ false);
     leader.put("kept", "value");
     // A marker gets its delete horizon only after its records are removed.
     leader.purge();

@@ -164,7 +164,7 @@ public final class LedPartition implements Partition {
 
   @Override
   public CompletionStage<List<ProducerListing>> producers() {
-    return CompletableFuture.completedFuture(log.producers());
+    return CompletableFuture.completedFuture(log.producers().listing());
   }
 
   @Override

@@ -8,6 +8,7 @@ public final class ManualClock implements Clock {
   private static final long NANOS_PER_MS = 1_000_000L;
 
   private final AtomicLong nowMs;
+  private final AtomicLong jumpedMs = new AtomicLong();
 
   public ManualClock(long startMs) {
     this.nowMs = new AtomicLong(startMs);
@@ -17,9 +18,14 @@ public final class ManualClock implements Clock {
     nowMs.addAndGet(ms);
   }
 
+  /** Changes the time of day, although no time passes. */
+  public void jumpMs(long ms) {
+    jumpedMs.addAndGet(ms);
+  }
+
   @Override
   public long nowMs() {
-    return nowMs.get();
+    return nowMs.get() + jumpedMs.get();
   }
 
   @Override

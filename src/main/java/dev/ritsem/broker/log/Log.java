@@ -13,6 +13,7 @@ import dev.ritsem.broker.log.flush.LeaderEpochFile;
 import dev.ritsem.broker.log.flush.LogFlusher;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.manifest.PartitionMetadataFile;
+import dev.ritsem.broker.log.producer.AppendAges;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.producer.TransactionTerms;
 import dev.ritsem.broker.log.read.LogView;
@@ -90,6 +91,7 @@ public final class Log implements Checkpointed {
   private final LogDigests digests;
   private final CopyMark copyMark;
   private final LogFootprint footprint;
+  private final AppendAges appendAges;
   private final LogProducers logProducers;
   private volatile @Nullable LogAttachment attachment;
 
@@ -154,7 +156,8 @@ public final class Log implements Checkpointed {
     this.copyMark = new CopyMark(disk, directory, flusher, loaded);
     this.digests = new LogDigests(this, loaded.needsComparison());
     this.footprint = new LogFootprint(this, chain, producers, appender, source.recentFiles());
-    this.logProducers = new LogProducers(this, producers, snapshots);
+    this.appendAges = new AppendAges(clock, loaded.logEndOffset());
+    this.logProducers = new LogProducers(this, producers, snapshots, appendAges);
     this.truncation =
         new LogTruncation(this, chain, producers, snapshots, epochs, flusher, loaded.gapMark());
     this.logStartOffset = loaded.logStartOffset();
@@ -331,6 +334,7 @@ public final class Log implements Checkpointed {
     tailOffset = firstOffset;
     tailPosition = position;
     logEndOffset = lastOffset + 1;
+    appendAges.appended(logEndOffset);
     source.readAheads().appended(firstOffset);
     integrity.endsAt(logEndOffset);
     changedSinceOpen = true;
@@ -467,6 +471,7 @@ public final class Log implements Checkpointed {
     highWatermark = Math.max(logStartOffset, Math.min(highWatermark, endOffset));
     tailOffset = NO_TAIL;
     changedSinceOpen = true;
+    appendAges.truncated(endOffset);
     source.readAheads().truncated();
     integrity.released(0);
     integrity.restartingAt(LogIntegrity.NO_RESTART);

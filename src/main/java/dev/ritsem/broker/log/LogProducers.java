@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log;
 
+import dev.ritsem.broker.log.producer.AppendAges;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
@@ -21,11 +22,13 @@ public final class LogProducers {
   private final Log log;
   private final ProducerStates states;
   private final ProducerSnapshots snapshots;
+  private final AppendAges appendAges;
 
-  LogProducers(Log log, ProducerStates states, ProducerSnapshots snapshots) {
+  LogProducers(Log log, ProducerStates states, ProducerSnapshots snapshots, AppendAges appendAges) {
     this.log = log;
     this.states = states;
     this.snapshots = snapshots;
+    this.appendAges = appendAges;
   }
 
   public List<ProducerListing> listing() {
@@ -77,8 +80,16 @@ public final class LogProducers {
     return expired + expireEarly(isCrowded);
   }
 
-  /** Forgets only those that were silent for an hour by {@link SnapshotAges}, if it is needed. */
+  /**
+   * Forgets only those that were silent for an hour, if it is needed. Both {@link AppendAges} and
+   * {@link SnapshotAges} must show it: the time of day can jump, and only files outlast a restart.
+   */
   public int expireEarly(boolean isCrowded) {
+    long oldBefore = appendAges.oldBefore(ProducerStates.CROWDED_EXPIRATION_MS);
+    if (states.isFull() || log.footprint().isMemoryShort()) {
+      // A replay brings expired producers back, and new ones cannot wait for another hour.
+      oldBefore = Math.max(oldBefore, appendAges.earlierBefore());
+    }
     if (!states.areMany(isCrowded)) {
       return 0;
     }
@@ -94,7 +105,8 @@ public final class LogProducers {
       return 0;
     }
     try {
-      int expired = states.expireEarly(log.nowMs(), ages.oldBefore(logEndOffset()));
+      int expired =
+          states.expireEarly(log.nowMs(), Math.min(oldBefore, ages.oldBefore(logEndOffset())));
       if (expired > 0) {
         log.producersExpired();
       }

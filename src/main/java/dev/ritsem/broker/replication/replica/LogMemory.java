@@ -114,13 +114,13 @@ final class LogMemory {
 
   /** What has been added since, such as a remote segment, is charged to the last writer. */
   void follow(Log log) {
-    log.footprint().memoryIsShort(budget.isShort());
     log.producers().shed(budget::isCrowded);
     producers.follow(log.footprint().producerCount(), lastWriter);
     followSegments(
         log.footprint().segmentsInMemory(),
         log.published().segmentCount(),
         log.published().sizeInBytes());
+    log.footprint().memoryIsShort(budget.isShort());
   }
 
   /** The first segment is a part of the replica's own charge. */

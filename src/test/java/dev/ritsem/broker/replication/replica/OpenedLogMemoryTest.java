@@ -157,6 +157,56 @@ class OpenedLogMemoryTest extends LogFixture {
     assertThat(log.producers().expire(/* isCrowded= */ true)).isZero();
   }
 
+  @Test
+  void aClockThatJumpsAheadExpiresNoProducerBeforeItsHour() {
+    addProducers(PRODUCERS);
+    log.producers().expire(/* isCrowded= */ true);
+    clock.jumpMs(2 * HOUR_MS);
+    clock.advanceMs(HOUR_MS - 1);
+    overfillBudget();
+
+    assertThat(isRetryRecognized(0)).isTrue();
+    clock.advanceMs(1);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+  }
+
+  @Test
+  void recordsAtTruncatedOffsetsDoNotCountAsOldIfTheClockJumps() {
+    addProducers(PRODUCERS);
+    closeAndReopen();
+    log.producers().expire(/* isCrowded= */ true);
+    clock.advanceMs(HOUR_MS);
+    log.truncateTo(1);
+    addProducers(PRODUCERS);
+    clock.jumpMs(2 * HOUR_MS);
+    overfillBudget();
+
+    assertThat(log.producers().listing()).hasSize(PRODUCERS);
+    assertThat(isRetryRecognized(PRODUCERS)).isTrue();
+  }
+
+  @Test
+  void afterARestartTheTimeOfDayAloneCountsOnlyIfMemoryIsShort() {
+    addProducers(PRODUCERS);
+    closeAndReopen();
+    clock.jumpMs(2 * HOUR_MS);
+
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isZero();
+    log.footprint().memoryIsShort(true);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+  }
+
+  @Test
+  void aPartitionThatIsFullAfterARestartDoesNotWaitForAnotherHour() {
+    addProducers(100_000);
+    closeAndReopen();
+    clock.jumpMs(HOUR_MS);
+
+    new LogMemory(MemoryBudget.unlimited()).restored(log);
+
+    assertThat(log.producers().listing()).isEmpty();
+  }
+
   private void addProducers(int count) {
     for (int i = 0; i < count; i++) {
       log.appendAsLeader(TestBatches.idempotent(nextProducer++, 0, 0, LONG_AGO_MS, 1), 0);

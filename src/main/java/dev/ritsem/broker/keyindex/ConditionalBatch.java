@@ -56,22 +56,25 @@ public final class ConditionalBatch {
    * transaction, and the coordinator must be able to end it.
    *
    * @param heldBytesMax the most that the heap allows for a stored batch or a decompressed record
+   * @param isErasable whether erasure may compress a part of the batch again. Its producer may have
+   *     compressed it far better, so only the size without compression bounds the result
    * @throws BatchRejected if a record could not be checked, or not be read by its key
    */
-  public static ConditionalBatch of(ValidatedBatches batches, long heldBytesMax) {
+  public static ConditionalBatch of(
+      ValidatedBatches batches, long heldBytesMax, boolean isErasable) {
     if (batches.recordCount() > KeySequences.BATCH_RECORDS_MAX) {
       throw tooLarge("%s records".formatted(KeySequences.BATCH_RECORDS_MAX));
     }
     ConditionalBatch conditions = new ConditionalBatch();
     for (RecordBatch batch : BatchIterator.over(batches.buffer())) {
       if (!batch.isControl()) {
-        conditions.add(batch, heldBytesMax);
+        conditions.add(batch, heldBytesMax, isErasable);
       }
     }
     return conditions;
   }
 
-  private void add(RecordBatch batch, long heldBytesMax) {
+  private void add(RecordBatch batch, long heldBytesMax, boolean isErasable) {
     if (batch.isTransactional()) {
       throw new BatchRejected(
           ErrorCode.INVALID_RECORD,
@@ -95,6 +98,11 @@ public final class ConditionalBatch {
         if (Math.max(recordBytes, batch.sizeInBytes()) > heldBytesMax) {
           throw tooLarge(
               "%s bytes, or as many per record after decompression, unless the node gets more heap"
+                  .formatted(heldBytesMax));
+        }
+        if (isErasable && records.readBytes() > heldBytesMax) {
+          throw tooLarge(
+              "%s bytes after decompression if its records can be erased, unless the node gets more heap"
                   .formatted(heldBytesMax));
         }
         if (recordBytes > HEADER_NAME_CHARS_MAX

@@ -123,7 +123,8 @@ final class KeyedLeader {
             "A topic with %s=true requires acks=all".formatted(KeySequences.TOPIC_CONFIG));
       }
       leader.checkCanCommit();
-      ConditionalBatch conditions = ConditionalBatch.of(append.request().batches(), batchBytesMax);
+      ConditionalBatch conditions =
+          ConditionalBatch.of(append.request().batches(), batchBytesMax, log.config().erases());
       if (conditions.erases() && !log.config().erases()) {
         throw new BatchRejected(
             ErrorCode.INVALID_RECORD,

@@ -301,6 +301,31 @@ class KeyedLeaderTest {
     assertThat(answers.next().isStored()).isTrue();
   }
 
+  /** Erasure compresses the rest of a batch again, perhaps far worse than its producer. */
+  @Test
+  void aBatchThatErasureCouldEnlargeCountsWithoutCompression() {
+    useSmallestHeap();
+    add(compressedMegabytes("a", 3));
+    log.reconfigure(CONFIG.with(TopicSettings.ERASURE_LAG_MS, 1_000L));
+    add(compressedMegabytes("b", 3));
+    add(compressedMegabytes("c", 1));
+    settle();
+    replicate();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
+    assertThat(answers.next().isStored()).as("without erasure").isTrue();
+    assertThat(answers.next().isStored()).isTrue();
+  }
+
+  private static ByteBuffer compressedMegabytes(String key, int records) {
+    return KeyedBatches.of(
+        new BatchBuilder(Compression.GZIP),
+        0,
+        IntStream.rangeClosed(1, records)
+            .mapToObj(sequence -> new Numbered(key, sequence, "x".repeat(1 << 20)))
+            .toList());
+  }
+
   @Test
   void theIndexesOfANodeTakeFewThreads() {
     assertThat(roles(50)).noneMatch(role -> role.find(READ).toCompletableFuture().isDone());

@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage;
 import dev.ritsem.broker.metadata.topic.NewTopic;
@@ -40,6 +41,11 @@ class ClusterMutation {
   /** The memory of a broker that is about to start. */
   MemoryBudget memory(Machine machine) {
     return MemoryBudget.unlimited();
+  }
+
+  /** See {@link LogConfig#earlyExpirationMs}. */
+  long earlyExpirationMs() {
+    return LogConfig.EARLY_EXPIRATION_MS;
   }
 
   /** More clients for a partition, on top of those of the {@link Workload}. */

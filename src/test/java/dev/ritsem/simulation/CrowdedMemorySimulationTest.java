@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.producer.ProducerListing;
+import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
@@ -44,7 +45,14 @@ class CrowdedMemorySimulationTest {
   private static final int LEVEL_MS_MAX = 2_500;
   private static final int WATCH_MS = 10;
 
+  /**
+   * In place of an hour on the node's clocks. Timestamps must still be an hour old, so only {@link
+   * PassingProducers} expire, which never retry; the checkers excuse no duplicate for it.
+   */
+  private static final long EARLY_EXPIRATION_MS = 1_500;
+
   private enum Mechanism {
+    OLD_PRODUCER_SHED,
     PRODUCER_WITHOUT_RECORDS_SHED,
     REFUSED_FOR_SHORT_FOLLOWER,
     REFUSED_FOR_ABSENT_FOLLOWER,
@@ -70,6 +78,11 @@ class CrowdedMemorySimulationTest {
     @Override
     MemoryBudget memory(Machine machine) {
       return new MemoryBudget(BUDGET_BYTES);
+    }
+
+    @Override
+    long earlyExpirationMs() {
+      return EARLY_EXPIRATION_MS;
     }
 
     @Override
@@ -154,6 +167,9 @@ class CrowdedMemorySimulationTest {
         }
         if (only.kind() == StoredBatch.Kind.ABORT_MARKER) {
           reached.add(Mechanism.PRODUCER_WITHOUT_RECORDS_SHED);
+        } else if (MachineClock.START_MS - only.timestampMs()
+            > ProducerStates.CROWDED_EXPIRATION_MS) {
+          reached.add(Mechanism.OLD_PRODUCER_SHED);
         }
       }
     }

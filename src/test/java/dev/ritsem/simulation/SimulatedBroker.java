@@ -71,6 +71,7 @@ final class SimulatedBroker {
                 machine.clock(),
                 machine.disk(),
                 memory,
+                cluster.mutation().earlyExpirationMs(),
                 directories,
                 locked.offline(),
                 images,

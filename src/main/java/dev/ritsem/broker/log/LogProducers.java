@@ -85,7 +85,7 @@ public final class LogProducers {
    * {@link SnapshotAges} must show it: the time of day can jump, and only files outlast a restart.
    */
   public int expireEarly(boolean isCrowded) {
-    long oldBefore = appendAges.oldBefore(ProducerStates.CROWDED_EXPIRATION_MS);
+    long oldBefore = appendAges.oldBefore(log.config().earlyExpirationMs());
     if (states.isFull() || log.footprint().isMemoryShort()) {
       // A replay brings expired producers back, and new ones cannot wait for another hour.
       oldBefore = Math.max(oldBefore, appendAges.earlierBefore());
@@ -123,7 +123,12 @@ public final class LogProducers {
   }
 
   private SnapshotAges snapshotAges() {
-    return new SnapshotAges(log.disk(), snapshots, log.published().history(), log.nowMs());
+    return new SnapshotAges(
+        log.disk(),
+        snapshots,
+        log.published().history(),
+        log.nowMs(),
+        log.config().earlyExpirationMs());
   }
 
   private long logEndOffset() {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * values.
  */
 public final class LogConfig {
+  /** Idle producers are removed earlier if there are many; their clients gave up long before. */
+  public static final long EARLY_EXPIRATION_MS = 3_600_000;
+
   /** No log needs these lists, and parsed they take ten times what their text is charged. */
   private static final Set<TopicSetting<?>> THROTTLED_REPLICAS =
       Set.of(
@@ -31,6 +34,7 @@ public final class LogConfig {
 
   private final Map<TopicSetting<?>, Object> values;
   private final long producerIdExpirationMs;
+  private final long earlyExpirationMs;
   private final boolean verifiesTransactions;
   private final int tieredEpoch;
 
@@ -52,11 +56,13 @@ public final class LogConfig {
   private LogConfig(
       Map<TopicSetting<?>, Object> values,
       long producerIdExpirationMs,
+      long earlyExpirationMs,
       boolean verifiesTransactions,
       int tieredEpoch) {
     this.values = values;
     this.tieredEpoch = tieredEpoch;
     this.producerIdExpirationMs = producerIdExpirationMs;
+    this.earlyExpirationMs = earlyExpirationMs;
     this.verifiesTransactions = verifiesTransactions;
     int internalSegmentBytes = value(TopicSettings.INTERNAL_SEGMENT_BYTES);
     this.segmentBytes =
@@ -107,6 +113,7 @@ public final class LogConfig {
     return new LogConfig(
         values,
         broker.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
+        EARLY_EXPIRATION_MS,
         broker.get(LogSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE),
         0);
   }
@@ -117,22 +124,31 @@ public final class LogConfig {
   public <T> LogConfig with(TopicSetting<T> setting, T value) {
     Map<TopicSetting<?>, Object> changed = new HashMap<>(values);
     changed.put(setting, value);
-    return new LogConfig(changed, producerIdExpirationMs, verifiesTransactions, tieredEpoch);
+    return new LogConfig(
+        changed, producerIdExpirationMs, earlyExpirationMs, verifiesTransactions, tieredEpoch);
   }
 
   /** Copies the settings with another producer expiration. */
   public LogConfig withProducerIdExpirationMs(long expirationMs) {
-    return new LogConfig(values, expirationMs, verifiesTransactions, tieredEpoch);
+    return new LogConfig(
+        values, expirationMs, earlyExpirationMs, verifiesTransactions, tieredEpoch);
+  }
+
+  /** Copies the settings with another {@link #earlyExpirationMs}. */
+  public LogConfig withEarlyExpirationMs(long earlyMs) {
+    return new LogConfig(
+        values, producerIdExpirationMs, earlyMs, verifiesTransactions, tieredEpoch);
   }
 
   /** Copies the settings, with or without verification of transactions. */
   public LogConfig withTransactionVerification(boolean verifies) {
-    return new LogConfig(values, producerIdExpirationMs, verifies, tieredEpoch);
+    return new LogConfig(values, producerIdExpirationMs, earlyExpirationMs, verifies, tieredEpoch);
   }
 
   /** Copies the settings for another {@link #tieredEpoch}. */
   public LogConfig withTieredEpoch(int epoch) {
-    return new LogConfig(values, producerIdExpirationMs, verifiesTransactions, epoch);
+    return new LogConfig(
+        values, producerIdExpirationMs, earlyExpirationMs, verifiesTransactions, epoch);
   }
 
   @Override
@@ -140,13 +156,15 @@ public final class LogConfig {
     return other instanceof LogConfig config
         && values.equals(config.values)
         && producerIdExpirationMs == config.producerIdExpirationMs
+        && earlyExpirationMs == config.earlyExpirationMs
         && verifiesTransactions == config.verifiesTransactions
         && tieredEpoch == config.tieredEpoch;
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(values, producerIdExpirationMs, verifiesTransactions, tieredEpoch);
+    return Objects.hash(
+        values, producerIdExpirationMs, earlyExpirationMs, verifiesTransactions, tieredEpoch);
   }
 
   /** The value in force of any topic setting. */
@@ -350,6 +368,14 @@ public final class LogConfig {
   /** How long the state of an idle producer is kept. */
   public long producerIdExpirationMs() {
     return producerIdExpirationMs;
+  }
+
+  /**
+   * How long ago, by the node's own clocks, a producer must have appended to expire early. No
+   * setting changes it; a simulation does.
+   */
+  public long earlyExpirationMs() {
+    return earlyExpirationMs;
   }
 
   /** Whether a transaction must be known to its coordinator before it may begin in a log. */

@@ -43,7 +43,9 @@ public final class ProducerStates {
    */
   static final int PRODUCERS_MAX = 100_000;
 
-  /** Idle producers are removed earlier if there are many; their clients gave up long before. */
+  /**
+   * How old the last timestamp of a producer must be for it to {@linkplain #expireEarly expire}.
+   */
   public static final long CROWDED_EXPIRATION_MS = 3_600_000;
 
   /** Of the producers that have only markers, which cannot be refused. */

@@ -569,7 +569,9 @@ public final class LogLoader {
   /** Removes snapshots that are not {@linkplain SnapshotAges#needed needed}. */
   private void removeStraySnapshots(PartitionFiles files) throws IOException {
     boolean hasLostRecords = files.snapshots().higher(logEndOffset) != null;
-    SnapshotAges ages = new SnapshotAges(disk, snapshots, new LogHistory(segments, epochs), nowMs);
+    SnapshotAges ages =
+        new SnapshotAges(
+            disk, snapshots, new LogHistory(segments, epochs), nowMs, config.earlyExpirationMs());
     removeSnapshots(files, ages.needed(files.snapshots(), logEndOffset));
     for (String copy : files.namesEndingIn(ProducerSnapshots.COPY_SUFFIX)) {
       if (!copy.equals(ProducerSnapshots.copyName(segments.get(0).baseOffset()))) {

@@ -2,7 +2,6 @@ package dev.ritsem.broker.log.recovery;
 
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.producer.ProducerState;
-import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogHistory;
 import dev.ritsem.broker.log.segment.Segment;
 import java.io.IOException;
@@ -22,19 +21,25 @@ import java.util.TreeSet;
  * removes it with its records. All methods block.
  */
 public final class SnapshotAges {
-  /** Between the snapshots that are kept within segments. */
-  private static final long DISTANCE_MS_MIN = 300_000;
+  /** So many snapshots within segments are kept of an hour. */
+  private static final int KEPT_PER_HOUR = 12;
 
   private final Disk disk;
   private final ProducerSnapshots snapshots;
   private final LogHistory history;
+  private final long hourMs;
   private final long hourAgoMs;
 
-  public SnapshotAges(Disk disk, ProducerSnapshots snapshots, LogHistory history, long nowMs) {
+  /**
+   * @param hourMs the age that counts as an hour
+   */
+  public SnapshotAges(
+      Disk disk, ProducerSnapshots snapshots, LogHistory history, long nowMs, long hourMs) {
     this.disk = disk;
     this.snapshots = snapshots;
     this.history = history;
-    this.hourAgoMs = nowMs - ProducerStates.CROWDED_EXPIRATION_MS;
+    this.hourMs = hourMs;
+    this.hourAgoMs = nowMs - hourMs;
   }
 
   /** Writes the snapshot at the log end, dated by the last append. Does not force it. */
@@ -85,7 +90,7 @@ public final class SnapshotAges {
         newestOld = offset;
       } else if (modifiedMs >= nextMs) {
         needed.add(offset);
-        nextMs = modifiedMs + DISTANCE_MS_MIN;
+        nextMs = modifiedMs + hourMs / KEPT_PER_HOUR;
       }
     }
     if (newestOld != null) {
@@ -133,7 +138,7 @@ public final class SnapshotAges {
     try {
       return disk.lastModifiedMs(file);
     } catch (NoSuchFileException removed) {
-      return hourAgoMs + ProducerStates.CROWDED_EXPIRATION_MS;
+      return hourAgoMs + hourMs;
     }
   }
 }

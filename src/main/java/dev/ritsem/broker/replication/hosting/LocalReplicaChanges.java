@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalReplicaChanges {
   private final BrokerId self;
   private final Supplier<Settings> settings;
+  private final long earlyExpirationMs;
   private final Listener listener;
 
   /** The topics of the last image, with their effective configuration. */
@@ -44,10 +45,12 @@ final class LocalReplicaChanges {
     void deleted(TopicIdPartition id);
   }
 
-  LocalReplicaChanges(BrokerId self, Supplier<Settings> settings, Listener listener) {
+  LocalReplicaChanges(
+      BrokerId self, Supplier<Settings> settings, long earlyExpirationMs, Listener listener) {
     this.self = self;
     this.settings = settings;
     this.inForce = settings.get();
+    this.earlyExpirationMs = earlyExpirationMs;
     this.listener = listener;
   }
 
@@ -146,6 +149,8 @@ final class LocalReplicaChanges {
   }
 
   private LogConfig readConfigOf(TopicImage topic) {
-    return LogConfig.of(topic.configs(), inForce).withTieredEpoch(topic.tieredEpoch());
+    return LogConfig.of(topic.configs(), inForce)
+        .withTieredEpoch(topic.tieredEpoch())
+        .withEarlyExpirationMs(earlyExpirationMs);
   }
 }

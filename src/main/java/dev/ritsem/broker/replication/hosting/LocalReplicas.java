@@ -104,6 +104,7 @@ public final class LocalReplicas implements Replicas {
    * @param self this broker
    * @param settings the node's settings as they are now
    * @param disk on which the directories lie
+   * @param earlyExpirationMs see {@link dev.ritsem.broker.log.config.LogConfig#earlyExpirationMs}
    * @param directories open and locked; closed by {@link Replicas#close}
    * @param offlineDirectories directories that were unusable when the node started
    * @param images the metadata images, which assign replicas to this broker
@@ -124,6 +125,7 @@ public final class LocalReplicas implements Replicas {
       Clock clock,
       Disk disk,
       MemoryBudget memory,
+      long earlyExpirationMs,
       List<LogDirectory> directories,
       List<Path> offlineDirectories,
       ImagePublisher images,
@@ -177,6 +179,7 @@ public final class LocalReplicas implements Replicas {
                         placement,
                         registry,
                         parts.memory(),
+                        parts.earlyExpirationMs(),
                         parts.host(),
                         parts.extensions(),
                         parts.brokerEpoch(),

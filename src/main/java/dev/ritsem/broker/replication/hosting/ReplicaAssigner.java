@@ -85,7 +85,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     this.offline = offline;
     this.directoryChanges = directoryChanges;
     this.reopenings = reopenings;
-    this.changes = new LocalReplicaChanges(parts.self(), parts.settings(), this);
+    this.changes =
+        new LocalReplicaChanges(parts.self(), parts.settings(), parts.earlyExpirationMs(), this);
   }
 
   void follow(ClusterImage next) {

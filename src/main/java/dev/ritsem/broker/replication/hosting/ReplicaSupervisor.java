@@ -153,6 +153,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       LogDirectoryPlacement placement,
       ReplicaRegistry registry,
       MemoryBudget memory,
+      long earlyExpirationMs,
       ReplicaHost host,
       List<ReplicaExtension> extensions,
       LongSupplier brokerEpoch,

@@ -19,6 +19,7 @@ import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.SystemActors;
 import dev.ritsem.broker.coordinator.CoordinatorLoads;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectory;
@@ -303,6 +304,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 sources.clock(),
                 disk,
                 memory,
+                LogConfig.EARLY_EXPIRATION_MS,
                 directories,
                 locked.offline(),
                 images,

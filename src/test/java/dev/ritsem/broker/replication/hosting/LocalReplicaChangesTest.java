@@ -28,6 +28,7 @@ class LocalReplicaChangesTest {
       new LocalReplicaChanges(
           SELF,
           Settings::defaults,
+          LogConfig.EARLY_EXPIRATION_MS,
           new LocalReplicaChanges.Listener() {
             @Override
             public void changed(

@@ -16,6 +16,7 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.TestLogDirectories;
 import dev.ritsem.broker.log.disk.Disk;
@@ -157,6 +158,7 @@ final class ReplicationTestNode implements AutoCloseable {
                 clock,
                 disk,
                 MemoryBudget.unlimited(),
+                LogConfig.EARLY_EXPIRATION_MS,
                 directories,
                 List.of(),
                 images,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * needs, and others still get their part.
  *
  * <p>A {@linkplain #pin pinned} claim cannot be taken back. It counts against its owner, but owners
- * without such claims always keep a quarter of the limit between them.
+ * with little or none of such claims always keep a quarter of the limit between them.
  *
  * <p>Thread-safe.
  *
@@ -262,7 +262,8 @@ public final class SharedBudget<K> {
   private boolean holdsTooMuch(Owner largest) {
     return largest.amount > ownerLimit
         || (used - backgroundExcess() > limit
-            && (largest.pinnedAmount > 0 || used - pinned > limit / UNPINNED_PART));
+            && (largest.pinnedAmount > limit / LITTLE_PART
+                || used - pinned > limit / UNPINNED_PART));
   }
 
   /** Adds a claim to the sums, or subtracts it. An empty one is not known to the budget. */

@@ -123,6 +123,15 @@ class SharedBudgetTest {
   }
 
   @Test
+  void pinsOfOthersCostAnOwnerThatHoldsLittleNoClaim() {
+    SharedBudget<String> shared = new SharedBudget<>(1_000);
+    shared.pin("heavy", 1_000);
+    assertThat(shared.tryPin("modest", 10)).isNotNull();
+
+    assertThat(shared.claim("modest", 10, () -> {}).isLost()).isFalse();
+  }
+
+  @Test
   void ownersThatHoldLittleAreBoundedTogether() {
     budget.pin("greedy", 500);
     SharedBudget<String>.Claim first = Objects.requireNonNull(budget.tryPin("first", 5));

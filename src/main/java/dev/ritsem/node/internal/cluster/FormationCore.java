@@ -117,10 +117,13 @@ final class FormationCore {
 
   /** Whether greetings request votes now. If so, this node votes for itself. */
   boolean requestsVotes(long nowMs, MembershipView view, @Nullable String clusterId) {
-    if (!settings.voter() || view.member() || formedMs != null || cluster(nowMs).isPresent()) {
+    NodeAnnouncement self = announcement(view, clusterId);
+    if (!settings.voter()
+        || view.member()
+        || formedMs != null
+        || cluster(nowMs, self).isPresent()) {
       return false;
     }
-    NodeAnnouncement self = announcement(view, clusterId);
     boolean first = otherVoters(nowMs, self).noneMatch(other -> other.shouldFoundBefore(self));
     if (availableVoters(nowMs, self).size() < settings.majority()
         || !first
@@ -179,7 +182,7 @@ final class FormationCore {
       }
       formedMs = null;
     }
-    Optional<NodeAnnouncement> member = cluster(nowMs);
+    Optional<NodeAnnouncement> member = cluster(nowMs, announcement(view, clusterId));
     if (member.isPresent()) {
       return join(nowMs, member.get());
     }
@@ -288,10 +291,13 @@ final class FormationCore {
         .orElse(null);
   }
 
-  /** A member of the largest known cluster. */
-  private Optional<NodeAnnouncement> cluster(long nowMs) {
+  /**
+   * A member of the largest known cluster that this node's data may belong to. The greeting of
+   * another cluster can arrive before its refusal.
+   */
+  private Optional<NodeAnnouncement> cluster(long nowMs, NodeAnnouncement self) {
     return fresh(nowMs)
-        .filter(NodeAnnouncement::member)
+        .filter(other -> other.member() && other.mayShareCluster(self))
         .max(
             Comparator.comparingInt(NodeAnnouncement::voters)
                 .thenComparing(NodeAnnouncement::id, Comparator.reverseOrder()));

@@ -125,6 +125,16 @@ class FormationCoreTest {
   }
 
   @Test
+  void theGreetingOfAnotherClusterIsNoReasonToJoinIt() {
+    FormationCore one = core(1, 3);
+    NodeAnnouncement member =
+        new NodeAnnouncement(new BrokerId(2), "x", address(2), "other", true, 2, 0, 0);
+    one.onGreeting(0, MembershipView.OUTSIDE, "ours", member, false);
+    assertThat(one.decide(10, MembershipView.OUTSIDE, "ours"))
+        .isInstanceOf(FormationCore.Wait.class);
+  }
+
+  @Test
   void theVoterWithTheNewestMetadataOfKafkaFounds() {
     KafkaMetadataEnd older = new KafkaMetadataEnd(4, 500);
     FormationCore one = new FormationCore(settings(1, 3), older, "first", TIMINGS);

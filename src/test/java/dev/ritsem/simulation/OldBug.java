@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.broker.metadata.quorum.QuorumSimulationTest;
+import dev.ritsem.node.internal.cluster.FormationSimulationTest;
 import dev.ritsem.node.internal.takeover.TakeoverSimulationTest;
 import java.util.List;
 import java.util.function.Predicate;
@@ -341,7 +342,44 @@ enum OldBug {
           "broker.replication.role.LeaderResponse",
           "return diverging(request, UNKNOWN_EPOCH, view.logStartOffset());",
           "return diverging(request, UNKNOWN_EPOCH, hasUnverifiableRecords(view, request)"
-              + " ? request.seenHighWatermark() : view.logStartOffset());"));
+              + " ? request.seenHighWatermark() : view.logStartOffset());")),
+
+  /** The first node of a grown cluster founds a second one when it starts on an empty disk. */
+  SECOND_CLUSTER_FOUNDED(
+      scenario -> true,
+      "founds a second cluster",
+      new SourceEdit("node.internal.cluster.GrownCluster", "? LISTEN_MS", "? 0")) {
+    @Override
+    SimulationContract<?> simulation() {
+      return new FormationSimulationTest();
+    }
+  },
+
+  /** That node takes no notice when the other voters greet it. */
+  SECOND_CLUSTER_GOES_ON(
+      scenario -> true,
+      "acknowledges writes of a second cluster",
+      new SourceEdit(
+          "node.internal.cluster.ClusterFormation", "if (isClaimedBy(greeting))", "if (false)")) {
+    @Override
+    SimulationContract<?> simulation() {
+      return new FormationSimulationTest();
+    }
+  },
+
+  /** A voter with the data of another cluster joins if it is greeted before it is refused. */
+  FOREIGN_VOTER_JOINS(
+      scenario -> true,
+      "joins with the data of a second cluster",
+      new SourceEdit(
+          "node.internal.cluster.FormationCore",
+          "other.member() && other.mayShareCluster(self)",
+          "other.member()")) {
+    @Override
+    SimulationContract<?> simulation() {
+      return new FormationSimulationTest();
+    }
+  };
 
   @SuppressWarnings("ImmutableEnumChecker")
   private final Predicate<ClusterScenario> affected;

@@ -11,32 +11,22 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.cluster.ClusterEvent;
-import akka.cluster.ClusterEvent.UnreachableMember;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Down;
-import akka.cluster.typed.Join;
-import akka.cluster.typed.SelfUp;
-import akka.cluster.typed.Subscribe;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ControlMessage;
 import dev.ritsem.base.time.Clock;
-import dev.ritsem.broker.liveness.ClusterRoles;
 import dev.ritsem.broker.metadata.image.Stored;
-import dev.ritsem.broker.metadata.quorum.AkkaHosts;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.node.internal.cluster.FormationCore.Decision;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,9 +104,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   record Tick() implements Command {}
 
   /** A member greets missing voters more often than it does the rest. */
-  private record GreetAgain() implements Command {}
+  record GreetAgain() implements Command {}
 
-  private record BecameUp() implements Command {}
+  record BecameUp() implements Command {}
 
   private record VoterProbed(BrokerId voter, boolean hasResponded) implements Command {}
 
@@ -152,7 +142,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   private final Parts parts;
   private final FormationCore core;
   private final VoterProbes probes = new VoterProbes();
-  private final Cluster cluster;
+  private final FormationLinks links;
   private final CompletableFuture<Done> joined;
   private final long listenUntilMs;
   private long greetMs;
@@ -170,6 +160,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Parts parts,
+      FormationLinks links,
       CompletableFuture<Done> joined) {
     super(context);
     this.timers = timers;
@@ -178,20 +169,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     this.core =
         new FormationCore(
             parts.settings(), parts.kafka(), parts.incarnation(), FormationTimings.DEFAULT);
-    this.cluster = Cluster.get(context.getSystem());
+    this.links = links;
     this.listenUntilMs = nowMs() + parts.listenMs();
     this.reportMs = nowMs() + FIRST_REPORT_MS;
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(SelfUp.class, up -> new BecameUp()), SelfUp.class));
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(UnreachableMember.class, lost -> new GreetAgain()),
-                UnreachableMember.class));
     timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, TICK);
   }
 
@@ -203,14 +183,19 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
    */
   public static CompletionStage<Done> start(ActorSystem<?> system, Parts parts) {
     CompletableFuture<Done> joined = new CompletableFuture<>();
-    SupervisionTree.of(system).spawn(create(parts, joined), NAME);
+    SupervisionTree.of(system).spawn(create(parts, AkkaFormationLinks::new, joined), NAME);
     return joined;
   }
 
-  private static Behavior<Command> create(Parts parts, CompletableFuture<Done> joined) {
+  static Behavior<Command> create(
+      Parts parts,
+      Function<ActorContext<Command>, FormationLinks> links,
+      CompletableFuture<Done> joined) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new ClusterFormation(context, timers, parts, joined)));
+            Behaviors.withTimers(
+                timers ->
+                    new ClusterFormation(context, timers, parts, links.apply(context), joined)));
   }
 
   @Override
@@ -318,7 +303,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     for (ClusterSettings.VoterAddress voter : probes.nextRound(members)) {
       getContext()
           .pipeToSelf(
-              actorAt(getContext().getSystem(), voter.address()).resolveOne(TICK_AS_MEMBER),
+              links.probe(voter.address(), TICK_AS_MEMBER),
               (found, failure) -> new VoterProbed(voter.id(), failure == null));
     }
   }
@@ -337,12 +322,12 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   }
 
   private Behavior<Command> leave() {
-    cluster.manager().tell(new Down(cluster.selfMember().address()));
+    links.down();
     return end();
   }
 
   private Behavior<Command> end() {
-    SupervisionTree.of(getContext().getSystem()).release(getContext().getSelf());
+    links.release();
     return Behaviors.stopped();
   }
 
@@ -370,8 +355,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     for (ClusterSettings.VoterAddress voter : parts.voters().get()) {
       if (!voter.id().equals(parts.settings().self())
           && !view.reaches(voter.id(), voter.address())) {
-        actorAt(getContext().getSystem(), voter.address())
-            .tell(greeting, akka.actor.ActorRef.noSender());
+        links.send(voter.address(), greeting);
         if (joined.isDone()) {
           timers.startSingleTimer(new GreetAgain(), GREET_AGAIN);
         }
@@ -388,7 +372,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   }
 
   private Behavior<Command> act() {
-    MemberStatus status = cluster.selfMember().status();
+    MemberStatus status = links.status();
     if (isLeaving(status) && (seenAsMember || !status.equals(MemberStatus.removed()))) {
       // The node has left the cluster and must restart to join again.
       return end();
@@ -400,12 +384,12 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     Decision decision = core.decide(nowMs(), view(), clusterId());
     if (decision instanceof FormationCore.Join join) {
       logger.debug("Joining the cluster of node {} at {}", join.id(), join.member());
-      cluster.manager().tell(Join.create(akkaAddress(join.member())));
+      links.join(join.member());
     } else if (decision instanceof FormationCore.Found) {
       logger.info(
           "Forming a new cluster with the agreement of a majority of the voters: {}", voters());
       parts.founded().run();
-      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+      links.found();
     } else if (decision instanceof FormationCore.Restart restart) {
       logger.warn(
           "Leaving a cluster with {} of {} voters: node {} at {} is in another cluster"
@@ -448,31 +432,15 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     return parts.voters().get().stream().map(ClusterFormation::named).toList();
   }
 
-  private akka.actor.Address akkaAddress(NodeAddress address) {
-    return new akka.actor.Address(
-        "akka", getContext().getSystem().name(), address.hostForAkka(), address.port());
-  }
-
   private @Nullable String clusterId() {
     return parts.clusterId().get().orElse(null);
   }
 
   private MembershipView view() {
-    ClusterEvent.CurrentClusterState state = cluster.state();
-    MemberStatus status = cluster.selfMember().status();
     // A node that has not joined yet also has the status removed.
-    if (isLeaving(status)) {
-      return MembershipView.OUTSIDE;
-    }
-    Set<akka.cluster.Member> unreachable = state.getUnreachable();
-    return new MembershipView(
-        true,
-        StreamSupport.stream(state.getMembers().spliterator(), false)
-            .filter(other -> !other.uniqueAddress().equals(cluster.selfMember().uniqueAddress()))
-            .filter(other -> !isLeaving(other.status()))
-            .map(other -> member(other, !unreachable.contains(other)))
-            .flatMap(Optional::stream)
-            .toList());
+    return isLeaving(links.status())
+        ? MembershipView.OUTSIDE
+        : new MembershipView(true, links.others());
   }
 
   /**
@@ -480,26 +448,13 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
    * look like those of a larger cluster, and the last voter would restart to join it.
    */
   private boolean hasBegunToLeave() {
-    return cluster.selfMember().status().equals(MemberStatus.leaving());
+    return links.status().equals(MemberStatus.leaving());
   }
 
-  private static boolean isLeaving(MemberStatus status) {
+  static boolean isLeaving(MemberStatus status) {
     return status.equals(MemberStatus.down())
         || status.equals(MemberStatus.exiting())
         || status.equals(MemberStatus.removed());
-  }
-
-  private static Optional<MembershipView.Member> member(
-      akka.cluster.Member member, boolean reachable) {
-    return ClusterRoles.broker(member.getRoles())
-        .map(
-            id ->
-                new MembershipView.Member(
-                    id,
-                    new NodeAddress(
-                        AkkaHosts.plain(member.address().host().get()),
-                        (Integer) member.address().port().get()),
-                    reachable));
   }
 
   private long nowMs() {

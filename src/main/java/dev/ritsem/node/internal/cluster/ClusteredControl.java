@@ -222,7 +222,9 @@ public final class ClusteredControl implements NodeControl {
                     blockingIo.execute(
                         () ->
                             GrownCluster.rejoin(
-                                all, new KnownVoters(parts.disk(), parts.settings()), system)),
+                                all,
+                                new KnownVoters(parts.disk(), parts.settings()),
+                                system::terminate)),
                 parts.observer()::waitingFor));
     DowningByMajority.countVoters(
         system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));

@@ -1,6 +1,5 @@
 package dev.ritsem.node.internal.cluster;
 
-import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.node.internal.cluster.ClusterSettings.VoterAddress;
 import java.io.IOException;
@@ -38,7 +37,7 @@ final class GrownCluster {
    * Keeps the voters of the running cluster, and restarts the node with them. If it has formed a
    * cluster of its own by now, its next start is refused for that cluster's id.
    */
-  static void rejoin(List<VoterAddress> voters, KnownVoters known, ActorSystem<?> system) {
+  static void rejoin(List<VoterAddress> voters, KnownVoters known, Runnable restart) {
     logger.warn(
         "This node is configured as the only voter, but it is one of the voters {} of a running"
             + " cluster. Restarting to rejoin that cluster",
@@ -48,6 +47,6 @@ final class GrownCluster {
     } catch (IOException e) {
       logger.error("Cannot keep the voters; set {} to them", ClusterSettings.VOTERS.name(), e);
     }
-    system.terminate();
+    restart.run();
   }
 }

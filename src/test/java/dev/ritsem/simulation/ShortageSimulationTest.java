@@ -7,11 +7,16 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +54,17 @@ class ShortageSimulationTest {
     PORT
   }
 
-  private record Outcome(int demoted, int selfDownings) {}
+  private enum Mechanism {
+    DEMOTED_FOR_A_STALL,
+    DEMOTED_FOR_ITS_PORT,
+    DEMOTED_FOR_A_FULL_DISK,
+    RESTORED,
+    DEAF_CONTROLLER_MOVED,
+    REFUSED_AT_THE_RESERVE,
+    REFUSED_FOR_A_FULL_HEAP
+  }
+
+  private record Outcome(Set<Mechanism> reached, int demoted, int selfDownings) {}
 
   /** Simulated work takes no time, unless this clock says that it did. */
   private static final class WorkClock implements Clock {
@@ -79,7 +95,25 @@ class ShortageSimulationTest {
     private final Set<BrokerId> demoted = new HashSet<>();
     private final Map<BrokerId, WorkClock> clocks = new HashMap<>();
 
+    private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
+
+    /**
+     * What the first leader has throughout, in a run without anything else that demotes or restarts
+     * a broker: chance rarely lets it last long enough. Null if chance decides all.
+     */
+    private final @Nullable Shortage lasting;
+
+    private @Nullable BrokerId firstLeader;
     private IntSupplier selfDownings = () -> 0;
+
+    Shortages(long seed) {
+      this.lasting =
+          switch (Math.floorMod(seed, 16)) {
+            case 0 -> Shortage.PROGRESS;
+            case 1, 3 -> Shortage.PORT;
+            default -> null;
+          };
+    }
 
     /** The shortages of one process. */
     private final class Course {
@@ -88,6 +122,9 @@ class ShortageSimulationTest {
       private final MemoryBudget memory;
       private Shortage shortage = Shortage.NONE;
       private long untilMs;
+
+      /** Of the registration that was last seen demoted. */
+      private long demotedEpoch = -1;
 
       Course(BrokerProcess process, Replicas replicas, MemoryBudget memory) {
         this.process = process;
@@ -109,10 +146,32 @@ class ShortageSimulationTest {
                 shortage == Shortage.PROGRESS ? STALL_MS : 0,
                 !replicas.fullDirectories().isEmpty(),
                 unreachable()));
-        if (BrokersImage.of(process.control().images().current()).isDemoted(machine.id())) {
-          demoted.add(machine.id());
+        BrokerRegistration own =
+            BrokersImage.of(process.control().images().current()).find(machine.id());
+        if (own != null) {
+          note(own);
+        }
+        if (memory.refusals() > 0) {
+          reached.add(Mechanism.REFUSED_FOR_A_FULL_HEAP);
         }
         machine.afterMs(STEP_MS, this::step);
+      }
+
+      private void note(BrokerRegistration own) {
+        String reason = own.demotion();
+        if (reason != null) {
+          demoted.add(own.id());
+          demotedEpoch = own.epoch();
+          reached.add(
+              switch (reason) {
+                case "a disk is stalled or very slow" -> Mechanism.DEMOTED_FOR_A_STALL;
+                case "other brokers cannot connect to it" -> Mechanism.DEMOTED_FOR_ITS_PORT;
+                case "a disk is full" -> Mechanism.DEMOTED_FOR_A_FULL_DISK;
+                default -> throw new AssertionError("demoted because " + reason);
+              });
+        } else if (own.epoch() == demotedEpoch && !own.fenced() && !own.inControlledShutdown()) {
+          reached.add(Mechanism.RESTORED);
+        }
       }
 
       private Set<BrokerId> unreachable() {
@@ -127,12 +186,20 @@ class ShortageSimulationTest {
             .collect(Collectors.toSet());
       }
 
+      private Shortage draw(Random random) {
+        if (lasting == null) {
+          return Shortage.values()[random.nextInt(Shortage.values().length)];
+        }
+        boolean isFirst = process.machine().id().equals(firstLeader);
+        return isFirst ? lasting : random.nextBoolean() ? Shortage.MEMORY : Shortage.CPU;
+      }
+
       private void change(long nowMs) {
         Random random = process.cluster().random();
         boolean isTime = untilMs > 0 && nowMs < Simulation.FAULTS_MS - SHORTAGE_MS_MAX / 2;
-        shortage =
-            isTime ? Shortage.values()[random.nextInt(Shortage.values().length)] : Shortage.NONE;
-        untilMs = nowMs + 1 + random.nextInt(SHORTAGE_MS_MAX);
+        shortage = isTime ? draw(random) : Shortage.NONE;
+        untilMs =
+            nowMs + 1 + random.nextInt(lasting == null ? SHORTAGE_MS_MAX : SHORTAGE_MS_MAX / 2);
         process
             .cluster()
             .network()
@@ -151,8 +218,29 @@ class ShortageSimulationTest {
     }
 
     @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return lasting == null ? drawn : drawn.with(Set.of(), Set.of());
+    }
+
+    @Override
     void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {
       process.machine().afterMs(1, new Course(process, replicas, memory)::step);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    Replicas seenByFrontEnd(Replicas replicas) {
+      return InterceptedReplicas.before(
+          replicas,
+          "append",
+          (replica, arguments) ->
+              arguments[1] = ((Consumer<AppendResult>) arguments[1]).andThen(this::noteResult));
+    }
+
+    private void noteResult(AppendResult result) {
+      if (String.valueOf(result.message()).startsWith("The leader's disk is full")) {
+        reached.add(Mechanism.REFUSED_AT_THE_RESERVE);
+      }
     }
 
     @Override
@@ -163,6 +251,12 @@ class ShortageSimulationTest {
     @Override
     void formed(Cluster cluster) {
       selfDownings = cluster.membership()::selfDownings;
+      firstLeader =
+          TopicsImage.of(cluster.observer().image()).all().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .max(Comparator.comparingInt(partition -> partition.replicas().size()))
+              .orElseThrow()
+              .leader();
     }
 
     @Override
@@ -177,28 +271,26 @@ class ShortageSimulationTest {
   }
 
   @Test
-  void invariantsHold() {
-    run(Integer.getInteger("ritsem.simulation.seeds", 3));
+  void invariantsHoldAndEachMechanismIsReached() {
+    Coverage.runUntilAllAreReached(getClass(), Mechanism.class, seed -> run(seed).reached());
   }
 
   @Test
   @Tag("nightly")
   void invariantsHoldForManySeeds() {
-    List<Outcome> runs = run(300);
+    List<Outcome> runs = new CopyOnWriteArrayList<>();
+    Seeds.forEach(getClass(), 300, seed -> runs.add(run(seed)));
     assertThat(runs).filteredOn(run -> run.demoted() > 0).hasSizeGreaterThan(30);
     assertThat(runs).anyMatch(run -> run.selfDownings() > 0);
   }
 
-  private List<Outcome> run(int seeds) {
-    List<Outcome> outcomes = new CopyOnWriteArrayList<>();
-    Seeds.forEach(
-        getClass(),
-        seeds,
-        seed -> {
-          Shortages shortages = new Shortages();
-          new Simulation(seed, shortages, Simulation.invariants()).run();
-          outcomes.add(new Outcome(shortages.demoted.size(), shortages.selfDownings.getAsInt()));
-        });
-    return outcomes;
+  private static Outcome run(long seed) {
+    Shortages shortages = new Shortages(seed);
+    new Simulation(seed, shortages, Simulation.invariants()).run();
+    if (shortages.selfDownings.getAsInt() > 0) {
+      shortages.reached.add(Mechanism.DEAF_CONTROLLER_MOVED);
+    }
+    return new Outcome(
+        shortages.reached, shortages.demoted.size(), shortages.selfDownings.getAsInt());
   }
 }

@@ -145,7 +145,8 @@ class ShortageSimulationTest {
                 0,
                 shortage == Shortage.PROGRESS ? STALL_MS : 0,
                 !replicas.fullDirectories().isEmpty(),
-                unreachable()));
+                unreachable(),
+                Integer.MAX_VALUE));
         BrokerRegistration own =
             BrokersImage.of(process.control().images().current()).find(machine.id());
         if (own != null) {

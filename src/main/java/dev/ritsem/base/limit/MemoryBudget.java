@@ -405,6 +405,11 @@ public final class MemoryBudget {
     return durableLimit / (TIMES_THE_REST + 1) * TIMES_THE_REST;
   }
 
+  /** The room for durable state that all other kinds leave to one; negative if they exceed it. */
+  public synchronized long roomFor(MemoryUse use) {
+    return durableLimit - total.afterFailover() + total.of(use) * copiesOf(use);
+  }
+
   /** The durable state of one kind. */
   public synchronized long used(MemoryUse use) {
     return total.of(use);

@@ -11,10 +11,12 @@ import java.util.Set;
  * @param diskDelayMs how long its slowest disk takes to write and flush a block
  * @param isFull whether a log directory refuses records
  * @param unreachable brokers that it fails to connect to
+ * @param replicasMax how many replicas it has memory for, including those that it has
  */
 public record BrokerCondition(
-    int loopDelayMs, int diskDelayMs, boolean isFull, Set<BrokerId> unreachable) {
-  public static final BrokerCondition WELL = new BrokerCondition(0, 0, false, Set.of());
+    int loopDelayMs, int diskDelayMs, boolean isFull, Set<BrokerId> unreachable, int replicasMax) {
+  public static final BrokerCondition WELL =
+      new BrokerCondition(0, 0, false, Set.of(), Integer.MAX_VALUE);
 
   /** A broker that misses more is itself cut off. */
   static final int UNREACHABLE_MAX = 32;

@@ -100,25 +100,34 @@ final class BrokerFailureDetectorCore {
       progress = Map.copyOf(progress);
       alive = Set.copyOf(alive);
     }
+
+    int replicasMax(BrokerId broker) {
+      Progress newest = progress.get(broker);
+      return newest == null ? Integer.MAX_VALUE : newest.replicasMax();
+    }
   }
 
   /**
-   * How far a broker had followed the metadata at its newest heartbeat.
+   * How far a broker had followed the metadata, and what room it had, at its newest heartbeat.
    *
    * @param version of the broker's metadata
    * @param newestVersion of the controller's metadata
    * @param caughtUpAt the last time at which it had the controller's version; null if never
+   * @param replicasMax see {@link BrokerCondition}
    */
-  record Progress(long version, long newestVersion, long at, @Nullable Long caughtUpAt) {
+  record Progress(
+      long version, long newestVersion, long at, @Nullable Long caughtUpAt, int replicasMax) {
     private static Progress after(
-        @Nullable Progress before, long version, long newestVersion, long now) {
+        @Nullable Progress before, SessionHeartbeat heartbeat, long newestVersion, long now) {
+      long version = heartbeat.imageVersion();
       Long caughtUpAt = before == null ? null : before.caughtUpAt;
       if (version >= newestVersion) {
         caughtUpAt = now;
       } else if (before != null && version >= before.newestVersion) {
         caughtUpAt = before.at;
       }
-      return new Progress(version, newestVersion, now, caughtUpAt);
+      return new Progress(
+          version, newestVersion, now, caughtUpAt, heartbeat.condition().replicasMax());
     }
   }
 
@@ -284,8 +293,7 @@ final class BrokerFailureDetectorCore {
             heartbeat.imageVersion(),
             before.transferredBy(),
             before.fencingSince());
-    progress.put(
-        id, Progress.after(progress.get(id), heartbeat.imageVersion(), image.version(), now));
+    progress.put(id, Progress.after(progress.get(id), heartbeat, image.version(), now));
     sessions.put(id, session);
     if (superseded) {
       return Verdict.SUPERSEDED;

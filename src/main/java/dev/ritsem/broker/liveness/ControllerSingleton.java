@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.cluster.typed.ClusterSingleton;
 import akka.cluster.typed.ClusterSingletonSettings;
 import akka.cluster.typed.SingletonActor;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.broker.BrokerLiveness;
@@ -207,6 +208,11 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     @Override
     public boolean isAlive(BrokerRegistration registered) {
       return newest.alive().contains(registered.id());
+    }
+
+    @Override
+    public int replicasMax(BrokerId broker) {
+      return newest.replicasMax(broker);
     }
 
     List<ObserverStatus> observers(Clock clock) {

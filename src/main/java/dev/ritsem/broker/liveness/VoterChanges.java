@@ -289,9 +289,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     Ask<QuorumStatus> current = request;
     parts
         .controller()
-        .tell(
-            new Ask<>(
-                new NameVoters(voters), named, current == null ? null : current.client(), null));
+        .tell(new Ask<>(new NameVoters(voters), named, current == null ? null : current.client()));
   }
 
   private Behavior<Command> onNamed(Named command) {

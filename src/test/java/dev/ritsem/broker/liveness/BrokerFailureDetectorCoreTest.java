@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,17 @@ class BrokerFailureDetectorCoreTest {
     assertThat(early).isEmpty();
 
     assertThat(run(3 * LOOK, 1, 3)).extracting(Fence::broker).containsExactly(broker(2));
+  }
+
+  @Test
+  void knowsTheRoomOfTheBrokersThatHaveReportedIt() {
+    BrokerCondition condition = new BrokerCondition(0, 0, false, Set.of(), 12);
+    watch.received(
+        new SessionHeartbeat(broker(2), epoch(image, 2), 102, 1, 0, true, false, condition, null),
+        now);
+
+    assertThat(watch.brokers(now).replicasMax(broker(2))).isEqualTo(12);
+    assertThat(watch.brokers(now).replicasMax(broker(3))).isEqualTo(Integer.MAX_VALUE);
   }
 
   @Test

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 /** Three brokers, of which 0 leads a partition. The controller carries out what the core asks. */
 class DemotionCoreTest {
   private static final int STEP_MS = 250;
-  private static final BrokerCondition STALLED = new BrokerCondition(0, 5_000, false, Set.of());
-  private static final BrokerCondition FULL = new BrokerCondition(0, 0, true, Set.of());
+  private static final BrokerCondition STALLED = new BrokerCondition(0, 5_000, false, Set.of(), 0);
+  private static final BrokerCondition FULL = new BrokerCondition(0, 0, true, Set.of(), 0);
   private static final BrokerCondition MISSES_0 =
-      new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)));
+      new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)), 0);
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
   private final DemotionCore core = new DemotionCore(ClusterTimings.of(Profile.SAFE));

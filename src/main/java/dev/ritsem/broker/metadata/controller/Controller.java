@@ -33,14 +33,6 @@ public interface Controller {
     return this;
   }
 
-  /**
-   * The same for requests that were admitted by an image, which other nodes may outdate at the same
-   * time. They fail with THROTTLING_QUOTA_EXCEEDED if the cluster has more partitions by then.
-   */
-  default Controller withAtMost(long partitions) {
-    return this;
-  }
-
   /** The same for a node's own reports, which no limit on clients applies to. */
   default Controller onBehalfOfNode(BrokerId node) {
     return this;

@@ -97,19 +97,15 @@ public final class ControllerActor
    * A request with its sender.
    *
    * @param client that has requested it, for the history of changes; null if none has
-   * @param partitionsMax see {@link Controller#withAtMost}; null without that condition
    */
   public record Ask<R>(
-      ControllerRequest<R> request,
-      ActorRef<ControllerReply<R>> replyTo,
-      @Nullable String client,
-      @Nullable Long partitionsMax)
+      ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo, @Nullable String client)
       implements Command {
     /** Begins the {@code client} of a node's own report. */
     static final String NODE_PREFIX = "node ";
 
     public Ask(ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo) {
-      this(request, replyTo, null, null);
+      this(request, replyTo, null);
     }
 
     boolean isOfClient() {
@@ -471,7 +467,6 @@ public final class ControllerActor
     ControllerResult<R> result;
     List<List<MetadataEvent>> writes;
     try {
-      core.checkPartitions(image, ask.partitionsMax());
       result = core.decide(image, ask.request(), verdicts);
       if (!verdicts.isComplete()) {
         return askPolicies(ask, verdicts);

@@ -1,8 +1,6 @@
 package dev.ritsem.broker.metadata.controller;
 
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.ErrorCode;
-import dev.ritsem.base.WireException;
 import dev.ritsem.broker.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -99,16 +97,6 @@ public final class ControllerCore {
     ControllerResult<R> result = decisions.decide(image, request, verdicts);
     limit.check(image, request, result.events());
     return result;
-  }
-
-  /** The condition of {@link Controller#withAtMost}; null for none. */
-  void checkPartitions(ClusterImage image, @Nullable Long partitionsMax) {
-    if (partitionsMax != null
-        && subjects.stream().mapToLong(one -> one.partitionCount(image)).sum() > partitionsMax) {
-      throw new WireException(
-          ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-          "Many partitions were just created, and may have used up the memory; try again.");
-    }
   }
 
   /**

@@ -43,7 +43,6 @@ public final class ControllerProxy implements Controller {
   private final @Nullable ClientRequests ofClients;
 
   private final @Nullable String client;
-  private final @Nullable Long partitionsMax;
 
   /**
    * @param controller on this node or another one
@@ -57,7 +56,6 @@ public final class ControllerProxy implements Controller {
         new ImageArrivals(images),
         new AtomicInteger(),
         new ClientRequests(OperationLimit.CONTROLLER_REQUESTS.bytes()),
-        null,
         null);
   }
 
@@ -67,33 +65,24 @@ public final class ControllerProxy implements Controller {
       ImageArrivals arrivals,
       AtomicInteger inFlight,
       @Nullable ClientRequests ofClients,
-      @Nullable String client,
-      @Nullable Long partitionsMax) {
+      @Nullable String client) {
     this.controller = controller;
     this.system = system;
     this.arrivals = arrivals;
     this.inFlight = inFlight;
     this.ofClients = ofClients;
     this.client = client;
-    this.partitionsMax = partitionsMax;
   }
 
   @Override
   public Controller onBehalfOf(String named) {
-    return new ControllerProxy(
-        controller, system, arrivals, inFlight, ofClients, named, partitionsMax);
-  }
-
-  @Override
-  public Controller withAtMost(long partitions) {
-    return new ControllerProxy(
-        controller, system, arrivals, inFlight, ofClients, client, partitions);
+    return new ControllerProxy(controller, system, arrivals, inFlight, ofClients, named);
   }
 
   @Override
   public Controller onBehalfOfNode(BrokerId node) {
     return new ControllerProxy(
-        controller, system, arrivals, inFlight, null, Ask.NODE_PREFIX + node, null);
+        controller, system, arrivals, inFlight, null, Ask.NODE_PREFIX + node);
   }
 
   @Override
@@ -167,7 +156,7 @@ public final class ControllerProxy implements Controller {
     Callbacks.onComplete(
         AskPattern.<Command, ControllerReply<R>>ask(
             controller,
-            replyTo -> new Ask<>(request, replyTo, client, partitionsMax),
+            replyTo -> new Ask<>(request, replyTo, client),
             timeout,
             system.scheduler()),
         (reply, failure) -> {

@@ -15,4 +15,12 @@ public interface GrowthLimit {
    * @throws dev.ritsem.base.WireException to refuse the whole request
    */
   void check(ClusterImage image, ControllerRequest<?> request, List<MetadataEvent> events);
+
+  /** This limit, and then another one. */
+  default GrowthLimit and(GrowthLimit another) {
+    return (image, request, events) -> {
+      check(image, request, events);
+      another.check(image, request, events);
+    };
+  }
 }

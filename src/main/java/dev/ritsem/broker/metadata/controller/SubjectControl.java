@@ -33,11 +33,6 @@ public interface SubjectControl {
     return List.of();
   }
 
-  /** The partitions that the subject has; see {@link Controller#withAtMost}. */
-  default long partitionCount(ClusterImage image) {
-    return 0;
-  }
-
   /** The decisions that are made periodically. */
   default List<Periodic> periodic() {
     return List.of();

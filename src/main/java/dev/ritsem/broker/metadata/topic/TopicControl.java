@@ -80,11 +80,6 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   }
 
   @Override
-  public long partitionCount(ClusterImage image) {
-    return TopicsImage.of(image).partitionCount();
-  }
-
-  @Override
   public void register(Decisions decisions) {
     decisions.on(
         CreateTopics.class,

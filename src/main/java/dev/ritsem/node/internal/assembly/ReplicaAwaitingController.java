@@ -32,11 +32,6 @@ public record ReplicaAwaitingController(
     return new ReplicaAwaitingController(controller.onBehalfOf(client), images, replicas);
   }
 
-  @Override
-  public Controller withAtMost(long partitions) {
-    return new ReplicaAwaitingController(controller.withAtMost(partitions), images, replicas);
-  }
-
   private <R> CompletionStage<R> followed(CompletionStage<R> created) {
     return created.thenCompose(
         response ->

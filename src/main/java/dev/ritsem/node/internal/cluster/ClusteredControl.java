@@ -72,6 +72,7 @@ import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.StartObserver;
+import dev.ritsem.node.internal.memory.ReplicaRoom;
 import dev.ritsem.node.internal.memory.SnapshotRoom;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerConnector;
@@ -89,6 +90,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -359,7 +361,8 @@ public final class ClusteredControl implements NodeControl {
                     new MutationQuotas(parts.settings(), parts.clock()),
                     parts.sources())
                 .withPolicies(parts.policies())
-                .within(new SnapshotRoom(parts.settings())),
+                .within(
+                    new ReplicaRoom(liveness::replicasMax).and(new SnapshotRoom(parts.settings()))),
         timings,
         VoterPolicy.of(parts.settings()),
         members,
@@ -474,7 +477,8 @@ public final class ClusteredControl implements NodeControl {
   }
 
   @Override
-  public void takeBrokers(String clusterId, SocketServer server, Replicas replicas) {
+  public void takeBrokers(
+      String clusterId, SocketServer server, Replicas replicas, IntSupplier replicasMax) {
     condition =
         new ConditionWatch(
             new ConditionWatch.Parts(
@@ -484,6 +488,7 @@ public final class ClusteredControl implements NodeControl {
                 parts.disk(),
                 parts.directories().paths(),
                 replicas,
+                replicasMax,
                 Objects.requireNonNull(links)::unreachable,
                 parts.images(),
                 otherBrokers,

@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -55,6 +56,7 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
       Disk disk,
       List<Path> directories,
       Replicas replicas,
+      IntSupplier replicasMax,
       Supplier<Set<BrokerId>> failingLinks,
       ImagePublisher images,
       BrokerClient brokers,
@@ -133,7 +135,8 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
         loops.stream().mapToInt(ProgressProbe::delayMs).max().orElse(0),
         diskDelayMs,
         !parts.replicas().fullDirectories().isEmpty(),
-        unreachable());
+        unreachable(),
+        parts.replicasMax().getAsInt());
   }
 
   private void releaseClients() {

@@ -16,6 +16,7 @@ import dev.ritsem.wire.routing.BrokerClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 
 /**
@@ -53,8 +54,13 @@ public interface NodeControl {
   /** Sends requests to the other brokers. */
   BrokerClient otherBrokers();
 
-  /** Accepts connections of other brokers: followers, and clients of a voter's heartbeats. */
-  void takeBrokers(String clusterId, SocketServer server, Replicas replicas);
+  /**
+   * Accepts connections of other brokers: followers, and clients of a voter's heartbeats.
+   *
+   * @param replicasMax how many replicas this node has memory for, which it tells the controller
+   */
+  void takeBrokers(
+      String clusterId, SocketServer server, Replicas replicas, IntSupplier replicasMax);
 
   /**
    * Registers the node as a fenced broker.

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.errors.NetworkException;
 
@@ -176,7 +177,8 @@ public final class StandaloneControl implements NodeControl {
   }
 
   @Override
-  public void takeBrokers(String clusterId, SocketServer server, Replicas replicas) {
+  public void takeBrokers(
+      String clusterId, SocketServer server, Replicas replicas, IntSupplier replicasMax) {
     // A single node has no other brokers.
   }
 

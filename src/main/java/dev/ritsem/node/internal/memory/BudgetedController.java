@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A controller that refuses metadata for which this node has no memory. Every node holds all
- * metadata, so the one that receives a request stands for the others.
+ * metadata, so the one that receives a request stands for the others. Their replicas differ: see
+ * {@link ReplicaRoom}.
  */
 public record BudgetedController(Controller controller, MetadataMemory memory)
     implements Controller {
@@ -24,8 +25,7 @@ public record BudgetedController(Controller controller, MetadataMemory memory)
     } catch (WireException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
-    Long partitionsMax = reserved.partitionsMax();
-    return (partitionsMax == null ? controller : controller.withAtMost(partitionsMax))
+    return controller
         .ask(request, timeout)
         .whenComplete(
             (response, failure) ->

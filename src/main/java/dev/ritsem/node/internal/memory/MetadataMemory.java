@@ -1,6 +1,5 @@
 package dev.ritsem.node.internal.memory;
 
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
@@ -8,29 +7,25 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.metadata.MetadataSubjects;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.broker.metadata.topic.TopicImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Charges the cluster's metadata and this node's replicas to the memory budget. They are measured
  * now and then; what was admitted since counts in advance.
  *
  * <p>An idle replica takes little, but any consumer can wake it. So new partitions are admitted
- * only if the fullest broker could hold all of its replicas active, and other state must leave room
- * for those of this node. Thread-safe.
+ * only if this node could hold all of its replicas active, and other state must leave room for
+ * them. The other brokers tell the controller their {@link #replicasMax}. Thread-safe.
  */
 public final class MetadataMemory {
   private static final String ADMINISTRATION = "(administration)";
@@ -54,13 +49,14 @@ public final class MetadataMemory {
   private final Replicas replicas;
   private final Supplier<Settings> settings;
 
+  /** Read for each heartbeat, so without the lock. */
+  private volatile Measured measured = new Measured(-1, 0, 0, 0);
+
   /** Guarded by this, like all below. */
   private final MemoryBudget.Charge charge;
 
-  private Measured measured = new Measured(-1, 0, 0, 0, 0);
-
-  /** Charged or reserved. */
-  private long replicaBytes;
+  /** What waking replicas would take beyond the room that is charged or reserved for them. */
+  private long ifAllWakeBytes;
 
   /** Of admitted requests without a response. */
   private long pendingBytes;
@@ -85,18 +81,17 @@ public final class MetadataMemory {
   /**
    * An image in numbers.
    *
-   * @param mostReplicas of one broker
+   * @param mostReplicas of one fenced broker. The controller may have no report of it, so this node
+   *     stands for it
    */
-  private record Measured(
-      long version, long bytes, long encodedBytes, long partitions, long mostReplicas) {
+  private record Measured(long version, long bytes, long encodedBytes, long mostReplicas) {
     static Measured of(ClusterImage image) {
       long encodedBytes = MetadataSubjects.FORMAT.sizeOf(image);
       return new Measured(
           image.version(),
           IMAGES * HeapSize.of(image) + ENCODED_IMAGES * encodedBytes,
           encodedBytes,
-          TopicsImage.of(image).partitionCount(),
-          MetadataMemory.mostReplicas(image));
+          mostReplicasOfFenced(image));
     }
   }
 
@@ -112,12 +107,10 @@ public final class MetadataMemory {
   /**
    * An admitted request.
    *
-   * @param partitionsMax the partitions of the cluster beyond which it may not fit any more; null
-   *     if they do not matter
    * @param end must run when the request has ended
    * @param timeOut runs instead if it has timed out
    */
-  record Reservation(@Nullable Long partitionsMax, Runnable end, Runnable timeOut) {}
+  record Reservation(Runnable end, Runnable timeOut) {}
 
   /**
    * Admits what a request would add.
@@ -128,15 +121,12 @@ public final class MetadataMemory {
     ClusterImage before = images.current();
     MetadataGrowth growth = MetadataGrowth.of(request, before, settings.get());
     if (growth.equals(MetadataGrowth.NONE)) {
-      return new Reservation(null, () -> {}, () -> {});
+      return new Reservation(() -> {}, () -> {});
     }
     long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
     synchronized (this) {
       checkSnapshotFits(growth);
-      long ifAllWake =
-          growth.replicas() == 0 || growth.isAdministration()
-              ? 0
-              : Math.max(0, measured.mostReplicas() * ACTIVE_REPLICA_BYTES - replicaBytes);
+      long ifAllWake = growth.replicas() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
       admit(growth, bytes + pendingBytes + unmeasuredBytes + ifAllWake)
           .ifPresent(
               refusal -> {
@@ -146,7 +136,6 @@ public final class MetadataMemory {
       pendingEncodedBytes += growth.encodedBytes();
     }
     return new Reservation(
-        partitionsMax(growth, before),
         () -> ended(growth, bytes, images.current().version() != before.version()),
         () -> timedOut(growth, bytes));
   }
@@ -175,33 +164,23 @@ public final class MetadataMemory {
         : budget.admit(ADMINISTRATION, MemoryUse.METADATA, bytes);
   }
 
-  /** Other nodes admit partitions too, and at worst the fullest broker gets a replica of each. */
-  private @Nullable Long partitionsMax(MetadataGrowth growth, ClusterImage image) {
-    if (growth.replicas() == 0
-        || growth.isAdministration()
-        || BrokersImage.of(image).byId().size() == 1) {
-      return null;
-    }
-    long replicasMax = budget.accountLimit() / ACTIVE_REPLICA_BYTES - growth.replicas();
-    Measured last = lastMeasured();
-    long partitions = TopicsImage.of(image).partitionCount();
-    long room = replicasMax - last.mostReplicas() - Math.max(0, partitions - last.partitions());
-    // Counting anew takes long, so only when the estimate leaves little.
-    return partitions + (room > replicasMax / 4 ? room : replicasMax - mostReplicas(image));
+  /**
+   * How many active replicas this node can hold in all, beside its other state. Unlike {@link
+   * #reserve}, this includes the room that large accounts have to leave free, so that none of them
+   * can use it up without creating partitions.
+   */
+  public int replicasMax() {
+    long room = budget.roomFor(MemoryUse.METADATA) - measured.bytes();
+    long bytes = Math.max(0, Math.min(room, budget.accountLimit()));
+    return (int) Math.min(Integer.MAX_VALUE, bytes / ACTIVE_REPLICA_BYTES);
   }
 
-  private synchronized Measured lastMeasured() {
-    return measured;
-  }
-
-  private static long mostReplicas(ClusterImage image) {
-    Map<BrokerId, Long> counts = new HashMap<>();
-    for (TopicImage topic : TopicsImage.of(image).all()) {
-      topic
-          .partitions()
-          .forEach(one -> one.replicas().forEach(id -> counts.merge(id, 1L, Long::sum)));
-    }
-    return counts.values().stream().reduce(0L, Math::max);
+  private static long mostReplicasOfFenced(ClusterImage image) {
+    return BrokersImage.of(image).byId().values().stream()
+        .filter(BrokerRegistration::fenced)
+        .mapToLong(broker -> ReplicaRoom.replicasOn(broker.id(), image))
+        .max()
+        .orElse(0);
   }
 
   private synchronized void ended(MetadataGrowth growth, long bytes, boolean mayHaveAdded) {
@@ -242,7 +221,9 @@ public final class MetadataMemory {
     }
     synchronized (this) {
       measured = now;
-      replicaBytes = ofReplicas + budget.reserve(ifAllActive - ofReplicas);
+      long reserved = budget.reserve(ifAllActive - ofReplicas);
+      ifAllWakeBytes =
+          Math.max(ifAllActive, now.mostReplicas() * ACTIVE_REPLICA_BYTES) - ofReplicas - reserved;
       unmeasuredBytes -= covered;
       unmeasuredEncodedBytes -= coveredEncoded;
       measurements++;

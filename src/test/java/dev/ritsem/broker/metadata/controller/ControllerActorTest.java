@@ -373,17 +373,6 @@ class ControllerActorTest {
   }
 
   @Test
-  void aRequestThatAnotherHasOvertakenIsRefused() throws Exception {
-    Controller controller = controller(1_000);
-    registerNode(controller);
-    Controller whileEmpty = controller.withAtMost(0);
-
-    answer(create(whileEmpty, "a"));
-
-    assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, create(whileEmpty, "b"));
-  }
-
-  @Test
   void theNumberOfPendingRequestsIsLimited() {
     ActorRef<ControllerActor.Command> nobody =
         actors.kit().createTestProbe(ControllerActor.Command.class).ref();

@@ -28,6 +28,6 @@ class WaitingClientAsksTest {
   }
 
   private void add(String client) {
-    waiting.add(new Ask<>(new ReserveProducerIds(), actors.system().ignoreRef(), client, null));
+    waiting.add(new Ask<>(new ReserveProducerIds(), actors.system().ignoreRef(), client));
   }
 }

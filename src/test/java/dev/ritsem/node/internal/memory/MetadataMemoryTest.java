@@ -11,6 +11,7 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.metadata.MetadataSubjects;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
@@ -184,6 +185,15 @@ class MetadataMemoryTest {
 
     NewTopic more = new NewTopic("b", 30, 1, List.of(), Map.of());
     assertThat(withReplicas.reserve(new CreateTopics(List.of(more), false))).isNotNull();
+  }
+
+  @Test
+  void theReplicasOfAnotherBrokerCountOnlyWhileItIsFenced() {
+    cluster.created("a", 200, 1);
+    assertThat(admits(creationOf("b", 1))).isTrue();
+
+    cluster.fence(BrokersImage.of(cluster.image).byId().keySet().iterator().next().value());
+    assertThat(admits(creationOf("b", 1))).isFalse();
   }
 
   private MetadataMemory measureIdleReplicas(int count) {

@@ -22,14 +22,18 @@ public enum MemoryArea {
   private static final int DEFAULT_PERCENT_OF_HEAP = 80;
   private static final int PERCENT = 100;
 
+  /** The node's own objects and its operations in progress, which shrink little with the heap. */
+  private static final long UNCHARGED_BYTES_MIN = 80L << 20;
+
   public static final Setting<Long> BUDGET_BYTES =
       Setting.ofLong("ritsem.memory.budget.bytes", -1L)
           .atLeast(-1L)
           .documentation(
               "Heap for everything that clients make the node hold, and for its caches. Near the"
                   + " limit, the heaviest user loses connections and sessions, and cannot add"
-                  + " groups, offsets, producers or topics. -1: 80% of the JVM's maximum heap. Set"
-                  + " it if the node shares its JVM with an application or with other nodes.")
+                  + " groups, offsets, producers or topics. -1: 80% of the JVM's maximum heap, or"
+                  + " down to 50% where that leaves less than 80 MB. Set it"
+                  + " if the node shares its JVM with an application or with other nodes.")
           .build();
 
   private final int percent;
@@ -41,10 +45,12 @@ public enum MemoryArea {
   /** The size of this area, in bytes. */
   public long bytes(Settings settings) {
     long configured = settings.get(BUDGET_BYTES);
-    long budget =
-        configured > 0
-            ? configured
-            : Runtime.getRuntime().maxMemory() / PERCENT * DEFAULT_PERCENT_OF_HEAP;
+    long budget = configured > 0 ? configured : defaultBudget(Runtime.getRuntime().maxMemory());
     return budget / PERCENT * percent;
+  }
+
+  static long defaultBudget(long heapBytes) {
+    long usual = heapBytes / PERCENT * DEFAULT_PERCENT_OF_HEAP;
+    return Math.max(heapBytes / 2, Math.min(usual, heapBytes - UNCHARGED_BYTES_MIN));
   }
 }

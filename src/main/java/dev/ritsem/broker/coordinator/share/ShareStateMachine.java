@@ -16,6 +16,7 @@ import dev.ritsem.broker.coordinator.share.ShareStateRequest.RewriteShareState;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,11 @@ public final class ShareStateMachine
 
   private final SharePartitionKey key;
   private final int updatesPerSnapshot;
+
+  /** Lacks the updates in {@link #unmerged}; see {@link #current}. */
   private @Nullable Stored stored;
+
+  private @Nullable Unmerged unmerged;
   private @Nullable TopicsImage topics;
 
   /**
@@ -48,6 +53,33 @@ public final class ShareStateMachine
     /** The snapshot keeps its batches until the next one, even if the state has fewer by now. */
     int batchCount() {
       return Math.max(snapshot.state().batches().size(), state.batches().size());
+    }
+  }
+
+  /**
+   * Replayed updates. A merge copies the whole state, so they collect until they are as large or
+   * the state is needed. The order of their batches does not matter.
+   */
+  private static final class Unmerged {
+    private final List<StateBatch> batches = new ArrayList<>();
+    private int leaderEpoch = Integer.MIN_VALUE;
+    private long startOffset = ShareState.NO_OFFSET;
+    private int completeCount;
+    private int count;
+
+    void add(ShareUpdate update) {
+      batches.addAll(update.batches());
+      leaderEpoch = Math.max(leaderEpoch, update.leaderEpoch());
+      startOffset = Math.max(startOffset, update.startOffset());
+      completeCount = update.deliveryCompleteCount();
+      count++;
+    }
+
+    Stored appliedTo(Stored before) {
+      return new Stored(
+          before.snapshot(),
+          before.state().after(leaderEpoch, startOffset, completeCount, batches),
+          before.updates() + count);
     }
   }
 
@@ -70,7 +102,7 @@ public final class ShareStateMachine
     } else if (request instanceof ReadShareState read) {
       read(read, nowMs, output);
     } else if (request instanceof DescribeShareState describe) {
-      output.answer(describe.reply(), stored == null ? ShareState.NONE : stored.state());
+      output.answer(describe.reply(), stored == null ? ShareState.NONE : present().state());
     } else if (request instanceof InitializeShareState initialize) {
       initialize(initialize, nowMs, output);
     } else if (request instanceof DeleteShareState delete) {
@@ -80,7 +112,7 @@ public final class ShareStateMachine
       output.answer(delete.reply(), ErrorCode.NONE, failure -> failure);
     } else if (request instanceof RewriteShareState rewrite) {
       if (stored != null) {
-        snapshot(stored.state(), nowMs, output);
+        snapshot(present().state(), nowMs, output);
       }
       output.answer(rewrite.reply(), ErrorCode.NONE, failure -> failure);
     }
@@ -89,7 +121,7 @@ public final class ShareStateMachine
   private void initialize(
       InitializeShareState request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
     require(request.stateEpoch() >= 0 && request.startOffset() >= ShareState.NO_OFFSET);
-    Stored before = stored;
+    Stored before = current();
     if (before != null && request.stateEpoch() < before.state().stateEpoch()) {
       throw new WireException(
           ErrorCode.FENCED_STATE_EPOCH,
@@ -170,7 +202,7 @@ public final class ShareStateMachine
   }
 
   private Stored present() {
-    Stored present = stored;
+    Stored present = current();
     if (present == null) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST, "The share partition %s is not initialized.".formatted(key));
@@ -220,25 +252,37 @@ public final class ShareStateMachine
   @Override
   public void replay(ShareStateEvent event, long producerId) {
     if (event instanceof ShareSnapshot snapshot) {
-      stored = new Stored(snapshot, snapshot.state(), 0);
+      replace(new Stored(snapshot, snapshot.state(), 0));
     } else if (event instanceof ShareUpdate update) {
       Stored before = stored;
       // Deleting records may leave an update without its snapshot; the next one follows.
       if (before != null) {
-        stored =
-            new Stored(
-                before.snapshot(),
-                before
-                    .state()
-                    .after(
-                        update.leaderEpoch(),
-                        update.startOffset(),
-                        update.deliveryCompleteCount(),
-                        update.batches()),
-                before.updates() + 1);
+        Unmerged updates = unmerged == null ? new Unmerged() : unmerged;
+        unmerged = updates;
+        updates.add(update);
+        if (updates.batches.size() >= before.state().batches().size()) {
+          merge();
+        }
       }
     } else {
-      stored = null;
+      replace(null);
+    }
+  }
+
+  private void replace(@Nullable Stored next) {
+    stored = next;
+    unmerged = null;
+  }
+
+  /** The logged state with all updates. */
+  private @Nullable Stored current() {
+    merge();
+    return stored;
+  }
+
+  private void merge() {
+    if (stored != null && unmerged != null) {
+      replace(unmerged.appliedTo(stored));
     }
   }
 
@@ -268,13 +312,13 @@ public final class ShareStateMachine
 
   @Override
   public Object savepoint() {
-    return stored == null ? NOTHING : stored;
+    return stored == null ? NOTHING : present();
   }
 
   @Override
   public void rollBack(
       Object savepoint, ErrorCode error, long nowMs, StateMachineOutput<ShareStateEvent> output) {
-    stored = savepoint instanceof Stored before ? before : null;
+    replace(savepoint instanceof Stored before ? before : null);
   }
 
   @Override
@@ -284,7 +328,7 @@ public final class ShareStateMachine
 
   @Override
   public long heapBytes() {
-    Stored present = stored;
+    Stored present = current();
     return PARTITION_BYTES
         // A snapshot that was loaded has its own copy.
         + 2 * HeapSize.of(key.groupId())

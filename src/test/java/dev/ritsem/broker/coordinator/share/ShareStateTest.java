@@ -2,6 +2,10 @@ package dev.ritsem.broker.coordinator.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareSnapshot;
+import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareUpdate;
+import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +40,57 @@ class ShareStateTest {
     ShareState twice = ShareState.NONE.after(1, 0, 0, changes).after(1, 0, 0, changes);
 
     assertThat(twice.batches()).hasSameSizeAs(changes);
+  }
+
+  @Test
+  void smallUpdatesAreReplayedWithoutCopyingTheStateForEach() throws Exception {
+    SharePartitionKey key = new SharePartitionKey("g", new TopicId(1, 1), 0);
+    List<StateBatch> many = LongStream.range(0, 40_000).mapToObj(i -> done(2 * i)).toList();
+    ShareStateMachine machine = new ShareStateMachine(key, 500);
+    machine.replay(new ShareSnapshot(key, 0, new ShareState(0, 0, 0, 0, many), 0, 0), -1);
+
+    long allocated =
+        Allocations.bytesOf(
+            () -> {
+              for (int i = 0; i < 500; i++) {
+                machine.replay(new ShareUpdate(key, 0, 1, i, i, List.of(done(79_997 - 2 * i))), -1);
+              }
+              return machine.savepoint();
+            });
+
+    assertThat(allocated).isLessThan(50_000_000);
+  }
+
+  @Test
+  void updatesThatAreReplayedTogetherGiveTheSameState() {
+    Seeds.forEach(getClass(), SEEDS, ShareStateTest::replay);
+  }
+
+  private static void replay(long seed) {
+    Random random = Seeds.random(seed);
+    SharePartitionKey key = new SharePartitionKey("g", new TopicId(1, 1), 0);
+    ShareStateMachine together = new ShareStateMachine(key, 500);
+    ShareStateMachine singly = new ShareStateMachine(key, 500);
+    List<StateBatch> many = LongStream.range(0, OFFSETS / 2).mapToObj(i -> done(2 * i)).toList();
+    for (int i = 0; i < 50; i++) {
+      long first = random.nextInt(OFFSETS);
+      DeliveryState to = random.nextBoolean() ? DeliveryState.AVAILABLE : DeliveryState.ARCHIVED;
+      StateBatch change =
+          new StateBatch(first, first + random.nextInt(5), to, (short) random.nextInt(4));
+      ShareStateEvent event =
+          i == 0 || random.nextInt(30) == 0
+              ? new ShareSnapshot(key, i, new ShareState(i, 0, 0, 0, many), 0, 0)
+              : new ShareUpdate(
+                  key, 0, random.nextInt(9), random.nextInt(9) - 1, i, List.of(change));
+      together.replay(event, -1);
+      singly.replay(event, -1);
+      assertThat(singly.savepoint()).isNotNull();
+    }
+    assertThat(together.savepoint()).isEqualTo(singly.savepoint());
+  }
+
+  private static StateBatch done(long offset) {
+    return new StateBatch(offset, offset, DeliveryState.ACKNOWLEDGED, (short) 1);
   }
 
   private static void merge(long seed) {

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -23,11 +24,13 @@ public final class ShareSession {
   private final String groupId;
   private final String memberId;
   private final Connection connection;
+  private final String account;
   private final SharedBudget<String>.Claim memory;
   private final Set<SharePartitionKey> partitions = new LinkedHashSet<>();
   private int nextEpoch = 1;
   private volatile int size;
   private volatile boolean hasEnded;
+  private final AtomicBoolean isDisplaced = new AtomicBoolean();
 
   /**
    * @param memory makes the session's claim
@@ -40,6 +43,7 @@ public final class ShareSession {
     this.groupId = groupId;
     this.memberId = memberId;
     this.connection = connection;
+    this.account = connection.account();
     this.memory = memory.apply(this);
   }
 
@@ -57,6 +61,21 @@ public final class ShareSession {
 
   Connection connection() {
     return connection;
+  }
+
+  /** Any thread. */
+  String account() {
+    return account;
+  }
+
+  /** Promises its place to another session; true for the first caller only. Any thread. */
+  boolean displace() {
+    return isDisplaced.compareAndSet(false, true);
+  }
+
+  /** Any thread. */
+  boolean isDisplaced() {
+    return isDisplaced.get();
   }
 
   /** The partitions, those that delivered longest ago first. */

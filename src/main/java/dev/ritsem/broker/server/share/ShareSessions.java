@@ -6,11 +6,13 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Connection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 
 /**
  * The share sessions on this broker, one per group and member, like Kafka's ShareSessionCache. A
@@ -37,7 +39,7 @@ public final class ShareSessions {
   /** Connections whose end is watched. */
   private final Set<Connection> watched = ConcurrentHashMap.newKeySet();
 
-  /** Sessions that ended with their connection, or lost their memory. */
+  /** Sessions that ended with their connection, or lost their memory or their place. */
   private final LongAdder evictions = new LongAdder();
 
   private record Member(String groupId, String memberId) {}
@@ -66,7 +68,9 @@ public final class ShareSessions {
    */
   public ShareSession open(String groupId, String memberId, Connection connection) {
     Member member = new Member(groupId, memberId);
-    if (sessions.size() >= sizeMax && !sessions.containsKey(member)) {
+    if (sessions.size() >= sizeMax
+        && !sessions.containsKey(member)
+        && !makeRoomFor(connection.account())) {
       throw new WireException(
           ErrorCode.SHARE_SESSION_LIMIT_REACHED, "Too many share sessions on this broker.");
     }
@@ -75,13 +79,7 @@ public final class ShareSessions {
             groupId,
             memberId,
             connection,
-            opened ->
-                memory
-                    .transients()
-                    .claim(
-                        connection.account(),
-                        0,
-                        () -> connection.eventLoop().execute(() -> evict(opened))));
+            opened -> memory.transients().claim(connection.account(), 0, () -> evictSoon(opened)));
     ShareSession replaced = sessions.put(member, session);
     if (replaced != null) {
       replaced.memory().release();
@@ -91,6 +89,26 @@ public final class ShareSessions {
       connection.onClose(() -> closed(connection));
     }
     return session;
+  }
+
+  /** Evicts a session of the account with the most, if that has over twice as many as this one. */
+  private boolean makeRoomFor(String account) {
+    Map<String, List<ShareSession>> byAccount =
+        sessions.values().stream()
+            .filter(session -> !session.isDisplaced())
+            .collect(Collectors.groupingBy(ShareSession::account));
+    int own = byAccount.getOrDefault(account, List.of()).size();
+    List<ShareSession> most =
+        byAccount.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+    if (most.size() > 2 * own + 1) {
+      for (ShareSession session : most) {
+        if (session.displace()) {
+          evictSoon(session);
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**
@@ -138,6 +156,10 @@ public final class ShareSessions {
           ErrorCode.SHARE_SESSION_LIMIT_REACHED,
           "This broker has no memory for the share session.");
     }
+  }
+
+  private void evictSoon(ShareSession session) {
+    session.connection().eventLoop().execute(() -> evict(session));
   }
 
   private void evict(ShareSession session) {

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** A connection whose event loop is the caller, and which a test closes. */
 public final class ClosableConnection implements Connection {
@@ -17,6 +18,18 @@ public final class ClosableConnection implements Connection {
   private final List<Runnable> nextRequest = new ArrayList<>();
   private String softwareName = "";
   private boolean closed;
+  private KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
+
+  public static ClosableConnection of(String user) {
+    ClosableConnection connection = new ClosableConnection();
+    connection.principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
+    return connection;
+  }
+
+  @Override
+  public KafkaPrincipal principal() {
+    return principal;
+  }
 
   public void close() {
     closed = true;

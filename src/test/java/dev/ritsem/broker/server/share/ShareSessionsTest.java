@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -37,6 +38,26 @@ class ShareSessionsTest {
 
     all.forEach(sessions::end);
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void atTheLimitAUserWithFewSessionsDisplacesTheOneWithTheMost() {
+    List<ShareSession> greedy =
+        IntStream.range(0, 2_000).mapToObj(i -> sessions.open("g", "m" + i, connection)).toList();
+    assertThatThrownBy(() -> sessions.open("g", "more", connection))
+        .hasMessageContaining("Too many share sessions");
+
+    ClosableConnection second = ClosableConnection.of("second");
+    List<ShareSession> modest =
+        IntStream.range(0, 667).mapToObj(i -> sessions.open("h", "m" + i, second)).toList();
+
+    for (ClosableConnection either : List.of(connection, second)) {
+      assertThatThrownBy(() -> sessions.open("g", "more", either))
+          .hasMessageContaining("Too many share sessions");
+    }
+    assertThat(greedy).filteredOn(ShareSession::hasEnded).hasSameSizeAs(modest);
+    assertThat(modest).noneMatch(ShareSession::hasEnded);
+    assertThat(sessions.count()).isEqualTo(2_000);
   }
 
   /** Without an order of the keys, this took minutes. */

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ final class AppendQueue {
   private static final int ROOM_FOR_HEADER_BYTES = 512;
 
   private final Compression codec;
+  private final ObjLongConsumer<String> charge;
   private final Deque<Item> waiting = new ArrayDeque<>();
 
   private long waitingBytes;
@@ -54,7 +57,12 @@ final class AppendQueue {
   /** Batches that were handed out and are not settled, oldest first. */
   private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
-  AppendQueue(Compression codec) {
+  /**
+   * @param charge gets the account and the size of each write, and the negative size once it is
+   *     gone
+   */
+  AppendQueue(Compression codec, ObjLongConsumer<String> charge) {
+    this.charge = charge;
     this.codec = codec;
   }
 
@@ -127,6 +135,14 @@ final class AppendQueue {
   void offer(PendingWrite write) {
     waiting.add(new Item(write, null));
     waitingBytes += write.sizeInBytes();
+    charge.accept(write.account(), write.sizeInBytes());
+  }
+
+  private void release(Item item) {
+    PendingWrite write = item.write();
+    if (write != null) {
+      charge.accept(write.account(), -write.sizeInBytes());
+    }
   }
 
   void offer(Marker marker) {
@@ -287,6 +303,7 @@ final class AppendQueue {
     }
     inFlight.remove();
     inFlightBytes -= oldest.batch.sizeInBytes();
+    oldest.batch.items().forEach(this::release);
     AppendOutcome outcome = AppendOutcome.of(error);
     if (outcome == AppendOutcome.REFUSED) {
       voidAfter(oldest.batch);
@@ -301,7 +318,10 @@ final class AppendQueue {
         entityIds.add(item.write().entityId());
       }
     }
-    waiting.removeIf(item -> item.write() != null && entityIds.contains(item.write().entityId()));
+    Predicate<Item> isVoid =
+        item -> item.write() != null && entityIds.contains(item.write().entityId());
+    waiting.stream().filter(isVoid).forEach(this::release);
+    waiting.removeIf(isVoid);
     waitingBytes =
         waiting.stream()
             .mapToLong(item -> item.write() == null ? 0 : item.write().sizeInBytes())
@@ -327,10 +347,12 @@ final class AppendQueue {
   void close(ErrorCode error) {
     inFlight.forEach(one -> waiting.addAll(one.batch.items()));
     for (Item item : waiting) {
+      release(item);
       if (item.marker() != null) {
         item.marker().done().complete(error);
       }
     }
     waiting.clear();
+    inFlight.clear();
   }
 }

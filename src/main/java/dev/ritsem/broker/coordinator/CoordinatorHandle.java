@@ -1,15 +1,18 @@
 package dev.ritsem.broker.coordinator;
 
 import akka.actor.typed.ActorRef;
-import java.util.concurrent.atomic.AtomicInteger;
+import dev.ritsem.base.limit.Limiter;
 import org.jspecify.annotations.Nullable;
 
 /** Thread-safe handle of a coordinator on this broker. */
 final class CoordinatorHandle {
-  /** Maximum number of requests that wait in one partition. */
+  /** Maximum number of requests of one account that wait in one partition. */
   static final int REQUESTS_MAX = 10_000;
 
-  private final AtomicInteger waiting = new AtomicInteger();
+  /** The same for all accounts, so that one cannot take all places. */
+  private static final int TOTAL_MAX = REQUESTS_MAX + REQUESTS_MAX / 4;
+
+  private final Limiter<String> waiting = new Limiter<>();
 
   private volatile @Nullable ActorRef<PartitionCoordinator.Command> actor;
   private volatile boolean wasLoaded;
@@ -43,15 +46,11 @@ final class CoordinatorHandle {
   }
 
   /** Reserves a place in the queue; false if it is full. */
-  boolean enter() {
-    if (waiting.incrementAndGet() > REQUESTS_MAX) {
-      waiting.decrementAndGet();
-      return false;
-    }
-    return true;
+  boolean enter(String account) {
+    return waiting.tryAcquire(account, 1, TOTAL_MAX, REQUESTS_MAX);
   }
 
-  void leave() {
-    waiting.decrementAndGet();
+  void leave(String account) {
+    waiting.release(account, 1);
   }
 }

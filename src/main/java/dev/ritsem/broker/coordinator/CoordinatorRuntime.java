@@ -152,8 +152,11 @@ public final class CoordinatorRuntime<
     ActorRef<PartitionCoordinator.Command> actor = found == null ? null : found.actor();
     if (found == null || actor == null || !lease.held()) {
       request.refuse(unavailableError(partition), null);
-    } else if (found.enter()) {
-      send(found, actor, new PartitionCoordinator.Request(request, found));
+      return;
+    }
+    PartitionCoordinator.Request message = new PartitionCoordinator.Request(request, found);
+    if (found.enter(message.account())) {
+      send(found, actor, message);
     } else {
       request.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many pending requests");
     }

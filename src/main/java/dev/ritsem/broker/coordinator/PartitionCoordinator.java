@@ -72,11 +72,20 @@ final class PartitionCoordinator<
 
   sealed interface Command {}
 
-  /** A request of a client, for one of the entities. */
-  record Request(CoordinatorRequest request, CoordinatorHandle handle, AtomicBoolean claimed)
+  /**
+   * A request of a client, for one of the entities.
+   *
+   * @param account stays the same, even if the client logs in again
+   */
+  record Request(
+      CoordinatorRequest request, String account, CoordinatorHandle handle, AtomicBoolean claimed)
       implements Command, Undeliverable {
     Request(CoordinatorRequest request, CoordinatorHandle handle) {
-      this(request, handle, new AtomicBoolean());
+      this(request, accountOf(request.reply()), handle, new AtomicBoolean());
+    }
+
+    private static String accountOf(@Nullable ResponseCallback<?> reply) {
+      return reply == null ? MemoryBudget.NODE : reply.account();
     }
 
     /**
@@ -86,7 +95,7 @@ final class PartitionCoordinator<
     boolean claim() {
       boolean isFirst = claimed.compareAndSet(false, true);
       if (isFirst) {
-        handle.leave();
+        handle.leave(account);
       }
       return isFirst;
     }
@@ -229,7 +238,7 @@ final class PartitionCoordinator<
     this.epochs = leadership.epochs();
     this.partition = partition;
     this.timers = timers;
-    this.appends = new AppendQueue(shared.settings().codec());
+    this.appends = new AppendQueue(shared.settings().codec(), shared.backlog()::charge);
     this.backlog = shared.backlog().new Part();
     this.machines = new RunningStateMachines<>(shared, factory, leadership.image(), new Writes());
   }
@@ -297,8 +306,7 @@ final class PartitionCoordinator<
   }
 
   private void offer(Request message) {
-    ResponseCallback<?> reply = message.request().reply();
-    String account = reply == null ? MemoryBudget.NODE : reply.account();
+    String account = message.account();
     String entityId = message.request().entityId();
     if (turns.isFull(account, entityId)) {
       message.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
@@ -322,7 +330,7 @@ final class PartitionCoordinator<
     if (!message.claim()) {
       return;
     }
-    if (hasFullBacklog()) {
+    if (hasFullBacklog(message.account())) {
       message
           .request()
           .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes are waiting to be appended");
@@ -331,9 +339,14 @@ final class PartitionCoordinator<
     machines.handle((Q) message.request());
   }
 
+  /** For the work that no client has asked for. */
   private boolean hasFullBacklog() {
+    return hasFullBacklog(MemoryBudget.NODE);
+  }
+
+  private boolean hasFullBacklog(String account) {
     backlog.resize(appends.heldBytes());
-    return backlog.isFull();
+    return backlog.isFull(account);
   }
 
   // Safe: the query was made for this coordinator's state machines.
@@ -449,8 +462,8 @@ final class PartitionCoordinator<
     }
 
     @Override
-    public boolean hasRoomFor(long bytes) {
-      return backlog.hasRoomFor(bytes);
+    public boolean hasRoomFor(String account, long bytes) {
+      return backlog.hasRoomFor(account, bytes);
     }
   }
 

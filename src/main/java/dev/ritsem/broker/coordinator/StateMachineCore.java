@@ -546,6 +546,7 @@ final class StateMachineCore<
       ErrorCode refusal = refusal();
       return new PendingWrite(
           entityId,
+          account(),
           lastWrite,
           producerId,
           producerEpoch,
@@ -558,7 +559,7 @@ final class StateMachineCore<
       if (bytes > writeBytesMax) {
         return ErrorCode.RECORD_LIST_TOO_LARGE;
       }
-      return client == null || writes.hasRoomFor(bytes)
+      return client == null || writes.hasRoomFor(account(), bytes)
           ? ErrorCode.NONE
           : ErrorCode.COORDINATOR_NOT_AVAILABLE;
     }

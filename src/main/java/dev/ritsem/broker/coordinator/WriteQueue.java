@@ -11,7 +11,7 @@ interface WriteQueue {
   }
 
   /** Whether a client may add a write of this size now. */
-  default boolean hasRoomFor(long bytes) {
+  default boolean hasRoomFor(String account, long bytes) {
     return true;
   }
 }

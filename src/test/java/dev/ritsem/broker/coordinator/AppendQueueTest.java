@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.AppendQueue.Batch;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
@@ -15,13 +16,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class AppendQueueTest {
   private static final int BYTES_MAX = 10_000;
   private static final long NOW_MS = 1_700_000_000_000L;
 
-  private final AppendQueue queue = new AppendQueue(Compression.NONE);
+  private final Limiter<String> charged = new Limiter<>();
+  private final AppendQueue queue = new AppendQueue(Compression.NONE, charged::acquire);
   private Batch last = new Batch(0, List.of(), null, ErrorCode.NONE);
 
   @Test
@@ -65,7 +68,7 @@ class AppendQueueTest {
 
   @Test
   void aLargeWriteFitsIfItCompressesWell() {
-    AppendQueue compressing = new AppendQueue(Compression.GZIP);
+    AppendQueue compressing = new AppendQueue(Compression.GZIP, (account, bytes) -> {});
     compressing.offer(write("large", 1, BYTES_MAX + 1));
     Batch batch = Objects.requireNonNull(compressing.next(BYTES_MAX, NOW_MS));
     assertThat(Objects.requireNonNull(batch.batches()).sizeInBytes()).isLessThan(BYTES_MAX);
@@ -223,6 +226,12 @@ class AppendQueueTest {
     return last;
   }
 
+  @AfterEach
+  void nothingStaysCharged() {
+    queue.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(charged.total()).isZero();
+  }
+
   /** Completes the last batch, the only one in flight. */
   private void settle(ErrorCode error) {
     queue.answered(last, error);
@@ -243,6 +252,7 @@ class AppendQueueTest {
   private static PendingWrite write(String entityId, long number, int bytes) {
     return new PendingWrite(
         entityId,
+        "user",
         number,
         CoordinatorStateMachine.NO_PRODUCER,
         (short) -1,
@@ -255,6 +265,7 @@ class AppendQueueTest {
       String entityId, long number, @Nullable VerificationGuard guard) {
     return new PendingWrite(
         entityId,
+        "user",
         number,
         7,
         (short) 0,
@@ -266,6 +277,7 @@ class AppendQueueTest {
   private static PendingWrite transactional(String entityId, long number, long producerId) {
     return new PendingWrite(
         entityId,
+        "user",
         number,
         producerId,
         (short) 0,

@@ -515,6 +515,46 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void theBacklogOfOneAccountStopsNeitherRequestsNorTimersOfAnother() {
+    serve(1);
+    partition.hold();
+    AwaitedReply<Long> large = tellAs("greedy", ENTITY, Action.ADD_ONE_BY_ONE, 10_000);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+
+    assertThat(tellAs("modest", otherEntity(), Action.READ_LATER, 1).await()).isEqualTo("0");
+    AwaitedReply<Long> small = tellAs("modest", otherEntity(), Action.ADD, 1);
+    assertThat(tellAs("greedy", ENTITY, Action.READ, 0).await())
+        .isEqualTo("COORDINATOR_NOT_AVAILABLE");
+
+    partition.commit();
+    assertThat(small.await()).isEqualTo("1");
+    assertThat(large.await()).isEqualTo("10000");
+  }
+
+  @Test
+  void oneAccountCannotTakeAllPlacesInTheQueue() {
+    serve(1);
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    CompletableFuture<Void> allSent = new CompletableFuture<>();
+    Runnable block =
+        () -> {
+          busy.complete(null);
+          allSent.join();
+        };
+    broker.runtime.tell(new Counters.Request(ENTITY, Action.READ, 0, Counters.onResponse(block)));
+    busy.join();
+    for (int i = 0; i < CoordinatorHandle.REQUESTS_MAX; i++) {
+      tellAs("greedy", ENTITY, Action.READ, 0);
+    }
+    boolean greedyWaits = tellAs("greedy", ENTITY, Action.READ, 0).isOpen();
+    AwaitedReply<Long> other = tellAs("modest", otherEntity(), Action.READ, 0);
+    allSent.complete(null);
+
+    assertThat(greedyWaits).isFalse();
+    assertThat(other.await()).isEqualTo("0");
+  }
+
+  @Test
   void anEntityWithSlowRequestsLetsOthersGoFirst() {
     serve(1);
     Queue<String> order = new ConcurrentLinkedQueue<>();
@@ -613,6 +653,12 @@ class CoordinatorRuntimeTest {
     AwaitedReply<Long> large = broker.tell(ENTITY, Action.ADD_ONE_BY_ONE, 10_000);
     Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
     return large;
+  }
+
+  private AwaitedReply<Long> tellAs(String account, String entityId, Action action, long amount) {
+    AwaitedReply<Long> reply = new AwaitedReply<>();
+    broker.runtime.tell(new Counters.Request(entityId, action, amount, reply.paidBy(account)));
+    return reply;
   }
 
   private void serve(int leaderEpoch) {

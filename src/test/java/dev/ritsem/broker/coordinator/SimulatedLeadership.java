@@ -42,7 +42,7 @@ public final class SimulatedLeadership<
   private final Clock clock;
   private final Appender appender;
   private final Executor mailbox;
-  private final AppendQueue appends = new AppendQueue(Compression.NONE);
+  private final AppendQueue appends = new AppendQueue(Compression.NONE, (account, bytes) -> {});
   private final RunningStateMachines<E, Q, M> machines;
 
   private boolean isOver;

@@ -28,9 +28,15 @@ public interface Controller {
    * The same controller for the requests of a client, which the history of changes names.
    *
    * @param client as operators read it
+   * @param account whose share of the pending requests they use
    */
-  default Controller onBehalfOf(String client) {
+  default Controller onBehalfOf(String client, String account) {
     return this;
+  }
+
+  /** The same for an administrator, who needs no account. */
+  default Controller onBehalfOf(String client) {
+    return onBehalfOf(client, client);
   }
 
   /** The same for a node's own reports, which no limit on clients applies to. */

@@ -44,6 +44,9 @@ public final class ControllerProxy implements Controller {
 
   private final @Nullable String client;
 
+  /** Null for the requests of nodes. */
+  private final @Nullable String account;
+
   /**
    * @param controller on this node or another one
    * @param images of this node
@@ -56,6 +59,7 @@ public final class ControllerProxy implements Controller {
         new ImageArrivals(images),
         new AtomicInteger(),
         new ClientRequests(OperationLimit.CONTROLLER_REQUESTS.bytes()),
+        null,
         null);
   }
 
@@ -65,24 +69,26 @@ public final class ControllerProxy implements Controller {
       ImageArrivals arrivals,
       AtomicInteger inFlight,
       @Nullable ClientRequests ofClients,
-      @Nullable String client) {
+      @Nullable String client,
+      @Nullable String account) {
     this.controller = controller;
     this.system = system;
     this.arrivals = arrivals;
     this.inFlight = inFlight;
     this.ofClients = ofClients;
     this.client = client;
+    this.account = account;
   }
 
   @Override
-  public Controller onBehalfOf(String named) {
-    return new ControllerProxy(controller, system, arrivals, inFlight, ofClients, named);
+  public Controller onBehalfOf(String named, String payer) {
+    return new ControllerProxy(controller, system, arrivals, inFlight, ofClients, named, payer);
   }
 
   @Override
   public Controller onBehalfOfNode(BrokerId node) {
     return new ControllerProxy(
-        controller, system, arrivals, inFlight, null, Ask.NODE_PREFIX + node);
+        controller, system, arrivals, inFlight, null, Ask.NODE_PREFIX + node, null);
   }
 
   @Override
@@ -92,9 +98,9 @@ public final class ControllerProxy implements Controller {
 
   private <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout, int retries) {
     CompletionStage<R> response =
-        client == null || ofClients == null
+        account == null || ofClients == null
             ? askOnce(request, timeout, () -> {})
-            : askForClient(request, timeout, ofClients.enter(HeapSize.of(request)));
+            : askForClient(request, timeout, ofClients.enter(account, HeapSize.of(request)));
     if (retries == 0) {
       return response;
     }

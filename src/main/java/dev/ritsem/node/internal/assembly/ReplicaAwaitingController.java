@@ -28,8 +28,8 @@ public record ReplicaAwaitingController(
   }
 
   @Override
-  public Controller onBehalfOf(String client) {
-    return new ReplicaAwaitingController(controller.onBehalfOf(client), images, replicas);
+  public Controller onBehalfOf(String client, String account) {
+    return new ReplicaAwaitingController(controller.onBehalfOf(client, account), images, replicas);
   }
 
   private <R> CompletionStage<R> followed(CompletionStage<R> created) {

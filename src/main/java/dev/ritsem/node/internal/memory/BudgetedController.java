@@ -39,7 +39,7 @@ public record BudgetedController(Controller controller, MetadataMemory memory)
   }
 
   @Override
-  public Controller onBehalfOf(String client) {
-    return new BudgetedController(controller.onBehalfOf(client), memory);
+  public Controller onBehalfOf(String client, String account) {
+    return new BudgetedController(controller.onBehalfOf(client, account), memory);
   }
 }

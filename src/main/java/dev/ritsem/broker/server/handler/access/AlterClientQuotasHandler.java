@@ -67,7 +67,8 @@ public final class AlterClientQuotasHandler
                     apply(
                         checked,
                         request.validateOnly(),
-                        controller.onBehalfOf(context.access().client()))),
+                        controller.onBehalfOf(
+                            context.access().client(), context.access().account()))),
         results -> AlterClientQuotasResponse.fromQuotaEntities(results, 0).data(),
         refusal -> {
           ApiError error = new ApiError(refusal.code(), refusal.message());

@@ -66,7 +66,7 @@ public final class AlterUserScramCredentialsHandler
     }
     Callbacks.onComplete(
         controller
-            .onBehalfOf(context.access().client())
+            .onBehalfOf(context.access().client(), context.access().account())
             .ask(new AlterScramCredentials(alterations)),
         (done, failure) -> {
           List<ScramResult> results = new ArrayList<>(refused);

@@ -91,7 +91,9 @@ public final class CreateDelegationTokenHandler
             Clock.later(now, lifetimeMs),
             Clock.later(now, Math.min(lifetimeMs, expiryMs)));
     ResponseSender.sendWhenDone(
-        controller.onBehalfOf(context.access().client()).ask(new CreateDelegationToken(token)),
+        controller
+            .onBehalfOf(context.access().client(), context.access().account())
+            .ask(new CreateDelegationToken(token)),
         expiry ->
             response
                 .setTokenId(tokenId)

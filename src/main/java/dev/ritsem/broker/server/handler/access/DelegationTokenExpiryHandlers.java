@@ -86,7 +86,7 @@ public final class DelegationTokenExpiryHandlers {
     }
     ResponseSender.sendWhenDone(
         controller
-            .onBehalfOf(context.access().client())
+            .onBehalfOf(context.access().client(), context.access().account())
             .ask(
                 new ChangeTokenExpiry(
                     TokenPasswords.hash(password), context.principal().toString(), now, expiry)),

@@ -53,7 +53,7 @@ public final class UnregisterBrokerHandler implements RequestHandler<UnregisterB
     }
     ResponseSender.sendWhenDone(
         controller
-            .onBehalfOf(context.access().client())
+            .onBehalfOf(context.access().client(), context.access().account())
             .ask(new UnregisterBroker(new BrokerId(id))),
         forgotten -> new UnregisterBrokerResponseData(),
         UnregisterBrokerHandler::answer,

@@ -54,7 +54,7 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
             request.timeoutMs(),
             timeout ->
                 controller
-                    .onBehalfOf(context.access().client())
+                    .onBehalfOf(context.access().client(), context.access().account())
                     .ask(
                         new CreatePartitions(
                             topics,

@@ -77,7 +77,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             request.timeoutMs(),
             timeout ->
                 controller
-                    .onBehalfOf(context.access().client())
+                    .onBehalfOf(context.access().client(), context.access().account())
                     .ask(
                         new CreateTopics(
                             topics,

@@ -69,7 +69,7 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
             request.timeoutMs(),
             timeout ->
                 controller
-                    .onBehalfOf(context.access().client())
+                    .onBehalfOf(context.access().client(), context.access().account())
                     .ask(
                         new DeleteTopics(
                             topics, context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA)),

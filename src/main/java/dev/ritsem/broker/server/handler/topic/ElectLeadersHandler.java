@@ -60,7 +60,7 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
             request.timeoutMs(),
             timeout ->
                 controller
-                    .onBehalfOf(context.access().client())
+                    .onBehalfOf(context.access().client(), context.access().account())
                     .ask(new ElectLeaders(type, partitions), timeout)),
         results ->
             answer(

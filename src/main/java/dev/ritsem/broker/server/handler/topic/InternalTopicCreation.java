@@ -42,6 +42,9 @@ public final class InternalTopicCreation {
   /** Topics with a running or failed creation; more wait for a later heartbeat. */
   private static final int TOPICS_MAX = 10_000;
 
+  /** Accounts with fewer topics share a reserve of as many again. */
+  private static final int FEW_TOPICS = 100;
+
   private static final int ANY_VERSION = 0;
 
   private final Controller controller;
@@ -53,7 +56,7 @@ public final class InternalTopicCreation {
    *
    * @param failure null while it runs
    */
-  private record Attempt(long endNanos, @Nullable String failure) {}
+  private record Attempt(String account, long endNanos, @Nullable String failure) {}
 
   public InternalTopicCreation(Controller controller, Clock clock) {
     this.controller = controller;
@@ -85,12 +88,15 @@ public final class InternalTopicCreation {
     }
     long now = clock.nanoTime();
     attempts.values().removeIf(attempt -> attempt.endNanos() - now < 0);
+    String account = access.account();
+    long own = attempts.values().stream().filter(one -> one.account().equals(account)).count();
     List<NewTopic> missing = new ArrayList<>();
     Map<String, String> failures = new LinkedHashMap<>();
     for (InternalTopic topic : topics) {
-      Attempt running = new Attempt(now + CREATION_LIMIT.toNanos(), null);
+      Attempt running = new Attempt(account, now + CREATION_LIMIT.toNanos(), null);
+      int topicsMax = own + missing.size() < FEW_TOPICS ? 2 * TOPICS_MAX : TOPICS_MAX;
       Attempt before =
-          attempts.size() < TOPICS_MAX ? attempts.putIfAbsent(topic.name(), running) : running;
+          attempts.size() < topicsMax ? attempts.putIfAbsent(topic.name(), running) : running;
       if (before == null) {
         missing.add(newTopic(topic));
       } else if (before.failure() != null) {
@@ -99,10 +105,12 @@ public final class InternalTopicCreation {
     }
     if (!missing.isEmpty()) {
       Callbacks.onComplete(
-          controller.ask(
-              new CreateTopics(missing, false, context.mutationClient(ANY_VERSION)),
-              CREATION_LIMIT),
-          (results, failure) -> ended(missing, results, failure));
+          controller
+              .onBehalfOf(access.client(), account)
+              .ask(
+                  new CreateTopics(missing, false, context.mutationClient(ANY_VERSION)),
+                  CREATION_LIMIT),
+          (results, failure) -> ended(account, missing, results, failure));
     }
     return failures.isEmpty()
         ? null
@@ -123,11 +131,15 @@ public final class InternalTopicCreation {
   }
 
   private void ended(
-      List<NewTopic> topics, @Nullable List<TopicResult> results, @Nullable Throwable failure) {
+      String account,
+      List<NewTopic> topics,
+      @Nullable List<TopicResult> results,
+      @Nullable Throwable failure) {
     if (results == null) {
       topics.forEach(
           topic ->
               failed(
+                  account,
                   topic.name(),
                   Refusal.of(failure == null ? new IllegalStateException("no result") : failure)
                       .toString()));
@@ -138,15 +150,15 @@ public final class InternalTopicCreation {
       if (result.succeeded() || result.error() == ErrorCode.TOPIC_ALREADY_EXISTS) {
         attempts.remove(name);
       } else {
-        failed(name, result.error() + ": " + result.message());
+        failed(account, name, result.error() + ": " + result.message());
       }
     }
   }
 
-  private void failed(String topic, String message) {
+  private void failed(String account, String topic, String message) {
     // It is kept, and may quote a config of any length.
     String why = message.substring(0, Math.min(message.length(), REASON_LENGTH_MAX));
     log.warn("Internal topic {} was not created: {}", topic, why);
-    attempts.put(topic, new Attempt(clock.nanoTime() + FAILURE_PAUSE.toNanos(), why));
+    attempts.put(topic, new Attempt(account, clock.nanoTime() + FAILURE_PAUSE.toNanos(), why));
   }
 }

@@ -123,7 +123,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     }
     ResponseSender.sendWhenDone(
         controller
-            .onBehalfOf(context.access().client())
+            .onBehalfOf(context.access().client(), context.access().account())
             .ask(new CreateTopics(missing, false, context.mutationClient(Integer.MAX_VALUE))),
         results ->
             answer(request, wanted, context, errors(results))

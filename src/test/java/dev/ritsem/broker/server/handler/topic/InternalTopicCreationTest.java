@@ -3,17 +3,24 @@ package dev.ritsem.broker.server.handler.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.ScriptedAuthorizer;
 import dev.ritsem.testing.ManualClock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +85,43 @@ class InternalTopicCreationTest {
     assertThat(creation.create(List.of(target), limited))
         .contains("Read and Delete on pay.delayed");
     assertThat(TopicsImage.of(controller.image()).find("pay")).isNull();
+  }
+
+  @Test
+  void theFailuresOfOneUserDoNotKeepAnotherFromCreatingTopics() {
+    List<InternalTopic> impossible =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> new InternalTopic("t" + i, 1, (short) 3, new TreeMap<>()))
+            .toList();
+    creation.create(impossible, context);
+
+    creation.create(topic(1), context(ClosableConnection.of("second")));
+
+    assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
+  }
+
+  /** Otherwise members could take the places that the node needs to reserve producer IDs. */
+  @Test
+  void creationsCountAsRequestsOfTheMember() {
+    List<String> accounts = new ArrayList<>();
+    Controller watched =
+        new Controller() {
+          @Override
+          public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+            throw new AssertionError("asked as the node");
+          }
+
+          @Override
+          public Controller onBehalfOf(String client, String account) {
+            accounts.add(account);
+            return controller;
+          }
+        };
+
+    new InternalTopicCreation(watched, clock)
+        .create(topic(1), context(ClosableConnection.of("member")));
+
+    assertThat(accounts).containsExactly("User:member");
   }
 
   @AfterEach

@@ -94,6 +94,7 @@ public interface Partition {
    * VerificationGuard}. Null if none is needed, because the transaction is already open in this
    * partition, or transactions are not verified.
    *
+   * @param account of the client; it shares no guard with others
    * @param baseSequence of the batch; -1 for a batch without a sequence
    * @param adds whether the coordinator must add the partition to the transaction (KIP-890), which
    *     it does even if transactions are not verified
@@ -101,7 +102,7 @@ public interface Partition {
    *     NOT_ENOUGH_REPLICAS if too many transactions are about to begin here
    */
   @Nullable VerificationGuard verificationGuard(
-      long producerId, short producerEpoch, int baseSequence, boolean adds);
+      String account, long producerId, short producerEpoch, int baseSequence, boolean adds);
 
   /**
    * The idempotent producers that this replica, leader or follower, remembers.

@@ -252,7 +252,7 @@ final class FakePartition implements Partition {
 
   @Override
   public @Nullable VerificationGuard verificationGuard(
-      long producerId, short producerEpoch, int baseSequence, boolean adds) {
+      String account, long producerId, short producerEpoch, int baseSequence, boolean adds) {
     return null;
   }
 

@@ -108,7 +108,7 @@ final class LeaderOfLog implements Partition {
 
   @Override
   public @Nullable VerificationGuard verificationGuard(
-      long producerId, short producerEpoch, int baseSequence, boolean adds) {
+      String account, long producerId, short producerEpoch, int baseSequence, boolean adds) {
     throw new UnsupportedOperationException();
   }
 

@@ -211,7 +211,8 @@ final class DataPartition {
       guard =
           adds || config.verifiesTransactions()
               ? led.guards()
-                  .guard(log, producer.producerId(), producer.producerEpoch(), sequence, adds)
+                  .guard(
+                      log, "user", producer.producerId(), producer.producerEpoch(), sequence, adds)
               : null;
     } catch (WireException refusal) {
       refused.accept(refusal.error());

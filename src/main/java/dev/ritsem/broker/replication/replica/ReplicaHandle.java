@@ -372,7 +372,7 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public @Nullable VerificationGuard verificationGuard(
-      long producerId, short producerEpoch, int baseSequence, boolean adds) {
+      String account, long producerId, short producerEpoch, int baseSequence, boolean adds) {
     ReplicaStatus now = status();
     IdleState idle = now.idle();
     Log led = now.log();
@@ -386,7 +386,7 @@ public final class ReplicaHandle implements Partition {
     }
     chargeRefusals();
     return adds || now.config().verifiesTransactions()
-        ? guards.guard(led, producerId, producerEpoch, baseSequence, adds)
+        ? guards.guard(led, account, producerId, producerEpoch, baseSequence, adds)
         : null;
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.role;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.HashMap;
@@ -11,18 +12,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verification guards of one leader: at most one per producer id and epoch, from the
+ * The verification guards of one leader: at most one per producer id, epoch and account, from the
  * transaction's first batch until that or a marker is in the log.
  *
  * <p>Thread-safe: connections get guards, the owner of the log voids them. Without guards, which is
  * nearly always, that costs the owner one read of a counter.
  */
 public final class VerificationGuards {
-  /** Bound of transactions that are about to begin in one partition. */
+  /** Bound of one account's transactions that are about to begin in one partition. */
   static final int GUARDS_MAX = 10_000;
 
-  /** By producer id, then by epoch. */
-  private final Map<Long, Map<Short, VerificationGuard>> guards = new HashMap<>();
+  /** The same for all accounts, so that one cannot take all places. */
+  private static final int TOTAL_MAX = GUARDS_MAX + GUARDS_MAX / 4;
+
+  /** Anyone can name any producer id, and must not pass the verdict on to its owner. */
+  private record Key(String account, short epoch) {}
+
+  private final Limiter<String> places = new Limiter<>();
+
+  /** By producer id. */
+  private final Map<Long, Map<Key, VerificationGuard>> guards = new HashMap<>();
 
   private volatile int count;
 
@@ -41,13 +50,19 @@ public final class VerificationGuards {
    *     client takes as a reason to try again
    */
   public @Nullable VerificationGuard guard(
-      @Nullable Log log, long producerId, short producerEpoch, int baseSequence, boolean adds) {
+      @Nullable Log log,
+      String account,
+      long producerId,
+      short producerEpoch,
+      int baseSequence,
+      boolean adds) {
     if (isEmpty() && log != null && log.producers().hasOpenTransaction(producerId, producerEpoch)) {
       return null;
     }
+    Key key = new Key(account, producerEpoch);
     synchronized (this) {
-      Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
-      VerificationGuard known = ofProducer == null ? null : ofProducer.get(producerEpoch);
+      Map<Key, VerificationGuard> ofProducer = guards.get(producerId);
+      VerificationGuard known = ofProducer == null ? null : ofProducer.get(key);
       // Again, because a guard goes after its transaction is shown to be open.
       if (log != null && log.producers().hasOpenTransaction(producerId, producerEpoch)) {
         return known != null && known.isSought() ? known : null;
@@ -61,14 +76,14 @@ public final class VerificationGuards {
         known.seen(baseSequence);
         return known;
       }
-      if (count >= GUARDS_MAX) {
+      if (!places.tryAcquire(account, 1, TOTAL_MAX, GUARDS_MAX)) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "More than %s transactions are waiting to start in this partition"
                 .formatted(GUARDS_MAX));
       }
       VerificationGuard guard = new VerificationGuard(baseSequence, adds);
-      guards.computeIfAbsent(producerId, first -> new HashMap<>()).put(producerEpoch, guard);
+      guards.computeIfAbsent(producerId, first -> new HashMap<>()).put(key, guard);
       count++;
       return guard;
     }
@@ -105,19 +120,19 @@ public final class VerificationGuards {
    *     wait for other transactions
    */
   private synchronized void settled(long producerId, int lastEpoch, boolean hasEnded) {
-    Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
+    Map<Key, VerificationGuard> ofProducer = guards.get(producerId);
     if (ofProducer == null) {
       return;
     }
-    Iterator<Map.Entry<Short, VerificationGuard>> all = ofProducer.entrySet().iterator();
+    Iterator<Map.Entry<Key, VerificationGuard>> all = ofProducer.entrySet().iterator();
     while (all.hasNext()) {
-      Map.Entry<Short, VerificationGuard> guard = all.next();
-      if (guard.getKey() <= lastEpoch) {
+      Map.Entry<Key, VerificationGuard> guard = all.next();
+      if (guard.getKey().epoch() <= lastEpoch) {
         guard.getValue().makeVoid();
         // While it lets batches pass, later ones of the transaction have to queue behind them.
-        if (hasEnded || guard.getKey() < lastEpoch || !guard.getValue().isSought()) {
+        if (hasEnded || guard.getKey().epoch() < lastEpoch || !guard.getValue().isSought()) {
+          release(guard.getKey());
           all.remove();
-          count--;
         }
       }
     }
@@ -135,24 +150,29 @@ public final class VerificationGuards {
   /** Forgets all guards; their producers are told to retry. */
   public synchronized void clear() {
     guards.values().forEach(all -> all.values().forEach(VerificationGuard::forget));
+    guards.values().forEach(all -> all.keySet().forEach(this::release));
     guards.clear();
-    count = 0;
+  }
+
+  private synchronized void release(Key key) {
+    places.release(key.account(), 1);
+    count--;
   }
 
   /**
    * Removes guards that were not used since the last call, because their producers have stopped.
    */
   public synchronized void forgetUnsettled() {
-    Iterator<Map<Short, VerificationGuard>> producers = guards.values().iterator();
+    Iterator<Map<Key, VerificationGuard>> producers = guards.values().iterator();
     while (producers.hasNext()) {
-      Map<Short, VerificationGuard> ofProducer = producers.next();
-      Iterator<VerificationGuard> all = ofProducer.values().iterator();
+      Map<Key, VerificationGuard> ofProducer = producers.next();
+      Iterator<Map.Entry<Key, VerificationGuard>> all = ofProducer.entrySet().iterator();
       while (all.hasNext()) {
-        VerificationGuard guard = all.next();
-        if (guard.isUnused()) {
-          guard.forget();
+        Map.Entry<Key, VerificationGuard> guard = all.next();
+        if (guard.getValue().isUnused()) {
+          guard.getValue().forget();
+          release(guard.getKey());
           all.remove();
-          count--;
         }
       }
       if (ofProducer.isEmpty()) {

@@ -74,7 +74,9 @@ class TransactionReplicationTest {
       cluster.kill(FIRST);
       cluster.fence(FIRST);
       Partition next = cluster.leader(SECOND);
-      assertThat(next.verificationGuard(PRODUCER, (short) 0, 1, true)).as("it is open").isNull();
+      assertThat(next.verificationGuard("user", PRODUCER, (short) 0, 1, true))
+          .as("it is open")
+          .isNull();
       next.append(Batches.guarded(transactional(0, 1), null), answers);
       assertThat(answers.next().isStored()).isTrue();
       next.append(Batches.end(PRODUCER, 1, 6, true, 2), answers);
@@ -142,7 +144,8 @@ class TransactionReplicationTest {
 
   private static VerificationGuard verified(Partition leader, int epoch, int sequence) {
     VerificationGuard guard =
-        Objects.requireNonNull(leader.verificationGuard(PRODUCER, (short) epoch, sequence, true));
+        Objects.requireNonNull(
+            leader.verificationGuard("user", PRODUCER, (short) epoch, sequence, true));
     assertThat(guard.await(verdict -> assertThat(verdict).isEqualTo(ErrorCode.NONE))).isTrue();
     guard.settle(ErrorCode.NONE);
     return guard;

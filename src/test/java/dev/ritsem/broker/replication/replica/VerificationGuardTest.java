@@ -107,6 +107,6 @@ class VerificationGuardTest {
   }
 
   private static VerificationGuard guardOf(VerificationGuards guards) {
-    return Objects.requireNonNull(guards.guard(null, 1, (short) 0, 0, true));
+    return Objects.requireNonNull(guards.guard(null, "user", 1, (short) 0, 0, true));
   }
 }

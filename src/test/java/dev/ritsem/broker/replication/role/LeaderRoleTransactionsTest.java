@@ -222,14 +222,40 @@ class LeaderRoleTransactionsTest {
     assertThat(answers.next().isStored()).isTrue();
   }
 
+  /** All users' groups share the partitions of the offsets topic. */
+  @Test
+  void oneUserCannotTakeAllGuards() {
+    VerificationGuards guards = leading(EPOCH, SELF).guards();
+    for (int producer = 1; producer <= VerificationGuards.GUARDS_MAX; producer++) {
+      assertThat(guards.guard(log, "greedy", producer, (short) 0, 0, false)).isNotNull();
+    }
+
+    assertThat(guards.guard(log, "modest", 0, (short) 0, 0, false)).isNotNull();
+
+    guards.forgetUnsettled();
+    guards.forgetUnsettled();
+    assertThat(guards.guard(log, "greedy", 1, (short) 0, 0, false)).isNotNull();
+  }
+
+  @Test
+  void aUserWhoNamesTheProducerOfAnotherDoesNotDecideItsVerdict() {
+    VerificationGuards guards = leading(EPOCH, SELF).guards();
+    VerificationGuard forged = guards.guard(log, "forger", PRODUCER, (short) 0, 0, false);
+
+    assertThat(guards.guard(log, "owner", PRODUCER, (short) 0, 0, false)).isNotSameAs(forged);
+  }
+
   @Test
   void theNumberOfGuardsIsLimitedAndUnusedOnesExpire() {
     LeaderRole leading = leading(EPOCH, SELF);
     for (int producer = 0; producer < VerificationGuards.GUARDS_MAX; producer++) {
-      assertThat(leading.guards().guard(log, producer, (short) 0, 0, false)).isNotNull();
+      assertThat(leading.guards().guard(log, "user", producer, (short) 0, 0, false)).isNotNull();
     }
     assertThatThrownBy(
-            () -> leading.guards().guard(log, VerificationGuards.GUARDS_MAX, (short) 0, 0, false))
+            () ->
+                leading
+                    .guards()
+                    .guard(log, "user", VerificationGuards.GUARDS_MAX, (short) 0, 0, false))
         .isInstanceOfSatisfying(
             WireException.class,
             refused -> assertThat(refused.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS));
@@ -262,7 +288,7 @@ class LeaderRoleTransactionsTest {
   }
 
   private @Nullable VerificationGuard guard(LeaderRole leading, int epoch, int sequence) {
-    return leading.guards().guard(log, PRODUCER, (short) epoch, sequence, false);
+    return leading.guards().guard(log, "user", PRODUCER, (short) epoch, sequence, false);
   }
 
   /** The guard of a batch, which the coordinator has let through. */

@@ -153,12 +153,12 @@ public final class LedPartition implements Partition {
 
   @Override
   public @Nullable VerificationGuard verificationGuard(
-      long producerId, short producerEpoch, int baseSequence, boolean adds) {
+      String account, long producerId, short producerEpoch, int baseSequence, boolean adds) {
     if (!leads) {
       throw new WireException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "another broker leads");
     }
     return adds || config.verifiesTransactions()
-        ? leading.guards().guard(log, producerId, producerEpoch, baseSequence, adds)
+        ? leading.guards().guard(log, account, producerId, producerEpoch, baseSequence, adds)
         : null;
   }
 

@@ -96,7 +96,11 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
           partitions
               .byName(partition.topic(), partition.partition())
               .verificationGuard(
-                  request.producerId(), request.producerEpoch(), RecordBatch.NO_SEQUENCE, adds);
+                  reply.account(),
+                  request.producerId(),
+                  request.producerEpoch(),
+                  RecordBatch.NO_SEQUENCE,
+                  adds);
     } catch (WireException refused) {
       reply.send(commit.refused(errorForClients(refused.error(), commit.version)));
       return;

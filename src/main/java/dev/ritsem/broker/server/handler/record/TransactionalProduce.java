@@ -98,7 +98,7 @@ final class TransactionalProduce {
     try {
       guard =
           partition.verificationGuard(
-              batch.producerId(), batch.producerEpoch(), batch.baseSequence(), adds);
+              account, batch.producerId(), batch.producerEpoch(), batch.baseSequence(), adds);
     } catch (WireException refused) {
       candidate.verdict().refuse(refused.error(), Objects.toString(refused.getMessage(), ""));
       return;

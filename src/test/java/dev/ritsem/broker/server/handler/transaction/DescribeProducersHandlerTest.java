@@ -85,7 +85,7 @@ class DescribeProducersHandlerTest {
     VerificationGuard guard =
         transactional
             ? Objects.requireNonNull(
-                partition.verificationGuard(producerId, (short) 0, sequence, true))
+                partition.verificationGuard("user", producerId, (short) 0, sequence, true))
             : null;
     BatchBuilder builder =
         new BatchBuilder(Compression.NONE)

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group;
 
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.coordinator.group.type.GroupListing;
 import java.util.Map;
 
@@ -12,6 +13,6 @@ import java.util.Map;
  */
 public record GroupSample(GroupListing listing, int members, Map<TopicPartition, Long> offsets) {
   public GroupSample {
-    offsets = Map.copyOf(offsets);
+    offsets = HashedCopy.of(offsets);
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction;
 
 import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import java.util.Set;
 
@@ -30,7 +31,7 @@ public record AddPartitions(
     ResponseCallback<AddPartitionsResult> reply)
     implements TransactionRequest {
   public AddPartitions {
-    partitions = Set.copyOf(partitions);
+    partitions = HashedCopy.of(partitions);
   }
 
   ProducerIdAndEpoch producer() {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HashedCopy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,7 @@ import java.util.function.Function;
  */
 public record AddPartitionsResult(Map<TopicPartition, ErrorCode> errors) {
   public AddPartitionsResult {
-    errors = Map.copyOf(errors);
+    errors = HashedCopy.of(errors);
   }
 
   static AddPartitionsResult of(

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import java.util.Set;
 
@@ -20,7 +21,7 @@ public record MarkersWritten(
     ResponseCallback<ErrorCode> reply)
     implements TransactionRequest {
   public MarkersWritten {
-    partitions = Set.copyOf(partitions);
+    partitions = HashedCopy.of(partitions);
   }
 
   /** Reports all partitions of these markers. */

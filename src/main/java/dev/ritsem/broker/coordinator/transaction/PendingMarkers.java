@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction;
 
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.limit.HashedCopy;
 import java.util.Set;
 
 /**
@@ -26,7 +27,7 @@ public record PendingMarkers(
     long number,
     String account) {
   public PendingMarkers {
-    partitions = Set.copyOf(partitions);
+    partitions = HashedCopy.of(partitions);
   }
 
   /** The marker for each partition. */

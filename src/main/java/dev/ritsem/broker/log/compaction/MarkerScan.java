@@ -2,6 +2,7 @@ package dev.ritsem.broker.log.compaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.wire.record.ControlRecordType;
@@ -115,7 +116,7 @@ final class MarkerScan {
                   index,
                   batch.baseOffset(),
                   new LinkedHashMap<>(open),
-                  Set.copyOf(withRecords));
+                  HashedCopy.of(withRecords));
         }
         note(batch);
         bytes += batch.sizeInBytes();

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.log.directory;
 
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.CheckpointFile;
 import dev.ritsem.broker.log.disk.CorruptFileException;
@@ -151,7 +152,7 @@ final class OffsetCheckpoint {
     List.copyOf(offsets.keySet()).stream()
         .filter(partition -> !present.contains(partition))
         .forEach(this::forget);
-    return Set.copyOf(forgotten);
+    return HashedCopy.of(forgotten);
   }
 
   /**
@@ -160,7 +161,7 @@ final class OffsetCheckpoint {
    */
   synchronized void prepare(TopicPartition partition) {
     if (forgotten.contains(partition)) {
-      write(Map.copyOf(offsets));
+      write(HashedCopy.of(offsets));
     }
   }
 

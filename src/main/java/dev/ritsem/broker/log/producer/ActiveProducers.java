@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log.producer;
 
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +20,7 @@ public final class ActiveProducers {
   private record Last(long offset, long oldestOffset, short epoch) {}
 
   private ActiveProducers(Map<Long, Last> byId) {
-    this.byId = Map.copyOf(byId);
+    this.byId = HashedCopy.of(byId);
   }
 
   public static ActiveProducers of(ProducerStates producers) {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.assignor;
 import dev.ritsem.base.TopicId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -12,7 +13,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Balances an assignment of members with different subscriptions. A member with too many partitions
@@ -26,20 +28,54 @@ final class AssignmentBalancer {
   /** Maximum number of examined member-topic pairs; about a second of work. */
   static final long STEPS = 20_000_000;
 
+  /** What it counts to move a partition, or to sort a member among the others. */
+  private static final int SLOW_STEP = 10;
+
+  private static final Comparator<Subscriber> BY_LOAD =
+      Comparator.comparingInt(member -> member.load);
+
   private final GroupSubscription group;
   private final AssignmentDraft draft;
-  private final Map<TopicId, List<String>> subscribers = new TreeMap<>();
-  private final Map<String, List<TopicId>> topicsOf = new HashMap<>();
+  private final Map<TopicId, List<Subscriber>> subscribers = new HashMap<>();
+  private final List<Subscriber> members = new ArrayList<>();
   private long stepsLeft = STEPS;
+  private int searches;
+
+  /** A member with all that a step of the search reads, so that it looks nothing up. */
+  private static final class Subscriber {
+    final String id;
+    final List<TopicId> topics;
+    final Map<TopicId, SortedSet<Integer>> partitions;
+    int load;
+
+    /** The last search that has reached it. */
+    int search;
+
+    /** How that search has reached it; null if it began here. */
+    @Nullable Step reachedBy;
+
+    Subscriber(MemberSubscription member, AssignmentDraft draft) {
+      id = member.memberId();
+      topics = member.topics().stream().sorted().toList();
+      partitions = draft.of(id);
+      load = draft.load(id);
+    }
+
+    SortedSet<Integer> of(TopicId topic) {
+      return partitions.getOrDefault(topic, Collections.emptySortedSet());
+    }
+  }
+
+  private record Step(Subscriber giver, TopicId topic) {}
 
   AssignmentBalancer(GroupSubscription group, AssignmentDraft draft) {
     this.group = group;
     this.draft = draft;
-    for (MemberSubscription member : group.members()) {
-      List<TopicId> topics = member.topics().stream().sorted().toList();
-      topicsOf.put(member.memberId(), topics);
-      for (TopicId topic : topics) {
-        subscribers.computeIfAbsent(topic, id -> new ArrayList<>()).add(member.memberId());
+    for (MemberSubscription subscription : group.members()) {
+      Subscriber member = new Subscriber(subscription, draft);
+      members.add(member);
+      for (TopicId topic : member.topics) {
+        subscribers.computeIfAbsent(topic, id -> new ArrayList<>()).add(member);
       }
     }
   }
@@ -49,7 +85,7 @@ final class AssignmentBalancer {
     boolean moved = true;
     while (moved && stepsLeft > 0) {
       moved = false;
-      for (String heavy : heaviestFirst()) {
+      for (Subscriber heavy : heaviestFirst()) {
         while (stepsLeft > 0 && moveOneFrom(heavy)) {
           moved = true;
         }
@@ -63,31 +99,32 @@ final class AssignmentBalancer {
    */
   private void assignUnowned() {
     List<TopicId> topics = new ArrayList<>(subscribers.keySet());
-    topics.sort(Comparator.comparingInt(topic -> subscribersOf(topic).size()));
+    topics.sort(
+        Comparator.<TopicId>comparingInt(topic -> subscribersOf(topic).size())
+            .thenComparing(topic -> topic));
     for (TopicId topic : topics) {
       assignUnowned(topic);
     }
   }
 
   private void assignUnowned(TopicId topic) {
-    Queue<String> lightest =
-        new PriorityQueue<>(Comparator.<String>comparingInt(draft::load).thenComparing(id -> id));
+    Queue<Subscriber> lightest = new PriorityQueue<>(BY_LOAD.thenComparing(member -> member.id));
     int count = group.partitions().getOrDefault(topic, 0);
     for (int partition = 0; partition < count; partition++) {
       if (!draft.isOwned(topic, partition)) {
         if (lightest.isEmpty()) {
           lightest.addAll(subscribersOf(topic));
         }
-        String member = lightest.remove();
-        draft.give(member, topic, partition);
+        Subscriber member = lightest.remove();
+        give(member, topic, partition);
         lightest.add(member);
       }
     }
   }
 
-  private List<String> heaviestFirst() {
-    List<String> members = new ArrayList<>(topicsOf.keySet());
-    members.sort(Comparator.<String>comparingInt(draft::load).reversed().thenComparing(id -> id));
+  private List<Subscriber> heaviestFirst() {
+    stepsLeft -= (long) SLOW_STEP * members.size();
+    members.sort(BY_LOAD.reversed().thenComparing(member -> member.id));
     return members;
   }
 
@@ -95,26 +132,30 @@ final class AssignmentBalancer {
    * Finds the shortest chain from the member to one with two fewer partitions, and moves a
    * partition along it.
    */
-  private boolean moveOneFrom(String heavy) {
-    int enough = draft.load(heavy) - 2;
-    Map<String, Step> reachedBy = new HashMap<>();
+  private boolean moveOneFrom(Subscriber heavy) {
+    int enough = heavy.load - 2;
+    heavy.search = ++searches;
+    heavy.reachedBy = null;
     Set<TopicId> spread = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(List.of(heavy));
+    Deque<Subscriber> open = new ArrayDeque<>(List.of(heavy));
     while (!open.isEmpty()) {
-      String giver = open.remove();
-      for (TopicId topic : topics(giver)) {
+      Subscriber giver = open.remove();
+      for (TopicId topic : giver.topics) {
         stepsLeft--;
-        if (draft.of(giver, topic).isEmpty() || !spread.add(topic)) {
+        if (spread.contains(topic) || giver.of(topic).isEmpty()) {
           continue;
         }
-        for (String taker : subscribersOf(topic)) {
+        spread.add(topic);
+        Step step = new Step(giver, topic);
+        for (Subscriber taker : subscribersOf(topic)) {
           stepsLeft--;
-          if (taker.equals(heavy) || reachedBy.containsKey(taker)) {
+          if (taker.search == searches) {
             continue;
           }
-          reachedBy.put(taker, new Step(giver, topic));
-          if (draft.load(taker) <= enough) {
-            moveAlong(taker, reachedBy);
+          taker.search = searches;
+          taker.reachedBy = step;
+          if (taker.load <= enough) {
+            moveAlong(taker);
             return true;
           }
           open.add(taker);
@@ -124,25 +165,24 @@ final class AssignmentBalancer {
     return false;
   }
 
-  private void moveAlong(String end, Map<String, Step> reachedBy) {
-    String taker = end;
-    Step step = reachedBy.get(taker);
-    while (step != null) {
-      int partition = draft.of(step.giver, step.topic).last();
-      draft.take(step.giver, step.topic, partition);
-      draft.give(taker, step.topic, partition);
+  private void moveAlong(Subscriber end) {
+    Subscriber taker = end;
+    for (Step step = end.reachedBy; step != null; step = taker.reachedBy) {
+      stepsLeft -= SLOW_STEP;
+      int partition = step.giver.of(step.topic).last();
+      draft.take(step.giver.id, step.topic, partition);
+      step.giver.load--;
+      give(taker, step.topic, partition);
       taker = step.giver;
-      step = reachedBy.get(taker);
     }
   }
 
-  private List<String> subscribersOf(TopicId topic) {
+  private void give(Subscriber member, TopicId topic, int partition) {
+    draft.give(member.id, topic, partition);
+    member.load++;
+  }
+
+  private List<Subscriber> subscribersOf(TopicId topic) {
     return subscribers.getOrDefault(topic, List.of());
   }
-
-  private List<TopicId> topics(String member) {
-    return topicsOf.getOrDefault(member, List.of());
-  }
-
-  private record Step(String giver, TopicId topic) {}
 }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.assignor;
 import dev.ritsem.base.TopicId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,11 +31,9 @@ final class AssignmentDraft {
     return owners(topic)[partition] != null;
   }
 
-  /** The member's partitions of a topic, in order; a live view. */
-  SortedSet<Integer> of(String member, TopicId topic) {
-    return byMember
-        .getOrDefault(member, Map.of())
-        .getOrDefault(topic, java.util.Collections.emptySortedSet());
+  /** The member's partitions by topic; a live view. */
+  Map<TopicId, SortedSet<Integer>> of(String member) {
+    return byMember.getOrDefault(member, Map.of());
   }
 
   void give(String member, TopicId topic, int partition) {
@@ -56,7 +55,7 @@ final class AssignmentDraft {
       throw new IllegalStateException(member + " does not own " + topic + "-" + partition);
     }
     owners(topic)[partition] = null;
-    of(member, topic).remove(partition);
+    Objects.requireNonNull(of(member).get(topic)).remove(partition);
     loads.merge(member, -1, Integer::sum);
   }
 

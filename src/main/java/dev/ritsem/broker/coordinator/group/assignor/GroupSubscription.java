@@ -2,8 +2,11 @@ package dev.ritsem.broker.coordinator.group.assignor;
 
 import dev.ritsem.base.TopicId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,16 +23,20 @@ public record GroupSubscription(
     ordered.sort(Comparator.comparing(MemberSubscription::memberId));
     members = List.copyOf(ordered);
     partitions = new TreeMap<>(partitions);
-    for (MemberSubscription member : members) {
-      if (!partitions.keySet().containsAll(member.topics())) {
-        throw new IllegalArgumentException(
-            "member " + member.memberId() + " subscribes to a topic that does not exist");
-      }
+    if (!topicSets(members).stream().allMatch(partitions.keySet()::containsAll)) {
+      throw new IllegalArgumentException("a member subscribes to a topic that does not exist");
     }
   }
 
+  /** The members' sets of topics. A set that several of them share is returned once. */
+  public static List<Set<TopicId>> topicSets(List<MemberSubscription> members) {
+    Set<Set<TopicId>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    return members.stream().map(MemberSubscription::topics).filter(seen::add).toList();
+  }
+
   boolean homogeneous() {
-    return members.stream().map(MemberSubscription::topics).distinct().count() <= 1;
+    List<Set<TopicId>> sets = topicSets(members);
+    return sets.stream().allMatch(topics -> topics.equals(sets.get(0)));
   }
 
   /** Whether the partition exists. */

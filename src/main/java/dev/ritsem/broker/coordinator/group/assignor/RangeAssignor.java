@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.assignor;
 import dev.ritsem.base.TopicId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -34,9 +35,19 @@ final class RangeAssignor implements PartitionAssignor {
     AssignmentDraft draft = new AssignmentDraft(group);
     List<MemberSubscription> members = new ArrayList<>(group.members());
     members.sort(ORDER);
+    Map<TopicId, List<MemberSubscription>> byTopic = new HashMap<>();
+    if (!members.isEmpty() && group.homogeneous()) {
+      members.get(0).topics().forEach(topic -> byTopic.put(topic, members));
+    } else {
+      for (MemberSubscription member : members) {
+        member
+            .topics()
+            .forEach(
+                topic -> byTopic.computeIfAbsent(topic, first -> new ArrayList<>()).add(member));
+      }
+    }
     for (Map.Entry<TopicId, Integer> topic : group.partitions().entrySet()) {
-      List<MemberSubscription> subscribers =
-          members.stream().filter(member -> member.topics().contains(topic.getKey())).toList();
+      List<MemberSubscription> subscribers = byTopic.getOrDefault(topic.getKey(), List.of());
       if (!subscribers.isEmpty()) {
         giveRanges(draft, topic.getKey(), topic.getValue(), subscribers);
       }
@@ -49,7 +60,7 @@ final class RangeAssignor implements PartitionAssignor {
     int size = partitions / subscribers.size();
     int larger = partitions % subscribers.size();
     int next = 0;
-    for (int i = 0; i < subscribers.size(); i++) {
+    for (int i = 0; next < partitions; i++) {
       int end = next + size + (i < larger ? 1 : 0);
       while (next < end) {
         draft.give(subscribers.get(i).memberId(), topic, next++);

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.assignor;
 
 import dev.ritsem.base.TopicId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -24,17 +25,33 @@ final class UniformAssignor implements PartitionAssignor {
 
   @Override
   public Map<String, Map<TopicId, SortedSet<Integer>>> assign(GroupSubscription group) {
-    AssignmentDraft draft = new AssignmentDraft(group);
-    if (group.members().isEmpty()) {
-      return draft.finish();
+    if (!group.homogeneous()) {
+      return balance(group);
     }
-    if (group.homogeneous()) {
+    AssignmentDraft draft = new AssignmentDraft(group);
+    if (!group.members().isEmpty()) {
       assignEqually(group, draft);
-    } else {
-      keepWhatMembersHad(group, draft);
-      new AssignmentBalancer(group, draft).run();
     }
     return draft.finish();
+  }
+
+  private static Map<String, Map<TopicId, SortedSet<Integer>>> balance(GroupSubscription group) {
+    Aliases ids = new Aliases(group.members().stream().map(MemberSubscription::memberId));
+    GroupSubscription aliased =
+        new GroupSubscription(
+            group.members().stream()
+                .map(
+                    one ->
+                        new MemberSubscription(
+                            ids.of(one.memberId()), null, one.topics(), one.previous()))
+                .toList(),
+            group.partitions());
+    AssignmentDraft draft = new AssignmentDraft(aliased);
+    keepWhatMembersHad(aliased, draft);
+    new AssignmentBalancer(aliased, draft).run();
+    Map<String, Map<TopicId, SortedSet<Integer>>> named = new HashMap<>();
+    draft.finish().forEach((alias, partitions) -> named.put(ids.name(alias), partitions));
+    return named;
   }
 
   /**

@@ -21,9 +21,13 @@ import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGro
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,20 +192,18 @@ final class ClassicMembers {
   /** Administrators can remove members of either protocol. */
   void leave(LeaveGroup leave, long nowMs, StateMachineOutput<GroupEvent> output) {
     List<LeaveGroupResult.Left> answers = new ArrayList<>();
-    List<Member> leaving = new ArrayList<>();
+    Map<String, Member> leaving = new LinkedHashMap<>();
     for (LeaveGroup.Leaver leaver : leave.members()) {
       ErrorCode error = ErrorCode.NONE;
       try {
         Member member = find(leaver);
-        if (!leaving.contains(member)) {
-          leaving.add(member);
-        }
+        leaving.put(member.id(), member);
       } catch (WireException refused) {
         error = refused.error();
       }
       answers.add(new LeaveGroupResult.Left(leaver.memberId(), leaver.instanceId(), error));
     }
-    change.removeMembers(leaving, nowMs, output);
+    change.removeMembers(List.copyOf(leaving.values()), nowMs, output);
     output.answer(leave.reply(), new LeaveGroupResult(answers));
   }
 
@@ -240,15 +242,19 @@ final class ClassicMembers {
 
   /** Whether all classic members support one of these protocols. */
   private boolean isSupported(List<ClassicProtocol> protocols) {
-    List<Member> others = core.state().members().stream().filter(Member::isClassic).toList();
+    Set<String> common = names(protocols);
+    for (Member other : core.state().members()) {
+      if (other.isClassic()) {
+        common.retainAll(names(classic(other).supportedProtocols()));
+      }
+    }
+    return !common.isEmpty();
+  }
+
+  private static Set<String> names(List<ClassicProtocol> protocols) {
     return protocols.stream()
-        .anyMatch(
-            mine ->
-                others.stream()
-                    .allMatch(
-                        other ->
-                            classic(other).supportedProtocols().stream()
-                                .anyMatch(its -> its.name().equals(mine.name()))));
+        .map(ClassicProtocol::name)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static ConsumerProtocol.Subscription subscription(JoinGroup join, String memberId) {

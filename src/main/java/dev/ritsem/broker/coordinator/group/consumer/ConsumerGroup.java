@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.consumer;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.IdSource;
+import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ClassicGroupSettings;
@@ -25,6 +26,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -240,7 +242,11 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   }
 
   @Override
-  protected @Nullable Integer assignedSince(Member member, String topic, int partition) {
+  protected Function<TopicPartition, @Nullable Integer> assignedSince(Member member) {
+    return named -> assignedSince(member, named.topic(), named.partition());
+  }
+
+  private @Nullable Integer assignedSince(Member member, String topic, int partition) {
     TopicImage known = TopicsImage.of(core.image()).find(topic);
     if (known == null) {
       return null;

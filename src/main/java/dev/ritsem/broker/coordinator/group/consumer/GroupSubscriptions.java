@@ -6,12 +6,13 @@ import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGro
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -19,9 +20,16 @@ import java.util.TreeSet;
  * Equal subscriptions are looked up once.
  */
 final class GroupSubscriptions {
+  /** Members with equal subscriptions are equal. A hash would be chosen by the clients. */
+  private static final Comparator<Member> BY_SUBSCRIPTION =
+      Comparator.comparing(Member::pattern)
+          .thenComparing(
+              member -> member.requireMetadata().subscribedTopicNames(),
+              GroupSubscriptions::compare);
+
   private final ConsumerGroupState state;
   private final TopicsImage topics;
-  private final Map<List<Object>, Set<TopicId>> known = new HashMap<>();
+  private final Map<Member, Set<TopicId>> known = new TreeMap<>(BY_SUBSCRIPTION);
 
   GroupSubscriptions(ConsumerGroupState state, TopicsImage topics) {
     this.state = state;
@@ -31,7 +39,7 @@ final class GroupSubscriptions {
   /** The existing topics that a member subscribes to. */
   Set<TopicId> topicIds(Member member) {
     return known.computeIfAbsent(
-        key(member),
+        member,
         same -> {
           Set<TopicId> ids = new HashSet<>();
           for (String name : names(member)) {
@@ -64,10 +72,9 @@ final class GroupSubscriptions {
   /** The topics that members subscribe to; they need not exist. */
   NavigableSet<String> names() {
     NavigableSet<String> names = new TreeSet<>();
-    state.members().stream()
-        .map(member -> member.requireMetadata().subscribedTopicNames())
-        .distinct()
-        .forEach(names::addAll);
+    Set<Member> different = new TreeSet<>(BY_SUBSCRIPTION);
+    different.addAll(state.members());
+    different.forEach(member -> names.addAll(member.requireMetadata().subscribedTopicNames()));
     patterns().forEach(pattern -> names.addAll(matches(pattern)));
     return names;
   }
@@ -81,7 +88,8 @@ final class GroupSubscriptions {
       return 0;
     }
     List<Member> members = state.members();
-    boolean areEqual = members.stream().allMatch(member -> key(member).equals(key(members.get(0))));
+    boolean areEqual =
+        members.stream().allMatch(member -> BY_SUBSCRIPTION.compare(member, members.get(0)) == 0);
     return areEqual
         ? 0
         : members.stream().mapToLong(member -> matches(member.pattern()).size()).sum();
@@ -95,8 +103,12 @@ final class GroupSubscriptions {
     return TopicsHash.of(names(), topics);
   }
 
-  private static List<Object> key(Member member) {
-    return List.of(member.requireMetadata().subscribedTopicNames(), member.pattern());
+  private static int compare(List<String> some, List<String> others) {
+    int order = Integer.compare(some.size(), others.size());
+    for (int i = 0; order == 0 && i < some.size(); i++) {
+      order = some.get(i).compareTo(others.get(i));
+    }
+    return order;
   }
 
   private List<String> names(Member member) {

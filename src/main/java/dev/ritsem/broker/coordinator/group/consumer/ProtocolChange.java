@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,8 +112,9 @@ final class ProtocolChange {
    * downgraded.
    */
   void removeMembers(List<Member> gone, long nowMs, StateMachineOutput<GroupEvent> output) {
-    List<Member> left = new ArrayList<>(core.state().members());
-    left.removeAll(gone);
+    Set<String> ids = gone.stream().map(Member::id).collect(Collectors.toSet());
+    List<Member> left =
+        core.state().members().stream().filter(member -> !ids.contains(member.id())).toList();
     if (gone.isEmpty() || left.isEmpty() || !mayDowngrade(left)) {
       core.removeMembers(gone, nowMs, output);
     } else {

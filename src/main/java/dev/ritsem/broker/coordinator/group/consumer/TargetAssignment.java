@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGro
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -34,9 +35,9 @@ record TargetAssignment(int epoch, SortedMap<String, Map<TopicId, SortedSet<Inte
       members.add(
           new MemberSubscription(
               member.id(), member.instanceId(), subscriptions.topicIds(member), member.target()));
-      for (TopicId topic : subscriptions.topicIds(member)) {
-        partitions.computeIfAbsent(topic, subscriptions::partitions);
-      }
+    }
+    for (Set<TopicId> topics : GroupSubscription.topicSets(members)) {
+      topics.forEach(topic -> partitions.computeIfAbsent(topic, subscriptions::partitions));
     }
     Map<String, Map<TopicId, SortedSet<Integer>>> targets =
         assignor.assign(new GroupSubscription(members, partitions));

@@ -13,6 +13,7 @@ import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,11 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
   protected abstract void remove(M member, long nowMs, StateMachineOutput<GroupEvent> output);
 
   /**
-   * The member epoch in which a partition was assigned to the member; null if it does not have the
-   * partition, negative if the epoch was not recorded.
+   * For one commit, the member epoch in which a partition was assigned to the member; null if it
+   * does not have the partition, negative if the epoch was not recorded.
    */
-  protected @Nullable Integer assignedSince(M member, String topic, int partition) {
-    return null;
+  protected Function<TopicPartition, @Nullable Integer> assignedSince(M member) {
+    return partition -> null;
   }
 
   @Override
@@ -179,13 +180,14 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
       throw stale(epoch, member);
     }
     Set<TopicPartition> checked = new HashSet<>();
+    Function<TopicPartition, @Nullable Integer> assignedSince = assignedSince(member);
     // it may commit partitions that it has had since that epoch (KIP-1251)
     return (topic, topicId, partition) -> {
       TopicPartition named = new TopicPartition(topic, partition);
       if (checked.contains(named)) {
         return;
       }
-      Integer since = assignedSince(member, topic, partition);
+      Integer since = assignedSince.apply(named);
       if (since == null || since > epoch) {
         throw stale(epoch, member);
       }

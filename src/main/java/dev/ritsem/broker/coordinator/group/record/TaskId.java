@@ -2,7 +2,6 @@ package dev.ritsem.broker.coordinator.group.record;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,9 +14,6 @@ import java.util.TreeMap;
 public record TaskId(String subtopologyId, int partition) implements Comparable<TaskId> {
   /** Tasks are compared by their subtopology's ID. Kafka Streams uses numbers. */
   public static final int ID_LENGTH_MAX = 255;
-
-  private static final Comparator<TaskId> ORDER =
-      Comparator.comparing(TaskId::subtopologyId).thenComparingInt(TaskId::partition);
 
   /** The partitions of tasks by subtopology, as in requests and records. */
   public static SortedMap<String, List<Integer>> bySubtopology(Collection<TaskId> tasks) {
@@ -32,7 +28,9 @@ public record TaskId(String subtopologyId, int partition) implements Comparable<
 
   @Override
   public int compareTo(TaskId other) {
-    return ORDER.compare(this, other);
+    return subtopologyId.equals(other.subtopologyId)
+        ? Integer.compare(partition, other.partition)
+        : subtopologyId.compareTo(other.subtopologyId);
   }
 
   @Override

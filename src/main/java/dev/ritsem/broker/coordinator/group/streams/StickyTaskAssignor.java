@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -22,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns the tasks of a streams group, with few movements. The counterpart of Kafka's assignor
@@ -43,7 +43,7 @@ final class StickyTaskAssignor {
   /** A task is offered to so many of the members with the fewest tasks. */
   private static final int CANDIDATES_MAX = 100;
 
-  /** How many tags are compared to find racks for all standby tasks; a few seconds of work. */
+  /** How many tags are compared to find racks for all standby tasks; under a second of work. */
   private static final long RACK_STEPS = 5_000_000;
 
   private static final Comparator<Slot> LEAST_LOADED_FIRST =
@@ -123,18 +123,24 @@ final class StickyTaskAssignor {
     final Set<TaskId> copies = new HashSet<>();
     int standbys;
 
-    Map<String, String> tags() {
-      return slots.get(0).member.clientTags();
+    /** For each rack tag, a number that stands for its value. */
+    final int[] tags;
+
+    Instance(int[] tags) {
+      this.tags = tags;
     }
   }
 
   private StickyTaskAssignor(TaskAssignmentInput input) {
     this.input = input;
+    Map<@Nullable String, Integer> tagValues = new HashMap<>();
     for (TaskAssignmentInput.Member member :
         input.members().stream()
             .sorted(Comparator.comparing(TaskAssignmentInput.Member::id))
             .toList()) {
-      Instance process = processes.computeIfAbsent(member.processId(), id -> new Instance());
+      Instance process =
+          processes.computeIfAbsent(
+              member.processId(), id -> new Instance(tagsOf(member, tagValues)));
       Slot slot = new Slot(member, process);
       process.slots.add(slot);
       member.previous().all().forEach(process.before::add);
@@ -150,11 +156,22 @@ final class StickyTaskAssignor {
     this.extras = tasks % Math.max(1, slots.size());
   }
 
+  private int[] tagsOf(TaskAssignmentInput.Member member, Map<@Nullable String, Integer> values) {
+    return input.rackTags().stream()
+        .mapToInt(
+            tag -> values.computeIfAbsent(member.clientTags().get(tag), first -> values.size()))
+        .toArray();
+  }
+
   /** The tasks of each member, by member id. */
   static Map<String, AssignedTasks> assign(TaskAssignmentInput input) {
-    return input.members().isEmpty()
-        ? Map.of()
-        : WarmupTasks.delayMoves(input, new StickyTaskAssignor(input).assign());
+    if (input.members().isEmpty()) {
+      return Map.of();
+    }
+    AliasedInput aliased = new AliasedInput(input);
+    TaskAssignmentInput shortened = aliased.input();
+    return aliased.named(
+        WarmupTasks.delayMoves(shortened, new StickyTaskAssignor(shortened).assign()));
   }
 
   private Map<String, AssignedTasks> assign() {
@@ -317,7 +334,7 @@ final class StickyTaskAssignor {
       int shared = 0;
       for (List<Instance> copies : holders.values()) {
         for (int i = 1; i < copies.size(); i++) {
-          shared += StickyTaskAssignor.this.sharedTags(copies.get(i), copies.subList(0, i));
+          shared += StickyTaskAssignor.sharedTags(copies.get(i), copies.subList(0, i));
         }
       }
       return shared;
@@ -425,11 +442,11 @@ final class StickyTaskAssignor {
   }
 
   /** In how many tags the candidate has the same value as a process with a copy. */
-  private int sharedTags(Instance candidate, Collection<Instance> holders) {
+  private static int sharedTags(Instance candidate, Collection<Instance> holders) {
     int shared = 0;
     for (Instance holder : holders) {
-      for (String tag : input.rackTags()) {
-        shared += Objects.equals(candidate.tags().get(tag), holder.tags().get(tag)) ? 1 : 0;
+      for (int tag = 0; tag < candidate.tags.length; tag++) {
+        shared += candidate.tags[tag] == holder.tags[tag] ? 1 : 0;
       }
     }
     return shared;

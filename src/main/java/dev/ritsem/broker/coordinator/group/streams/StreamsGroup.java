@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ClassicGroup;
@@ -25,8 +26,13 @@ import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -193,14 +199,19 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
   }
 
   @Override
-  protected @Nullable Integer assignedSince(StreamsMember member, String topic, int partition) {
+  protected Function<TopicPartition, @Nullable Integer> assignedSince(StreamsMember member) {
+    Map<String, Set<String>> readers = new HashMap<>();
     StreamsTopology topology = core.state().topology();
-    return topology == null
-        ? null
-        : topology.subtopologies().stream()
-            .filter(subtopology -> subtopology.inputs().contains(topic))
-            .map(Subtopology::id)
-            .map(id -> member.current().activeSince().get(new TaskId(id, partition)))
+    if (topology != null) {
+      for (Subtopology subtopology : topology.subtopologies()) {
+        for (String topic : subtopology.inputs()) {
+          readers.computeIfAbsent(topic, first -> new TreeSet<>()).add(subtopology.id());
+        }
+      }
+    }
+    return named ->
+        readers.getOrDefault(named.topic(), Set.of()).stream()
+            .map(id -> member.current().activeSince().get(new TaskId(id, named.partition())))
             .filter(Objects::nonNull)
             .min(Comparator.naturalOrder())
             .orElse(null);

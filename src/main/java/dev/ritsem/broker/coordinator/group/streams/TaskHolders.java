@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The members that have copies of each task, including those that they still have to revoke. A task
@@ -14,27 +16,45 @@ import java.util.Map;
 final class TaskHolders {
   private final Map<TaskId, List<Holder>> holders = new HashMap<>();
 
-  private record Holder(String memberId, String processId, boolean active) {}
+  /** The IDs of members and processes may be long, so tasks are held by their numbers. */
+  private final Map<String, Integer> numbers = new HashMap<>();
+
+  private record Holder(int member, int process, boolean active) {}
 
   TaskHolders(StreamsGroupState state) {
     for (StreamsMember member : state.members()) {
-      member.held().active().forEach(task -> add(task, member, true));
-      member.held().standby().forEach(task -> add(task, member, false));
-      member.held().warmup().forEach(task -> add(task, member, false));
+      Holder owner = holder(member, true);
+      Holder copier = holder(member, false);
+      member.held().active().forEach(task -> add(task, owner));
+      member.held().standby().forEach(task -> add(task, copier));
+      member.held().warmup().forEach(task -> add(task, copier));
     }
   }
 
-  private void add(TaskId task, StreamsMember member, boolean active) {
-    holders
-        .computeIfAbsent(task, id -> new ArrayList<>(2))
-        .add(new Holder(member.id(), member.processId(), active));
+  private Holder holder(StreamsMember member, boolean active) {
+    return new Holder(numberOf(member.id()), numberOf(member.processId()), active);
   }
 
-  /** Whether the member can have the task now, as far as other members are concerned. */
-  boolean isFreeFor(StreamsMember member, TaskId task, boolean active) {
+  private int numberOf(String id) {
+    return numbers.computeIfAbsent(id, first -> numbers.size());
+  }
+
+  private void add(TaskId task, Holder holder) {
+    holders.computeIfAbsent(task, id -> new ArrayList<>(2)).add(holder);
+  }
+
+  /** Those of the tasks that the member can have now, as far as other members are concerned. */
+  SortedSet<TaskId> freeFor(StreamsMember member, SortedSet<TaskId> tasks, boolean active) {
+    Holder taker = holder(member, active);
+    SortedSet<TaskId> free = new TreeSet<>(tasks);
+    free.removeIf(task -> !isFreeFor(taker, task));
+    return free;
+  }
+
+  private boolean isFreeFor(Holder taker, TaskId task) {
     return holders.getOrDefault(task, List.of()).stream()
-        .filter(holder -> !holder.memberId().equals(member.id()))
+        .filter(holder -> holder.member() != taker.member())
         .noneMatch(
-            holder -> holder.processId().equals(member.processId()) || (active && holder.active()));
+            holder -> holder.process() == taker.process() || (taker.active() && holder.active()));
   }
 }

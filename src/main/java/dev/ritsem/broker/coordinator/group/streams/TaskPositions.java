@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class TaskPositions {
   }
 
   Map<String, Positions> all() {
-    return Map.copyOf(byMember);
+    return HashedCopy.of(byMember);
   }
 
   Positions of(String memberId) {

@@ -71,9 +71,9 @@ record TaskReconciliation(int targetEpoch, TaskHolders holders, TaskReports.Repo
     AssignedTasks missing = member.target().minus(kept);
     AssignedTasks free =
         AssignedTasks.of(
-            free(member, missing.active(), true),
-            free(member, missing.standby(), false),
-            free(member, missing.warmup(), false));
+            holders.freeFor(member, missing.active(), true),
+            holders.freeFor(member, missing.standby(), false),
+            holders.freeFor(member, missing.warmup(), false));
     AssignedTasks waiting = missing.minus(free);
     AssignedTasks notYetPromoted =
         given.common(AssignedTasks.of(new TreeSet<>(), waiting.active(), waiting.active()));
@@ -83,12 +83,6 @@ record TaskReconciliation(int targetEpoch, TaskHolders holders, TaskReports.Repo
         waiting.isEmpty() ? StreamsMember.STABLE : StreamsMember.UNRELEASED_TASKS,
         kept.plus(free).plus(notYetPromoted),
         AssignedTasks.NONE);
-  }
-
-  private SortedSet<TaskId> free(StreamsMember member, SortedSet<TaskId> tasks, boolean active) {
-    SortedSet<TaskId> free = new TreeSet<>(tasks);
-    free.removeIf(task -> !holders.isFreeFor(member, task, active));
-    return free;
   }
 
   /** The previous epoch stays valid until this one is acknowledged. */

@@ -73,7 +73,7 @@ final class WarmupTasks {
     if (!member.reportsPositions()) {
       return;
     }
-    for (TaskId task : Set.copyOf(of(member).active())) {
+    for (TaskId task : List.copyOf(of(member).active())) {
       Member owner = owners.get(task);
       if (input.isStateful(task) && owner != null && mustRestore(member, owner, task)) {
         of(member).active().remove(task);

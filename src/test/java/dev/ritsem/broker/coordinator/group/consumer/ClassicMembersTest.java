@@ -10,6 +10,7 @@ import dev.ritsem.broker.coordinator.group.classic.Heartbeat;
 import dev.ritsem.broker.coordinator.group.classic.JoinGroup;
 import dev.ritsem.broker.coordinator.group.classic.JoinGroupResult;
 import dev.ritsem.broker.coordinator.group.classic.LeaveGroup;
+import dev.ritsem.broker.coordinator.group.classic.LeaveGroup.Leaver;
 import dev.ritsem.broker.coordinator.group.classic.LeaveGroupResult;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
@@ -17,8 +18,12 @@ import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupSettings.Migrat
 import dev.ritsem.broker.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
+import dev.ritsem.testing.CollidingNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Members of the classic protocol in a group of the consumer protocol, and the way there and back.
@@ -68,6 +74,25 @@ class ClassicMembersTest {
     assertThat(heartbeat("b", 6).response()).isEqualTo(ErrorCode.NONE);
     assertThat(group.beat("new", 6, null).assignment()).isEqualTo(partitions(topic, 3));
     assertThat(group.state()).isEqualTo("Stable");
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void manyMembersLeaveWithoutASearchForEach() {
+    List<Leaver> leavers = new ArrayList<>();
+    for (int i = 0; i < 20_000; i++) {
+      String id = CollidingNames.of(i, 249);
+      group
+          .group()
+          .replay(
+              new ConsumerGroupMemberMetadata(
+                  ConsumerGroupDriver.GROUP, id, null, null, "", "", List.of(), "", 1, null, null));
+      leavers.addAll(Collections.nCopies(5, new Leaver(id, null, null)));
+    }
+
+    group.log.tell(new LeaveGroup(ConsumerGroupDriver.GROUP, leavers, new Answer<>()));
+
+    assertThat(group.group().hasMembers()).isFalse();
   }
 
   @Test

@@ -211,6 +211,10 @@ public final class Log implements Checkpointed {
     return disk;
   }
 
+  public Clock clock() {
+    return clock;
+  }
+
   public long nowMs() {
     return clock.nowMs();
   }

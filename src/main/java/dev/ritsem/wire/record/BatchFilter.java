@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Removes records from a batch. The batch keeps its first and last offset, its producer's fields
  * and its codec, and each record its offset and timestamp, so that readers and the producer's state
- * see no difference (KIP-98). For compaction.
+ * see no difference (KIP-98). For compaction. Only a batch that would take too long or get too
+ * large in its codec changes to zstd.
  *
  * <p>Reads and writes one record at a time; of compressed records it holds one window and one key.
  * Invalid records cause a {@link WireException} with CORRUPT_MESSAGE; the caller checks the
@@ -38,6 +39,7 @@ public final class BatchFilter {
   private final BitSet kept = new BitSet();
   private boolean keepsTombstones;
   private long readBytes;
+  private long keptBytes;
   private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
 
   private BatchFilter(RecordBatch batch) {
@@ -85,8 +87,8 @@ public final class BatchFilter {
   }
 
   /** The batch with the retained records; there must be at least one. */
-  public RecordBatch write(CompressionLevels levels) {
-    return write(levels, batch.baseTimestamp());
+  public RecordBatch write(CompressionLevels levels, CompressionTime time) {
+    return write(levels, time, batch.baseTimestamp());
   }
 
   /**
@@ -94,8 +96,9 @@ public final class BatchFilter {
    *
    * @param deleteHorizonMs ms since the epoch
    */
-  public RecordBatch writeWithHorizon(CompressionLevels levels, long deleteHorizonMs) {
-    RecordBatch written = write(levels, deleteHorizonMs);
+  public RecordBatch writeWithHorizon(
+      CompressionLevels levels, CompressionTime time, long deleteHorizonMs) {
+    RecordBatch written = write(levels, time, deleteHorizonMs);
     written
         .buffer()
         .putShort(
@@ -137,6 +140,7 @@ public final class BatchFilter {
       skipTo(end, records);
       if (rule.keeps(batch.baseOffset() + offsetDelta, key, tombstone)) {
         kept.set(index);
+        keptBytes += length;
         keepsTombstones |= tombstone;
         maxTimestamp = Math.max(maxTimestamp, batch.baseTimestamp() + timestampDelta);
       }
@@ -144,15 +148,26 @@ public final class BatchFilter {
     readBytes = records.consumed();
   }
 
-  private RecordBatch write(CompressionLevels levels, long baseTimestamp) {
-    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), BatchBuffer.rewrittenBytesMax(batch));
-    run(
-        records -> {
-          try (OutputStream output = codec.compress(buffer, levels.of(codec))) {
-            copyKept(records, baseTimestamp, output);
-          }
-        });
-    if (buffer.overflowed()) {
+  private RecordBatch write(CompressionLevels levels, CompressionTime time, long baseTimestamp) {
+    Recompression recompression =
+        new Recompression(
+            batch,
+            BatchBuffer.rewrittenBytesMax(batch),
+            time,
+            output -> run(records -> copyKept(records, baseTimestamp, output)));
+    Compression target = codec;
+    BatchBuffer buffer;
+    try {
+      buffer = recompression.write(target, levels, keptBytes);
+      if (buffer == null && target != Compression.ZSTD) {
+        // A stored batch cannot be rejected, and only zstd is both fast and thorough.
+        target = Compression.ZSTD;
+        buffer = recompression.write(target, CompressionLevels.DEFAULTS, keptBytes);
+      }
+    } catch (IOException e) {
+      throw corrupt(e.getMessage());
+    }
+    if (buffer == null) {
       throw new WireException(
           ErrorCode.MESSAGE_TOO_LARGE,
           "The batch at offset %s would take over a sixteenth of the heap once it is rewritten. Raise the topic's compression level, or the heap"
@@ -161,6 +176,7 @@ public final class BatchFilter {
     ByteBuffer written = buffer.buffer();
     int size = written.position();
     written.put(0, batch.buffer(), batch.position(), RecordBatch.HEADER_BYTES);
+    RecordBatch.at(written, 0).setCompression(target);
     written.putLong(RecordBatch.BASE_TIMESTAMP_AT, baseTimestamp);
     if (!batch.hasLogAppendTime()) {
       written.putLong(RecordBatch.MAX_TIMESTAMP_AT, maxTimestamp);

@@ -26,15 +26,32 @@ final class BatchRewriter {
   /**
    * @param offsetsInOrder whether the records can be copied unchanged
    * @param recordBytes their size without compression
-   * @throws BatchRejected if the result is larger than the topic allows
+   * @throws BatchRejected if the result is larger than the topic allows, or takes too long
    */
-  RecordBatch rewrite(boolean offsetsInOrder, long recordBytes) throws IOException {
+  RecordBatch rewrite(boolean offsetsInOrder, long recordBytes, CompressionTime time)
+      throws IOException {
     int bytesMax = Math.min(rules.maxMessageBytes(), BatchBuffer.rewrittenBytesMax(batch));
-    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), bytesMax);
+    Recompression recompression =
+        new Recompression(batch, bytesMax, time, output -> copy(offsetsInOrder, output));
+    BatchBuffer buffer =
+        recompression.write(target, rules.levels().forBytes(recordBytes), recordBytes);
+    if (buffer != null) {
+      return finish(buffer.buffer());
+    } else if (!recompression.overflowed()) {
+      throw new BatchRejected(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "The batch takes too long to compress with the topic's codec. Send smaller batches, or use that codec");
+    } else if (bytesMax < rules.maxMessageBytes()) {
+      throw new BatchRejected(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "In the topic's codec, the batch would take over a sixteenth of the broker's heap. Send smaller batches");
+    }
+    throw BatchValidator.tooLarge(rules.maxMessageBytes() + 1L, rules);
+  }
+
+  private void copy(boolean offsetsInOrder, OutputStream output) throws IOException {
     try (InputStream input =
-            source.decompress(batch.recordsBytes(), BatchValidator.decompressedMax(rules));
-        OutputStream output =
-            target.compress(buffer, rules.levels().forBytes(recordBytes).of(target))) {
+        source.decompress(batch.recordsBytes(), BatchValidator.decompressedMax(rules))) {
       RecordCursor records = RecordCursor.over(input);
       if (offsetsInOrder) {
         records.copyAll(output);
@@ -42,14 +59,6 @@ final class BatchRewriter {
         renumber(records, output);
       }
     }
-    if (buffer.overflowed() && bytesMax < rules.maxMessageBytes()) {
-      throw new BatchRejected(
-          ErrorCode.MESSAGE_TOO_LARGE,
-          "In the topic's codec, the batch would take over a sixteenth of the broker's heap. Send smaller batches");
-    } else if (buffer.overflowed()) {
-      throw BatchValidator.tooLarge(rules.maxMessageBytes() + 1L, rules);
-    }
-    return finish(buffer.buffer());
   }
 
   /** Sets each record's offset delta to its position, and updates its length. */

@@ -68,13 +68,15 @@ public final class BatchValidator {
    */
   public static ValidatedBatches validate(
       ByteBuffer records, BatchRules rules, long nowMs, Origin origin) {
-    return validate(records, rules, nowMs, origin, new DecompressedBytes(), null);
+    return validate(
+        records, rules, nowMs, origin, new DecompressedBytes(), CompressionTime.UNLIMITED, null);
   }
 
   /**
    * The same for one of several batches in a request.
    *
    * @param decompressed receives the size of compressed records
+   * @param time for compressing it with the topic's codec
    * @param schemas decides about the schemas of the records; null if they need none
    * @throws SchemasNotKnown if it cannot decide yet
    */
@@ -84,6 +86,7 @@ public final class BatchValidator {
       long nowMs,
       Origin origin,
       DecompressedBytes decompressed,
+      CompressionTime time,
       @Nullable SchemaScan schemas) {
     RecordBatch batch = onlyBatch(records);
     checkHeader(batch, rules, origin);
@@ -99,7 +102,7 @@ public final class BatchValidator {
           target == source && check.offsetsInOrder()
               ? batch
               : new BatchRewriter(batch, source, target, rules)
-                  .rewrite(check.offsetsInOrder(), recordBytes);
+                  .rewrite(check.offsetsInOrder(), recordBytes, time);
       storable.setMaxTimestamp(rules.timestampType(), maxTimestamp);
       return new ValidatedBatches(
           bytesOf(storable),

@@ -11,7 +11,7 @@ package dev.ritsem.wire.record;
 public record CompressionLevels(int gzip, int lz4, int zstd) {
   public static final CompressionLevels DEFAULTS = new CompressionLevels(-1, 9, 3);
 
-  /** The highest levels take about a second for so many bytes. */
+  /** The highest levels would use up their {@link CompressionTime} on more. */
   private static final long SLOW_BYTES_MAX = 1 << 20;
 
   private static final int GZIP_DEFAULT = 6;
@@ -24,6 +24,11 @@ public record CompressionLevels(int gzip, int lz4, int zstd) {
             Math.min(gzip, GZIP_DEFAULT),
             Math.min(lz4, DEFAULTS.lz4),
             Math.min(zstd, DEFAULTS.zstd));
+  }
+
+  /** Levels that are fast on any data. That of lz4 is its default, which has its own algorithm. */
+  CompressionLevels fast() {
+    return new CompressionLevels(1, DEFAULTS.lz4, Math.min(zstd, DEFAULTS.zstd));
   }
 
   /** The level for a codec; 0 for those without levels. */

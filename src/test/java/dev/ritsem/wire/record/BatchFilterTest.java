@@ -36,9 +36,14 @@ class BatchFilterTest {
           assertThat(filter.keepsTombstones())
               .isEqualTo(kept.stream().anyMatch(record -> record.value() == null));
           if (!kept.isEmpty()) {
-            check(filter.write(CompressionLevels.DEFAULTS), batch, kept, codec);
+            check(
+                filter.write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED),
+                batch,
+                kept,
+                codec);
             RecordBatch marked =
-                filter.writeWithHorizon(CompressionLevels.DEFAULTS, NOW_MS + 86_400_000);
+                filter.writeWithHorizon(
+                    CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, NOW_MS + 86_400_000);
             check(marked, batch, kept, codec);
             assertThat(marked.hasDeleteHorizon()).isTrue();
             assertThat(marked.deleteHorizonMs()).isEqualTo(NOW_MS + 86_400_000);
@@ -89,12 +94,12 @@ class BatchFilterTest {
     RecordBatch batch = batch(Seeds.random(1), Compression.LZ4);
     RecordBatch marked =
         BatchFilter.apply(batch, (offset, key, tombstone) -> true)
-            .writeWithHorizon(CompressionLevels.DEFAULTS, NOW_MS + 5);
+            .writeWithHorizon(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, NOW_MS + 5);
     long last = RecordIterator.toList(batch).get(batch.recordsCount() - 1).offset();
 
     RecordBatch less =
         BatchFilter.apply(marked, (offset, key, tombstone) -> offset == last)
-            .write(CompressionLevels.DEFAULTS);
+            .write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED);
 
     assertThat(less.deleteHorizonMs()).isEqualTo(NOW_MS + 5);
     assertThat(RecordIterator.toList(less))

@@ -71,6 +71,7 @@ public class BatchValidationBenchmark {
         RandomRecords.NOW_MS,
         Origin.CLIENT,
         new DecompressedBytes(),
+        CompressionTime.UNLIMITED,
         new SchemaScan(null, KNOWN));
   }
 

@@ -390,7 +390,7 @@ class BatchValidatorTest {
         new BatchRewriter(
             RecordBatch.at(plain, 0), Compression.NONE, compression, BatchRules.INTERNAL);
     try {
-      return rewriter.rewrite(true, 0).buffer();
+      return rewriter.rewrite(true, 0, CompressionTime.UNLIMITED).buffer();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

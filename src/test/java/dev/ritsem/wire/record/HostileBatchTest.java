@@ -172,6 +172,7 @@ class HostileBatchTest {
           RandomRecords.NOW_MS,
           Origin.CLIENT,
           decompressed,
+          CompressionTime.UNLIMITED,
           null);
     }
     assertThat(decompressed.areTooMany()).isTrue();

@@ -161,6 +161,7 @@ class SchemaScanTest {
         NOW_MS,
         Origin.CLIENT,
         new DecompressedBytes(),
+        CompressionTime.UNLIMITED,
         new SchemaScan(keys, values));
   }
 }

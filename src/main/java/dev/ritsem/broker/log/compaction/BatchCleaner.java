@@ -6,6 +6,7 @@ import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.producer.ActiveProducers;
 import dev.ritsem.wire.record.BatchFilter;
 import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.record.EndTransactionMarker;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>In a topic whose records can be erased, {@link Erasure} replaces the first two rules.
  * </ul>
  *
- * Pure function of the batches.
+ * The retained records are a pure function of the batches; how they are compressed is not.
  */
 final class BatchCleaner {
   private final OffsetMap newest;
@@ -36,6 +37,7 @@ final class BatchCleaner {
   private final CleanedTransactions transactions = new CleanedTransactions();
   private final ActiveProducers producers;
   private final CompressionLevels levels;
+  private final CompressionTime time;
   private final long expiredUpToMs;
   private final long deleteHorizonMs;
   private long inflatedBytes;
@@ -51,6 +53,7 @@ final class BatchCleaner {
       boolean erases,
       ActiveProducers producers,
       CompressionLevels levels,
+      CompressionTime time,
       long nowMs,
       long deleteRetentionMs,
       boolean deletionsExpire) {
@@ -58,6 +61,7 @@ final class BatchCleaner {
     this.erases = erases;
     this.producers = producers;
     this.levels = levels;
+    this.time = time;
     this.expiredUpToMs = deletionsExpire ? nowMs : Long.MIN_VALUE;
     this.deleteHorizonMs = Clock.later(nowMs, deleteRetentionMs);
   }
@@ -102,9 +106,9 @@ final class BatchCleaner {
         && filter.keepsTombstones()
         && !batch.hasDeleteHorizon()
         && !hasUnscannedTombstone) {
-      return filter.writeWithHorizon(levels, deleteHorizonMs);
+      return filter.writeWithHorizon(levels, time, deleteHorizonMs);
     }
-    return filter.keepsAll() ? batch : filter.write(levels);
+    return filter.keepsAll() ? batch : filter.write(levels, time);
   }
 
   /** By how many bytes the records that were read so far are larger than their batches. */
@@ -163,7 +167,7 @@ final class BatchCleaner {
     }
     if (!batch.hasDeleteHorizon()) {
       return BatchFilter.apply(batch, (offset, key, tombstone) -> true)
-          .writeWithHorizon(levels, deleteHorizonMs);
+          .writeWithHorizon(levels, time, deleteHorizonMs);
     }
     if (mustStay || expiredUpToMs < batch.deleteHorizonMs()) {
       return batch;

@@ -11,12 +11,14 @@ import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.producer.ActiveProducers;
 import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.broker.log.segment.Segment;
+import dev.ritsem.wire.record.CompressionTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,9 @@ public final class LogCompaction implements LogWork {
    * @param bytesAfter of their replacements
    */
   public record Result(long cleanedUpToOffset, long bytesBefore, long bytesAfter) {}
+
+  /** A step begins no further batch after this time: some are slow to compress. */
+  private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Log log;
   private final int interruptions;
@@ -208,6 +213,7 @@ public final class LogCompaction implements LogWork {
             config.erases(),
             producers,
             config.batchRules().levels(),
+            CompressionTime.inBackground(log.clock()),
             nowMs,
             config.deleteRetentionMs(),
             deletionsExpire);
@@ -239,7 +245,9 @@ public final class LogCompaction implements LogWork {
   }
 
   private Step copyOn(SegmentCopy copying) throws IOException {
-    long bytes = copying.run(limits.stepBytes());
+    long startNanos = log.clock().nanoTime();
+    long bytes =
+        copying.run(limits.stepBytes(), () -> log.clock().nanoTime() - startNanos > STEP_NANOS);
     if (!copying.isFinished()) {
       return new More(bytes);
     }

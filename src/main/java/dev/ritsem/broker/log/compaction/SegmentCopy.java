@@ -9,6 +9,7 @@ import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,9 +103,9 @@ final class SegmentCopy {
    *
    * @return about how many bytes were read, without compression, and written
    */
-  long run(long bytesMax) throws IOException {
+  long run(long bytesMax, BooleanSupplier isTimeUp) throws IOException {
     long bytes = 0;
-    while (bytes < bytesMax && !isFinished()) {
+    while (bytes < bytesMax && !isFinished() && (bytes == 0 || !isTimeUp.getAsBoolean())) {
       if (reading == null) {
         bytes += beginSource(bytesMax - bytes);
       } else {

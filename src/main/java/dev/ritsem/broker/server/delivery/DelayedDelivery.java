@@ -40,7 +40,6 @@ public final class DelayedDelivery {
   static final String ENDING = ".delayed";
 
   private static final long CHECK_INTERVAL_MS = 1_000;
-  private static final long RETRY_MS = 1_000;
 
   private final Replicas replicas;
   private final ImagePublisher images;
@@ -226,7 +225,6 @@ public final class DelayedDelivery {
   }
 
   private void retry(Key key, DelayedPartition partition, Throwable failure) {
-    partition.failed(failure);
-    scheduler.accept(RETRY_MS, () -> step(key, partition));
+    scheduler.accept(partition.failed(failure), () -> step(key, partition));
   }
 }

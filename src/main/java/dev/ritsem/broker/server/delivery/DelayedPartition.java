@@ -19,10 +19,13 @@ import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.BatchRules;
 import dev.ritsem.wire.record.BatchValidator;
 import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.CompressionTime;
+import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +77,15 @@ final class DelayedPartition {
   private static final int GROWTH_PART = 8;
 
   private static final int READS_IN_A_ROW = 20;
+
+  /** What is due is delivered after reads of this duration, even if more could be read. */
+  private static final long ROW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long RETRY_MS = 1_000;
+
+  /** The work for a request goes on after its timeout, so quick retries would pile up. */
+  private static final long TIMEOUT_RETRY_MS_MAX = 16_000;
+
   private static final int APPEND_TIMEOUT_MS = 5_000;
   private static final int ROOM_FOR_STATE_BYTES = 256;
 
@@ -108,6 +121,9 @@ final class DelayedPartition {
 
   /** A delivery that is refused memory or time does not end the row, so it comes next again. */
   private int readsInRow;
+
+  private long rowNanos;
+  private long timeoutRetryMs = RETRY_MS;
 
   private int recordsMax = RECORDS_MAX;
 
@@ -163,6 +179,11 @@ final class DelayedPartition {
 
     private CompletionStage<Long> run() {
       return work(this)
+          .thenApply(
+              nextMs -> {
+                timeoutRetryMs = RETRY_MS;
+                return nextMs;
+              })
           .exceptionallyCompose(
               failure ->
                   isRefused
@@ -247,7 +268,7 @@ final class DelayedPartition {
                 return 0L;
               });
     }
-    if (known.mayRead() && readsInRow < READS_IN_A_ROW) {
+    if (known.mayRead() && readsInRow < READS_IN_A_ROW && rowNanos < ROW_NANOS) {
       return source
           .records()
           .fetch(known.next(), READ_BYTES, step::mayHold)
@@ -271,6 +292,7 @@ final class DelayedPartition {
     memory.charge(known);
     if (known.next() > before) {
       readsInRow++;
+      rowNanos += clock.nanoTime() - step.begunNanos;
       return CompletableFuture.completedFuture(0L);
     }
     return deliver(known, POLL_MS, step);
@@ -334,7 +356,7 @@ final class DelayedPartition {
     long nowMs = clock.nowMs();
     List<WaitingRecord> due = known.due(nowMs, Math.min(recordsMax, foundMax), READ_BYTES);
     if (due.isEmpty()) {
-      readsInRow = 0;
+      endRow();
       return maintain(known)
           .thenApply(done -> Math.min(idleMs, Math.max(0, known.nextDueMs() - nowMs)));
     }
@@ -348,10 +370,15 @@ final class DelayedPartition {
         .find(offsets, step::mayHold, () -> step.mayFindMoreOf(due.size()))
         .thenCompose(
             records -> {
-              readsInRow = 0;
+              endRow();
               foundMax = Math.min(RECORDS_MAX, foundMax + 1 + foundMax / GROWTH_PART);
               return append(known, due, records);
             });
+  }
+
+  private void endRow() {
+    readsInRow = 0;
+    rowNanos = 0;
   }
 
   private static int sizeOf(LogRecord record) {
@@ -429,7 +456,20 @@ final class DelayedPartition {
       }
       builder.producer(
           RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
-      return BatchValidator.validate(builder.build(), rules, nowMs, Origin.COORDINATOR);
+      ByteBuffer built = builder.build();
+      try {
+        return BatchValidator.validate(
+            built,
+            rules,
+            nowMs,
+            Origin.COORDINATOR,
+            new DecompressedBytes(),
+            CompressionTime.inBackground(clock),
+            null);
+      } catch (BatchRejected e) {
+        // No record is skipped because it fits only at the topic's level, which is slow.
+        return BatchValidator.validate(built, rules, nowMs, Origin.COORDINATOR);
+      }
     }
   }
 
@@ -487,8 +527,8 @@ final class DelayedPartition {
     unsettledEnd = UNKNOWN;
   }
 
-  /** Notes a failed step; the next one tries again. */
-  void failed(Throwable failure) {
+  /** Notes a failed step, and returns after how many ms the next one tries again. */
+  long failed(Throwable failure) {
     Throwable cause = CompletionCause.of(failure);
     if (cause instanceof WireException refused
         && (refused.error() == ErrorCode.OFFSET_OUT_OF_RANGE
@@ -498,5 +538,11 @@ final class DelayedPartition {
       log.warn("Delayed delivery to {} failed; retrying", target.id(), cause);
       failing = true;
     }
+    if (!(cause instanceof TimeoutException)) {
+      return RETRY_MS;
+    }
+    long retryMs = timeoutRetryMs;
+    timeoutRetryMs = Math.min(TIMEOUT_RETRY_MS_MAX, 2 * retryMs);
+    return retryMs;
   }
 }

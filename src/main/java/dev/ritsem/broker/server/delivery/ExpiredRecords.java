@@ -4,6 +4,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.wire.record.BatchFilter;
 import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class ExpiredRecords {
   /** The records pass through the heap, twice, before the response is charged. */
   private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+  /** After this time, a response with rewritten batches gets no further ones. */
+  private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final Clock clock;
 
@@ -68,13 +73,15 @@ public final class ExpiredRecords {
   /** The remaining batches; null if no record has expired. */
   private @Nullable ByteBuffer remaining(ByteBuffer all, LogConfig config) {
     long nowMs = clock.nowMs();
+    long startNanos = clock.nanoTime();
     List<ByteBuffer> kept = new ArrayList<>();
     DecompressedBytes decompressed = new DecompressedBytes();
     long keptBytes = 0;
     boolean changed = false;
     int position = all.position();
     while (RecordBatch.fits(all, position)) {
-      if (decompressed.areTooMany() || keptBytes > RESPONSE_BYTES_MAX) {
+      boolean isTimeUp = changed && !kept.isEmpty() && clock.nanoTime() - startNanos > NANOS_MAX;
+      if (isTimeUp || decompressed.areTooMany() || keptBytes > RESPONSE_BYTES_MAX) {
         // The consumer gets the rest with its next request.
         changed = true;
         break;
@@ -99,7 +106,7 @@ public final class ExpiredRecords {
   }
 
   /** The batch without its expired records: itself if there are none, null if all have expired. */
-  private static @Nullable RecordBatch remaining(
+  private @Nullable RecordBatch remaining(
       RecordBatch batch, LogConfig config, long nowMs, DecompressedBytes decompressed) {
     // A damaged batch must not get a new checksum: its consumer has to notice.
     if (batch.isControl() || batch.isEmpty() || !batch.hasValidCrc()) {
@@ -126,7 +133,9 @@ public final class ExpiredRecords {
     BatchFilter filter =
         BatchFilter.apply(
             batch, (offset, key, tombstone) -> !expired.get((int) (offset - batch.baseOffset())));
-    return filter.keepsNone() ? null : filter.write(CompressionLevels.DEFAULTS);
+    return filter.keepsNone()
+        ? null
+        : filter.write(CompressionLevels.DEFAULTS, CompressionTime.onEventLoop(clock));
   }
 
   private static ByteBuffer bytes(RecordBatch batch) {

@@ -6,6 +6,7 @@ import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.SlowClients;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds how long one fetch keeps its event loop busy. Records can take long to read, for example
@@ -13,13 +14,27 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ReadingTurns {
   private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final String SLOW_TOPICS = "(slow topics)";
 
   private final LongRounds rounds;
   private final Clock clock;
   private final Connection connection;
+  private final @Nullable ReadTopic topic;
   private long startNanos;
 
+  /**
+   * The topic that the node reads on behalf of some user. All such reads have one account, so those
+   * of slow topics wait in a queue of their own, which takes turns with that of the others.
+   */
+  public record ReadTopic(String key, SlowClients slowTopics) {}
+
   public ReadingTurns(LongRounds rounds, Clock clock, Connection connection) {
+    this(rounds, clock, connection, null);
+  }
+
+  public ReadingTurns(
+      LongRounds rounds, Clock clock, Connection connection, @Nullable ReadTopic topic) {
+    this.topic = topic;
     this.rounds = rounds;
     this.clock = clock;
     this.connection = connection;
@@ -29,16 +44,24 @@ public final class ReadingTurns {
   public void take(Runnable reading) {
     SlowClients slow = rounds.culprits();
     if (slow.contain(connection.account())) {
-      Callbacks.logFailure(
-          slow.nextTurn(connection, connection.account()).thenRun(() -> run(reading)));
+      Callbacks.logFailure(slow.nextTurn(connection, queue()).thenRun(() -> run(reading)));
     } else {
       run(reading);
     }
   }
 
+  private String queue() {
+    return topic != null && topic.slowTopics().contain(topic.key())
+        ? SLOW_TOPICS
+        : connection.account();
+  }
+
   private void run(Runnable reading) {
     startNanos = clock.nanoTime();
     reading.run();
+    if (topic != null) {
+      topic.slowTopics().worked(topic.key(), startNanos);
+    }
     rounds.culprits().worked(connection.account(), startNanos);
     rounds.of(connection.eventLoop()).worked(connection.account(), startNanos);
   }

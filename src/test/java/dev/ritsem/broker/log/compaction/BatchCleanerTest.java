@@ -10,6 +10,7 @@ import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.BatchFilter;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.record.ControlRecordType;
 import dev.ritsem.wire.record.EndTransactionMarker;
 import dev.ritsem.wire.record.LogRecord;
@@ -208,6 +209,7 @@ class BatchCleanerTest {
         false,
         ActiveProducers.of(producers),
         CompressionLevels.DEFAULTS,
+        CompressionTime.UNLIMITED,
         nowMs,
         RETENTION_MS,
         true);

@@ -8,6 +8,7 @@ import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.BatchFilter;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.CompressionLevels;
+import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.record.ControlRecordType;
 import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -60,7 +61,7 @@ class DigestCalculationTest {
     RecordBatch commit = end(8, ControlRecordType.COMMIT);
     RecordBatch first =
         BatchFilter.apply(log.get(0), (offset, key, tombstone) -> offset == 0)
-            .writeWithHorizon(CompressionLevels.DEFAULTS, NOW_MS + 5);
+            .writeWithHorizon(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, NOW_MS + 5);
 
     assertThat(state(List.of(first, log.get(2), commit))).isEqualTo(state(log));
   }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -51,7 +52,6 @@ import org.junit.jupiter.api.Test;
 /** Delivers into a real log, from a delay partition of which each fetch returns one record. */
 class DelayedPartitionTest {
   private static final int RECORDS = 200;
-  private static final long FETCH_MS = 30;
 
   private final CoreController controller = CoreController.ofBrokers(1);
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
@@ -64,6 +64,8 @@ class DelayedPartitionTest {
 
   /** The offset after the furthest one that was fetched. */
   private long fetchedTo;
+
+  private long fetchMs = 30;
 
   @Test
   void recordsThatTakeManyStepsToFindAreDeliveredOnceAndInOrder() {
@@ -102,6 +104,29 @@ class DelayedPartitionTest {
     }
 
     assertThat(fetchedTo).isEqualTo(20);
+  }
+
+  @Test
+  void slowReadsDoNotHoldBackWhatIsDue() {
+    fetchMs = 600;
+    DelayedPartition partition = leading(-RECORDS);
+
+    while (delivered().isEmpty()) {
+      step(partition);
+    }
+
+    assertThat(fetchedTo).isEqualTo(2);
+  }
+
+  @Test
+  void timeoutsInARowAreRetriedLessAndLessOften() {
+    DelayedPartition partition = leading(0);
+
+    assertThat(IntStream.range(0, 7).mapToObj(i -> partition.failed(new TimeoutException())))
+        .containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 16_000L, 16_000L);
+    assertThat(partition.failed(new IllegalStateException())).isEqualTo(1_000);
+    step(partition);
+    assertThat(partition.failed(new TimeoutException())).isEqualTo(1_000);
   }
 
   private static long rankOf(long offset) {
@@ -162,7 +187,7 @@ class DelayedPartitionTest {
   }
 
   private FetchResponseData fetched(long offset, long firstDueMs) {
-    clock.advanceMs(FETCH_MS);
+    clock.advanceMs(fetchMs);
     ByteBuffer bytes = ByteBuffer.allocate(0);
     if (offset < RECORDS) {
       fetchedTo = Math.max(fetchedTo, offset + 1);

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.testing.ManualClock;
@@ -62,6 +63,31 @@ class ExpiredRecordsTest {
     }
 
     assertThat(offsets(batches(expired.removeFrom(slice(large), CONFIG)))).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aResponseEndsWhenRewritingItsBatchesHasTakenLong() throws IOException {
+    Clock hasty =
+        new Clock() {
+          @Override
+          public long nowMs() {
+            return nowMs;
+          }
+
+          @Override
+          public long nanoTime() {
+            clock.advanceMs(1_000);
+            return clock.nanoTime();
+          }
+        };
+    RecordsSlice slice =
+        slice(
+            batch(Compression.GZIP, 10, new Timed(oldMs, 0)),
+            batch(Compression.GZIP, 11, new Timed(oldMs, 0), new Timed(nowMs, 0)),
+            batch(Compression.GZIP, 13, new Timed(oldMs, 0), new Timed(nowMs, 0)));
+
+    assertThat(offsets(batches(new ExpiredRecords(hasty).removeFrom(slice, CONFIG))))
+        .containsExactly(12L);
   }
 
   @Test

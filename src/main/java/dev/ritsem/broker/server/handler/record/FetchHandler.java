@@ -3,16 +3,20 @@ package dev.ritsem.broker.server.handler.record;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsSource;
+import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ReadingTurns;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads committed records, and waits for them up to the client's maximum wait time. Versions 4 to
@@ -29,6 +33,10 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
   private final PartitionLookup partitions;
   private final FetchSettings settings;
   private final Clock clock;
+
+  /** Remembered for long, because each of them waits for all the others. */
+  private final SlowClients slowTopics;
+
   private final FetchSessions sessions;
   private final ExpiredRecords expired;
   private final Executor blockingIo;
@@ -50,6 +58,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     this.settings = settings;
     this.blockingIo = blockingIo;
     this.clock = clock;
+    this.slowTopics = new SlowClients(clock, TimeUnit.MINUTES.toNanos(1));
     this.rounds = new LongRounds(clock);
     this.expired = new ExpiredRecords(clock);
     this.sessions = new FetchSessions(settings.sessionsMax(), memory, random, clock);
@@ -77,7 +86,17 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             fetch,
             settings,
             blockingIo,
-            new ReadingTurns(rounds, clock, context.connection()));
+            new ReadingTurns(rounds, clock, context.connection(), ownRead(request, context)));
     operation.start();
+  }
+
+  /** Null unless the node itself reads one topic. */
+  private ReadingTurns.@Nullable ReadTopic ownRead(
+      FetchRequestData request, RequestContext context) {
+    if (!(context.connection() instanceof InProcessConnection) || request.topics().size() != 1) {
+      return null;
+    }
+    FetchRequestData.FetchTopic topic = request.topics().get(0);
+    return new ReadingTurns.ReadTopic(topic.topicId() + topic.topic(), slowTopics);
   }
 }

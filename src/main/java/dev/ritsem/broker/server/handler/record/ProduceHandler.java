@@ -10,6 +10,7 @@ import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TransactionVerification;
+import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   private final LeaderConfirmation confirmation;
   private final Supplier<Settings> settings;
   private final Clock clock;
+  private final CompressionTime compression;
   private final SlowClients slow;
   private final ProduceOrder order = new ProduceOrder();
 
@@ -53,6 +55,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     this.confirmation = new LeaderConfirmation(partitions, brokers);
     this.settings = settings;
     this.clock = clock;
+    this.compression = CompressionTime.onEventLoop(clock);
     this.slow = new SlowClients(clock);
   }
 
@@ -85,7 +88,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
       hasWaited = false;
       long start = clock.nanoTime();
       CompletionStage<?> awaited =
-          operation.run(clock.nowMs(), () -> clock.nanoTime() - start > SlowClients.TURN_NANOS);
+          operation.run(
+              clock.nowMs(), compression, () -> clock.nanoTime() - start > SlowClients.TURN_NANOS);
       slow.worked(account, start);
       return awaited;
     }

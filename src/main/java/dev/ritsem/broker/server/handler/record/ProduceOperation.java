@@ -33,6 +33,7 @@ import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.BatchRejected.Fault;
 import dev.ritsem.wire.record.BatchRules;
 import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.RecordBatch;
@@ -173,7 +174,8 @@ final class ProduceOperation {
    * @param isTimeUp whether the remaining batches should be left for another call
    * @return what some batches wait for, and then this has to be called again; null if none waits
    */
-  @Nullable CompletionStage<?> run(long nowMs, BooleanSupplier isTimeUp) {
+  @Nullable CompletionStage<?> run(
+      long nowMs, CompressionTime compression, BooleanSupplier isTimeUp) {
     if (parts.isEmpty()) {
       finish();
       return null;
@@ -188,6 +190,7 @@ final class ProduceOperation {
                 context.version(),
                 context.connection().account()),
             decompressed,
+            compression,
             new ArrayList<>(0));
     List<Part> waiting = new ArrayList<>(0);
     for (int i = 0; i < parts.size(); i++) {
@@ -221,6 +224,7 @@ final class ProduceOperation {
       long nowMs,
       TransactionalProduce transaction,
       DecompressedBytes decompressed,
+      CompressionTime compression,
       List<CompletableFuture<?>> ends) {}
 
   private boolean mayUseTransactionalId() {
@@ -321,7 +325,13 @@ final class ProduceOperation {
     try {
       batches =
           BatchValidator.validate(
-              records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+              records,
+              rules,
+              round.nowMs,
+              Origin.CLIENT,
+              round.decompressed,
+              round.compression,
+              schemas);
     } catch (BatchRejected e) {
       invalidRecords += e.recordErrors().size();
       throw e;

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadingTurns {
   private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Far above a turn, so that a busy machine does not make an ordinary topic slow. */
+  private static final long SLOW_TOPIC_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private static final String SLOW_TOPICS = "(slow topics)";
 
   private final LongRounds rounds;
@@ -59,7 +63,7 @@ public final class ReadingTurns {
   private void run(Runnable reading) {
     startNanos = clock.nanoTime();
     reading.run();
-    if (topic != null) {
+    if (topic != null && clock.nanoTime() - startNanos > SLOW_TOPIC_NANOS) {
       topic.slowTopics().worked(topic.key(), startNanos);
     }
     rounds.culprits().worked(connection.account(), startNanos);

@@ -93,6 +93,27 @@ class CompactionStepsTest extends CompactedLogFixture {
   }
 
   @Test
+  void aStepEndsWhenItHasTakenLong() {
+    segment("a", "a", "b", "c");
+    int quick = stepsToTheReplacement();
+
+    disk.beforeOpen(() -> clock.advanceMs(2_000));
+    disk.beforeChange(() -> clock.advanceMs(2_000));
+
+    assertThat(stepsToTheReplacement()).isGreaterThan(quick);
+  }
+
+  private int stepsToTheReplacement() {
+    LogCompaction compaction = begin(0, new CleanerLimits(1 << 12, 0.9, 128, 1 << 20));
+    int steps = 0;
+    while (compaction.step() instanceof LogCompaction.More) {
+      steps++;
+    }
+    compaction.abandon();
+    return steps;
+  }
+
+  @Test
   void aMergeThatTheJournalHasMissedIsNoOldCopy() {
     segment("a");
     segment("b");

@@ -43,7 +43,7 @@ class ReadingTurnsTest {
                 .take(
                     () -> {
                       order.add(topic);
-                      clock.advanceMs(topic.equals("quick") ? 1 : 100);
+                      clock.advanceMs(topic.equals("quick") ? 1 : 300);
                     });
     List<String> slow = List.of("a", "b", "c", "d", "e");
     slow.forEach(fetch);

@@ -6,14 +6,18 @@ package dev.ritsem.base.limit;
  * a small part of the JVM's heap, whatever the budget of a node in it.
  */
 public enum OperationLimit {
-  /** A batch in a log. Filtering one takes four copies, and several kinds of work run at once. */
+  /** A batch in a log. Its readers hold it whole, and several kinds of them run at once. */
   STORED_BATCH(32),
   /** The aborted transactions in the response to a fetch. */
   ABORTED_TRANSACTIONS(32),
   /** The metadata events since the last snapshot, which a recovery may hold all at once. */
   REPLAYED_METADATA(16),
-  /** A batch that is decompressed as a whole. */
+  /** The records of a Snappy batch, which older logs may hold as one block. */
   INFLATED_BATCH(16),
+  /** A Snappy block of a new batch, which every reader inflates at once. 16 MB fit by default. */
+  SNAPPY_BLOCK(60),
+  /** The zstd window of a new batch, which every reader holds outside of the heap. */
+  ZSTD_WINDOW(8),
   /** A batch that is compressed again. */
   REWRITTEN_BATCH(16),
   /** The batches that a reader within the node copies. */

@@ -13,14 +13,45 @@ final class BatchBuffer extends ByteBufferOutputStream {
 
   private static final long REWRITTEN_BYTES_MAX = OperationLimit.REWRITTEN_BATCH.bytes();
 
+  /** Beyond this, a buffer for rewriting does not grow: it would be on the heap twice meanwhile. */
+  private static final int GROWN_BYTES_MAX = 2 << 20;
+
+  private final int heldBytesMax;
   private final int bytesMax;
-  private boolean overflowed;
+  private long droppedBytes;
+
+  /** Writes the records of a batch, the same ones at each call. */
+  interface Content<E extends Exception> {
+    void writeTo(BatchBuffer buffer) throws E;
+  }
 
   /** Creates a buffer with space for a batch's header before its position. */
   BatchBuffer(int initialBytes, int bytesMax) {
-    super(Math.max(INITIAL_BYTES_MIN, Math.min(initialBytes, bytesMax)));
+    this(initialBytes, bytesMax, bytesMax);
+  }
+
+  private BatchBuffer(int initialBytes, int heldBytesMax, int bytesMax) {
+    super(Math.max(INITIAL_BYTES_MIN, Math.min(initialBytes, heldBytesMax)));
+    this.heldBytesMax = heldBytesMax;
     this.bytesMax = bytesMax;
     position(RecordBatch.HEADER_BYTES);
+  }
+
+  /**
+   * A buffer with the new records of a batch, unless it has {@link #overflowed}. Large records that
+   * outgrow the batch are only measured at first, and then written to a buffer of their size.
+   */
+  static <E extends Exception> BatchBuffer rewriting(
+      RecordBatch batch, int bytesMax, Content<E> content) throws E {
+    int heldBytesMax = Math.min(bytesMax, Math.max(GROWN_BYTES_MAX, batch.sizeInBytes()));
+    BatchBuffer first = new BatchBuffer(batch.sizeInBytes(), heldBytesMax, bytesMax);
+    content.writeTo(first);
+    if (first.droppedBytes == 0 || first.overflowed()) {
+      return first;
+    }
+    BatchBuffer exact = new BatchBuffer((int) first.writtenBytes(), bytesMax);
+    content.writeTo(exact);
+    return exact;
   }
 
   /**
@@ -33,7 +64,11 @@ final class BatchBuffer extends ByteBufferOutputStream {
   }
 
   boolean overflowed() {
-    return overflowed;
+    return writtenBytes() > bytesMax;
+  }
+
+  private long writtenBytes() {
+    return position() + droppedBytes;
   }
 
   @Override
@@ -59,11 +94,14 @@ final class BatchBuffer extends ByteBufferOutputStream {
 
   /** Doubles the buffer; the superclass grows by a tenth, which needs more copies. */
   private boolean hasRoomFor(int length) {
-    int left = bytesMax - position();
-    overflowed |= length > left;
-    if (!overflowed && length > remaining()) {
+    int left = heldBytesMax - position();
+    if (droppedBytes > 0 || length > left) {
+      droppedBytes += length;
+      return false;
+    }
+    if (length > remaining()) {
       ensureRemaining(Math.max(length, Math.min(left, position())));
     }
-    return !overflowed;
+    return true;
   }
 }

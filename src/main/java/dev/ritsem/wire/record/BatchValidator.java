@@ -131,12 +131,14 @@ public final class BatchValidator {
       check.run(RecordCursor.over(batch.recordsBytes()), batch.recordsCount());
       return batch.sizeInBytes();
     }
-    // Snappy inflates a block at once, and a batch may be one block.
+    // Snappy with large blocks may grow to this size when it is rewritten.
     long bytesMax =
         source == Compression.SNAPPY
             ? Math.min(decompressedMax(rules), OperationLimit.INFLATED_BATCH.bytes())
             : decompressedMax(rules);
-    try (InputStream records = source.decompress(batch.recordsBytes(), bytesMax)) {
+    OperationLimit held =
+        source == Compression.SNAPPY ? OperationLimit.SNAPPY_BLOCK : OperationLimit.ZSTD_WINDOW;
+    try (InputStream records = source.decompress(batch.recordsBytes(), bytesMax, held.bytes())) {
       RecordCursor cursor = RecordCursor.over(records);
       try {
         check.runCompressed(cursor, batch.recordsCount());

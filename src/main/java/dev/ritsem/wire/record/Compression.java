@@ -34,6 +34,12 @@ public enum Compression {
   private static final int ZSTD_SMALL_LEVEL_MAX = 6;
   private static final int ZSTD_TABLE_BITS = 20;
 
+  /** The window of the levels up to 19, which is always accepted. */
+  private static final int ZSTD_WINDOW_BITS_MIN = 23;
+
+  /** The window of level 22, and the largest that Kafka reads. */
+  private static final int ZSTD_WINDOW_BITS_MAX = 27;
+
   /** Allocating a codec's buffers costs more than decompressing a small batch. */
   private static final ThreadLocal<BufferSupplier> BUFFERS =
       ThreadLocal.withInitial(SmallBuffers::new);
@@ -108,30 +114,46 @@ public enum Compression {
    */
   public InputStream decompress(ByteBuffer compressed, long decompressedBytesMax)
       throws IOException {
+    return decompress(compressed, decompressedBytesMax, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same with a limit for what the codec holds at once.
+   *
+   * @param heldBytesMax for a block of Snappy or the window of zstd; the others hold 4 MB at most
+   */
+  InputStream decompress(ByteBuffer compressed, long decompressedBytesMax, long heldBytesMax)
+      throws IOException {
     ByteBuffer input = compressed.duplicate();
     try {
-      return new BoundedDecompression(open(input, decompressedBytesMax), decompressedBytesMax);
+      return new BoundedDecompression(
+          open(input, decompressedBytesMax, heldBytesMax), decompressedBytesMax);
     } catch (RuntimeException e) {
       throw new IOException("not a " + wireName + " stream", e);
     }
   }
 
-  private InputStream open(ByteBuffer input, long bytesMax) throws IOException {
+  private InputStream open(ByteBuffer input, long bytesMax, long heldBytesMax) throws IOException {
     return switch (this) {
       case NONE -> new ByteBufferInputStream(input);
       case GZIP ->
           new BufferedInputStream(
               new GzipInput(new ByteBufferInputStream(input), GZIP_INPUT_BYTES), GZIP_OUTPUT_BYTES);
-      case SNAPPY -> new SnappyInput(input, bytesMax);
+      case SNAPPY -> new SnappyInput(input, Math.min(bytesMax, heldBytesMax));
       case LZ4 ->
           new Lz4Compression.Builder()
               .build()
               .wrapForInput(input, RecordBatch.MAGIC_V2, BUFFERS.get());
       case ZSTD ->
-          new ZstdCompression.Builder()
-              .build()
-              .wrapForInput(input, RecordBatch.MAGIC_V2, BUFFERS.get());
+          ZstdCompression.wrapForZstdInput(input, BUFFERS.get())
+              .setLongMax(zstdWindowBits(heldBytesMax));
     };
+  }
+
+  /** Rounds up to a power of two. */
+  private static int zstdWindowBits(long bytes) {
+    int bits = Long.SIZE - Long.numberOfLeadingZeros(bytes - 1);
+    return Math.max(ZSTD_WINDOW_BITS_MIN, Math.min(bits, ZSTD_WINDOW_BITS_MAX));
   }
 
   /**

@@ -60,15 +60,22 @@ final class Recompression {
 
   private @Nullable BatchBuffer attempt(Compression codec, int level, long nanosMax)
       throws IOException {
-    BatchBuffer buffer = new BatchBuffer(batch.sizeInBytes(), bytesMax);
-    boolean isComplete = true;
+    try {
+      BatchBuffer buffer =
+          BatchBuffer.rewriting(batch, bytesMax, into -> compress(codec, level, nanosMax, into));
+      return overflowed ? null : buffer;
+    } catch (AttemptEnded e) {
+      return null;
+    }
+  }
+
+  private void compress(Compression codec, int level, long nanosMax, BatchBuffer buffer)
+      throws IOException {
     try (OutputStream output = codec.compress(buffer, level)) {
       source.writeTo(new CheckedOutput(output, buffer, nanosMax));
-    } catch (AttemptEnded e) {
-      isComplete = false;
+    } finally {
+      overflowed = buffer.overflowed();
     }
-    overflowed = buffer.overflowed();
-    return isComplete && !overflowed ? buffer : null;
   }
 
   private static final class AttemptEnded extends RuntimeException {

@@ -33,7 +33,7 @@ final class SnappyInput extends InputStream {
   private final ByteBuffer input;
   private final long bytesMax;
   private final boolean framed;
-  private byte[] compressed = NOTHING;
+  private byte[] copy = NOTHING;
   private byte[] block = NOTHING;
   private int blockPosition;
   private int blockLimit;
@@ -115,11 +115,8 @@ final class SnappyInput extends InputStream {
   }
 
   private void nextBlock(int length) throws IOException {
-    if (compressed.length < length) {
-      compressed = new byte[length];
-    }
-    input.get(compressed, 0, length);
-    int size = Snappy.uncompressedLength(compressed, 0, length);
+    ByteBuffer compressed = nextOnHeap(length);
+    int size = Snappy.uncompressedLength(compressed.array(), compressed.arrayOffset(), length);
     if (size < 0 || size > (long) length * EXPANSION_MAX) {
       throw new IOException(
           "snappy block of " + length + " bytes declares an invalid uncompressed size of " + size);
@@ -130,7 +127,20 @@ final class SnappyInput extends InputStream {
     if (block.length < size) {
       block = new byte[size];
     }
-    blockLimit = Snappy.uncompress(compressed, 0, length, block, 0);
+    blockLimit = Snappy.uncompress(compressed.array(), compressed.arrayOffset(), length, block, 0);
     blockPosition = 0;
+  }
+
+  /** The next bytes of the input; copied only if it has no array. */
+  private ByteBuffer nextOnHeap(int length) {
+    ByteBuffer next = input.slice(input.position(), length);
+    input.position(input.position() + length);
+    if (next.hasArray()) {
+      return next;
+    }
+    if (copy.length < length) {
+      copy = new byte[length];
+    }
+    return ByteBuffer.wrap(copy).put(next).flip();
   }
 }

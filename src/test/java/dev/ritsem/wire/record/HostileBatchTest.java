@@ -1,14 +1,18 @@
 package dev.ritsem.wire.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.github.luben.zstd.ZstdOutputStream;
 import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.xerial.snappy.Snappy;
 
 /** Hostile bytes always get an answer, and cost little memory and time. */
 @Tag("pre-merge")
@@ -214,11 +219,92 @@ class HostileBatchTest {
   void snappyAsASingleRawBlockIsAccepted() throws IOException {
     ByteBuffer plain = new RandomRecords(Seeds.random(3)).batch(Compression.NONE, oneRecord());
     byte[] block = bytesOf(RecordBatch.at(plain, 0).recordsBytes());
-    ByteBuffer sent =
-        withRecords(plain, Compression.SNAPPY, org.xerial.snappy.Snappy.compress(block));
+    ByteBuffer sent = withRecords(plain, Compression.SNAPPY, Snappy.compress(block));
     ValidatedBatches validated =
         BatchValidator.validate(sent, BatchRules.INTERNAL, RandomRecords.NOW_MS, Origin.CLIENT);
     assertThat(KafkaRecords.read(validated.buffer())).isEqualTo(KafkaRecords.read(plain));
+  }
+
+  @Test
+  void aHugeSnappyBlockIsRejectedButCanBeReadIfItIsStored() throws IOException {
+    int bytes = (int) OperationLimit.SNAPPY_BLOCK.bytes();
+    ByteBuffer huge = asOneSnappyBlock(uncompressed(new byte[bytes], 1));
+
+    assertThatThrownBy(() -> validate(huge))
+        .isInstanceOfSatisfying(
+            BatchRejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE));
+    assertThat(RecordIterator.toList(RecordBatch.at(huge, 0))).hasSize(1);
+    validate(asOneSnappyBlock(uncompressed(new byte[bytes - 100], 1)));
+    validate(bomb(Compression.SNAPPY, bytes));
+  }
+
+  @Test
+  void aStoredSnappyBlockIsNotCopied() throws IOException {
+    RecordBatch batch = RecordBatch.at(asOneSnappyBlock(uncompressed(noise(4 << 20), 1)), 0);
+    long before = allocatedBytes();
+    BatchFilter.apply(batch, (offset, key, tombstone) -> true);
+    assertThat(allocatedBytes() - before).isLessThan(6 << 20);
+  }
+
+  @Test
+  void aBatchThatGrowsWhenItIsFilteredGetsABufferOfItsSize() throws IOException {
+    ByteBuffer plain = uncompressed(noise(3 << 20), 4);
+    RecordBatch batch = RecordBatch.at(inZstd(plain, 23), 0);
+    BatchFilter filter = BatchFilter.apply(batch, (offset, key, tombstone) -> offset > 0);
+
+    long before = allocatedBytes();
+    RecordBatch written = filter.write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED);
+
+    assertThat(allocatedBytes() - before).isLessThan(14 << 20);
+    assertThat(written.sizeInBytes()).isGreaterThan(9 << 20).isEqualTo(written.buffer().capacity());
+    assertThat(KafkaRecords.read(written.buffer()))
+        .isEqualTo(KafkaRecords.read(plain).subList(1, 4));
+  }
+
+  @Test
+  void aZstdWindowMustFitTheLimitRoundedUp() throws IOException {
+    ByteBuffer plain = uncompressed(new byte[1 << 20], 1);
+    assertThat(inflate(inZstd(plain, 25), 31 << 20)).isGreaterThan(1 << 20);
+    assertThat(inflate(inZstd(plain, 27), 120 << 20)).isGreaterThan(1 << 20);
+    assertThat(inflate(inZstd(plain, 23), 1 << 20)).as("level 19").isGreaterThan(1 << 20);
+    assertThatThrownBy(() -> inflate(inZstd(plain, 26), 31 << 20))
+        .hasMessageContaining("too much memory");
+  }
+
+  private static int inflate(ByteBuffer zstd, long windowBytesMax) throws IOException {
+    ByteBuffer records = RecordBatch.at(zstd, 0).recordsBytes();
+    try (InputStream input = Compression.ZSTD.decompress(records, Long.MAX_VALUE, windowBytesMax)) {
+      return input.readAllBytes().length;
+    }
+  }
+
+  private static byte[] noise(int bytes) {
+    byte[] noise = new byte[bytes];
+    Seeds.random(1).nextBytes(noise);
+    return noise;
+  }
+
+  private static ByteBuffer uncompressed(byte[] value, int count) {
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      for (int i = 0; i < count; i++) {
+        batch.append(RandomRecords.NOW_MS, null, ByteBuffer.wrap(value), List.of());
+      }
+      return batch.build();
+    }
+  }
+
+  private static ByteBuffer asOneSnappyBlock(ByteBuffer plain) throws IOException {
+    byte[] records = bytesOf(RecordBatch.at(plain, 0).recordsBytes());
+    return withRecords(plain, Compression.SNAPPY, Snappy.compress(records));
+  }
+
+  private static ByteBuffer inZstd(ByteBuffer plain, int windowBits) throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (ZstdOutputStream out = new ZstdOutputStream(compressed)) {
+      out.setLong(windowBits).write(bytesOf(RecordBatch.at(plain, 0).recordsBytes()));
+    }
+    return withRecords(plain, Compression.ZSTD, compressed.toByteArray());
   }
 
   /** Gzip members, frames, or streams of blocks: every form that Kafka reads is accepted. */

@@ -91,6 +91,10 @@ public final class ExpiredRecords {
       RecordBatch remaining = remaining(batch, config, nowMs, decompressed);
       changed |= remaining != batch;
       if (remaining != null) {
+        if (changed && !kept.isEmpty() && remaining.sizeInBytes() > RESPONSE_BYTES_MAX) {
+          // As the first batch of the next response, it needs no copy.
+          break;
+        }
         kept.add(bytes(remaining));
         keptBytes += remaining.sizeInBytes();
       } else if (!RecordBatch.fits(all, position)
@@ -143,8 +147,16 @@ public final class ExpiredRecords {
   }
 
   private static ByteBuffer joined(List<ByteBuffer> batches) {
+    if (batches.size() == 1 && fillsItsArray(batches.get(0))) {
+      return batches.get(0);
+    }
     ByteBuffer all = ByteBuffer.allocate(batches.stream().mapToInt(ByteBuffer::remaining).sum());
     batches.forEach(all::put);
     return all.flip();
+  }
+
+  /** A response is charged for its size, so it must not keep a larger array. */
+  private static boolean fillsItsArray(ByteBuffer bytes) {
+    return bytes.hasArray() && bytes.array().length == bytes.remaining();
   }
 }

@@ -2,10 +2,13 @@ package dev.ritsem.broker.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.luben.zstd.ZstdOutputStream;
+import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ControlRecordType;
@@ -15,7 +18,9 @@ import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.record.RecordsSlice;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -88,6 +93,47 @@ class ExpiredRecordsTest {
 
     assertThat(offsets(batches(new ExpiredRecords(hasty).removeFrom(slice, CONFIG))))
         .containsExactly(12L);
+  }
+
+  @Test
+  void aBatchThatGrowsLargeIsSentAloneAndNotCopied() throws IOException {
+    ByteBuffer small = batch(Compression.NONE, 0, new Timed(nowMs, 0));
+    ByteBuffer growing = at(1, growingToNineMegabytes());
+    ByteBuffer both = ByteBuffer.allocate(small.remaining() + growing.remaining());
+    both.put(small).put(growing.duplicate()).flip();
+    assertThat(offsets(batches(expired.removeFrom(new MemoryRecordsSlice(both), CONFIG))))
+        .containsExactly(0L);
+
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    RecordsSlice alone = expired.removeFrom(new MemoryRecordsSlice(growing), CONFIG);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(16 << 20);
+    assertThat(offsets(batches(alone))).containsExactly(2L, 3L, 4L);
+  }
+
+  /** Four equal values, too far apart for the broker's window. The first has expired. */
+  private ByteBuffer growingToNineMegabytes() throws IOException {
+    byte[] value = new byte[3 << 20];
+    Seeds.random(1).nextBytes(value);
+    ByteBuffer plain;
+    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      for (int i = 0; i < 4; i++) {
+        builder.append(i == 0 ? oldMs : nowMs, null, ByteBuffer.wrap(value), List.of());
+      }
+      plain = builder.build();
+    }
+    int header = RecordBatch.HEADER_BYTES;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.write(plain.array(), 0, header);
+    try (ZstdOutputStream zstd = new ZstdOutputStream(bytes)) {
+      zstd.setLong(23).write(plain.array(), header, plain.limit() - header);
+    }
+    ByteBuffer batch = ByteBuffer.wrap(bytes.toByteArray());
+    batch.putInt(RecordBatch.LENGTH_AT, batch.limit() - RecordBatch.LOG_OVERHEAD_BYTES);
+    batch.putShort(RecordBatch.ATTRIBUTES_AT, (short) Compression.ZSTD.id());
+    RecordBatch.at(batch, 0).writeCrc();
+    return batch;
   }
 
   @Test

@@ -105,7 +105,23 @@ final class BrokerService {
    * @param records as they are on the disk, so they may be damaged
    */
   record Fetched(
-      ErrorCode error, int leaderEpoch, ByteBuffer records, List<AbortedTransaction> aborted) {}
+      ErrorCode error,
+      int leaderEpoch,
+      ByteBuffer records,
+      List<AbortedTransaction> aborted,
+      @Nullable ConsumerSession session) {
+    static Fetched nothing(ErrorCode error, int leaderEpoch, @Nullable ConsumerSession session) {
+      return new Fetched(error, leaderEpoch, ByteBuffer.allocate(0), List.of(), session);
+    }
+  }
+
+  /**
+   * What a consumer knows of its fetch session.
+   *
+   * @param epoch of the next request
+   * @param offset the one that the session has, which a request need not repeat
+   */
+  record ConsumerSession(BrokerProcess process, int id, int epoch, long offset) {}
 
   /** The response of a transaction coordinator, with the producer's next epoch. */
   record Granted(ErrorCode error, long producerId, short producerEpoch) {}
@@ -117,7 +133,7 @@ final class BrokerService {
     this.client = client;
   }
 
-  private <R> void send(ApiMessage request, Class<R> type, Consumer<R> answer) {
+  <R> void send(ApiMessage request, Class<R> type, Consumer<R> answer) {
     short version = ApiKeys.forId(request.apiKey()).latestVersion(false);
     frontEnd.dispatch(client, request, version, response -> answer.accept(type.cast(response)));
   }
@@ -196,28 +212,83 @@ final class BrokerService {
       long offset,
       IsolationLevel isolation,
       int maxWaitMs,
+      @Nullable ConsumerSession session,
       Consumer<Fetched> answer) {
+    FetchRequestData request = fetchRequest(partition, offset, isolation, maxWaitMs);
+    if (process.cluster().mutation().chargesFetches()) {
+      fetchInSession(partition, offset, request, session, answer);
+    } else {
+      send(
+          request,
+          FetchResponseData.class,
+          response -> answer.accept(fetched(partition, response, null)));
+    }
+  }
+
+  private static FetchRequestData fetchRequest(
+      TopicIdPartition partition, long offset, IsolationLevel isolation, int maxWaitMs) {
     FetchPartition wanted =
         new FetchPartition()
             .setPartition(partition.partition())
             .setFetchOffset(offset)
             .setPartitionMaxBytes(FETCH_BYTES_MAX);
-    send(
-        new FetchRequestData()
-            .setMinBytes(1)
-            .setMaxWaitMs(maxWaitMs)
-            .setIsolationLevel(isolation.id())
-            .setTopics(
-                List.of(
-                    new FetchTopic()
-                        .setTopicId(WireIds.uuid(partition.topicId()))
-                        .setPartitions(List.of(wanted)))),
-        FetchResponseData.class,
-        response ->
-            answer.accept(fetched(partition, response.responses().get(0).partitions().get(0))));
+    return new FetchRequestData()
+        .setMinBytes(1)
+        .setMaxWaitMs(maxWaitMs)
+        .setIsolationLevel(isolation.id())
+        .setTopics(
+            List.of(
+                new FetchTopic()
+                    .setTopicId(WireIds.uuid(partition.topicId()))
+                    .setPartitions(List.of(wanted))));
   }
 
-  private Fetched fetched(TopicIdPartition partition, FetchResponseData.PartitionData part) {
+  private void fetchInSession(
+      TopicIdPartition partition,
+      long offset,
+      FetchRequestData request,
+      @Nullable ConsumerSession session,
+      Consumer<Fetched> answer) {
+    request.setSessionEpoch(0);
+    if (session != null && session.process().equals(process)) {
+      request.setSessionId(session.id()).setSessionEpoch(session.epoch());
+      if (session.offset() == offset) {
+        request.setTopics(List.of());
+      }
+    }
+    ChargedConnection connection =
+        new ChargedConnection(process, frontEnd.connectionOf(client).eventLoop());
+    frontEnd.dispatch(
+        connection,
+        client,
+        request,
+        ApiKeys.FETCH.latestVersion(false),
+        message -> {
+          FetchResponseData response = (FetchResponseData) message;
+          if (!connection.respond()) {
+            WireRecords.releaseAll(response);
+            answer.accept(Fetched.nothing(ErrorCode.NETWORK_EXCEPTION, NOT_LEADING, null));
+            return;
+          }
+          if (response.errorCode() == ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()) {
+            process.cluster().mutation().sessionWasShed();
+          }
+          ConsumerSession next =
+              response.sessionId() == 0
+                  ? null
+                  : new ConsumerSession(
+                      process, response.sessionId(), request.sessionEpoch() + 1, offset);
+          answer.accept(fetched(partition, response, next));
+        });
+  }
+
+  private Fetched fetched(
+      TopicIdPartition partition, FetchResponseData response, @Nullable ConsumerSession session) {
+    if (response.responses().isEmpty()) {
+      AtOffset whole = atOffset(partition, response.errorCode(), -1);
+      return Fetched.nothing(whole.error(), whole.leaderEpoch(), session);
+    }
+    FetchResponseData.PartitionData part = response.responses().get(0).partitions().get(0);
     AtOffset start = atOffset(partition, part.errorCode(), part.logStartOffset());
     offered(partition, start);
     try {
@@ -225,11 +296,11 @@ final class BrokerService {
           start.error(),
           start.leaderEpoch(),
           WireRecords.copyOf(part.records()),
-          Objects.requireNonNullElse(part.abortedTransactions(), List.of()));
+          Objects.requireNonNullElse(part.abortedTransactions(), List.of()),
+          session);
     } catch (UncheckedIOException e) {
       // A socket is closed if the records cannot be read while they are sent.
-      return new Fetched(
-          ErrorCode.NETWORK_EXCEPTION, NOT_LEADING, ByteBuffer.allocate(0), List.of());
+      return Fetched.nothing(ErrorCode.NETWORK_EXCEPTION, NOT_LEADING, null);
     } finally {
       WireRecords.release(part.records());
     }

@@ -2,11 +2,14 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.metadata.broker.BrokerLiveness;
+import dev.ritsem.broker.metadata.controller.GrowthLimit;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage;
 import dev.ritsem.broker.metadata.topic.NewTopic;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hooks for breaking a rule of the cluster on purpose, to test that an invariant detects it.
@@ -63,13 +67,44 @@ class ClusterMutation {
   void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {}
 
   /** The clock of a broker's request handlers and coordinators. */
-  Clock frontEndClock(Machine machine) {
-    return machine.clock();
+  Clock frontEndClock(BrokerProcess process) {
+    return process.machine().clock();
   }
 
   /** What a broker says about itself in a heartbeat. */
   BrokerCondition condition(Machine machine) {
     return BrokerCondition.WELL;
+  }
+
+  /** Whether consumers fetch in sessions, on connections that are charged to the budget. */
+  boolean chargesFetches() {
+    return false;
+  }
+
+  /** A consumer has lost a waiting fetch, because the budget has taken its memory back. */
+  void fetchWasShed() {}
+
+  /** The same for its session. */
+  void sessionWasShed() {}
+
+  /** The limits of a controller that is about to start. */
+  GrowthLimit growthLimit(BrokerLiveness liveness, Settings settings) {
+    return GrowthLimit.NONE;
+  }
+
+  /** Whether brokers have share groups. */
+  boolean hasShareGroups() {
+    return false;
+  }
+
+  /** The topics that the operator creates, in this order. */
+  List<NewTopic> topics(ClusterScenario scenario) {
+    return scenario.topics();
+  }
+
+  /** What else is not as it must be after the last fault; null if nothing. */
+  @Nullable String obstacle(Cluster cluster) {
+    return null;
   }
 
   /** The operator is about to create this topic. */

@@ -216,7 +216,7 @@ final class ClusterObserver {
       int epoch = log.view().latestEpoch();
       if (Stream.concat(images.stream(), Stream.of(image))
           .map(any -> TopicsImage.of(any).find(partition.id().topicId()))
-          .filter(Objects::nonNull)
+          .filter(topic -> topic != null && partition.id().partition() < topic.partitions().size())
           .map(topic -> topic.partitions().get(partition.id().partition()))
           .anyMatch(then -> then.isLedBy(broker) && then.leaderEpoch() == epoch)) {
         commit(partition, broker, log.view());
@@ -266,7 +266,8 @@ final class ClusterObserver {
     for (ObservedPartition partition : partitions.values()) {
       if (images.stream()
               .map(earlier -> TopicsImage.of(earlier).find(partition.id().topicId()))
-              .filter(Objects::nonNull)
+              .filter(
+                  topic -> topic != null && partition.id().partition() < topic.partitions().size())
               .allMatch(
                   topic -> topic.partitions().get(partition.id().partition()).hasReplica(broker))
           && registration(partition).hasReplica(broker)) {

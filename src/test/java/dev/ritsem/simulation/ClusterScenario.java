@@ -293,7 +293,7 @@ record ClusterScenario(
   }
 
   /** As a coordinator would create it, but with one partition and small segments. */
-  private NewTopic internalTopic(CoordinatorTopicSettings kind) {
+  NewTopic internalTopic(CoordinatorTopicSettings kind) {
     CoordinatorTopic topic = kind.topic(settings, brokers);
     Map<String, @Nullable String> configs = commonConfigs(Replication.DURABLE);
     configs.putAll(topic.configs());

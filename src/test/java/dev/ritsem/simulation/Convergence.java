@@ -46,7 +46,9 @@ final class Convergence {
         .anyMatch(copy -> cluster.observer().partitionOf(copy) == null)) {
       return "the tier has objects of a deleted topic";
     }
-    return cluster.observer().clientPartitions().isEmpty() ? "there is no topic" : null;
+    return cluster.observer().clientPartitions().isEmpty()
+        ? "there is no topic"
+        : cluster.mutation().obstacle(cluster);
   }
 
   /** The first voter that does not count, or lacks an entry; null if there is none. */

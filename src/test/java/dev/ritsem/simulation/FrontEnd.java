@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -29,6 +30,7 @@ import dev.ritsem.node.internal.feature.NodeContext;
 import dev.ritsem.node.internal.feature.RecordFeature;
 import dev.ritsem.node.internal.feature.RegistryFeature;
 import dev.ritsem.node.internal.feature.RequestHandlers;
+import dev.ritsem.node.internal.feature.ShareFeature;
 import dev.ritsem.node.internal.feature.StopOrder;
 import dev.ritsem.node.internal.feature.TopicFeature;
 import dev.ritsem.node.internal.feature.TransactionFeature;
@@ -88,16 +90,22 @@ final class FrontEnd {
             node.handlers().services());
   }
 
-  private static List<Feature> features() {
+  private List<Feature> features() {
     RegistryFeature registry = new RegistryFeature(new HttpFeature(StartObserver.NONE));
     GroupFeature groups = new GroupFeature();
     TransactionFeature transactions = new TransactionFeature(groups);
-    return List.of(
-        registry,
-        groups,
-        transactions,
-        new RecordFeature(transactions, registry, NodeContext::blockingIo),
-        new TopicFeature());
+    List<Feature> features =
+        new ArrayList<>(
+            List.of(
+                registry,
+                groups,
+                transactions,
+                new RecordFeature(transactions, registry, NodeContext::blockingIo),
+                new TopicFeature()));
+    if (cluster.mutation().hasShareGroups()) {
+      features.add(new ShareFeature(groups));
+    }
+    return features;
   }
 
   private NodeContext context(Parts parts) {
@@ -123,7 +131,7 @@ final class FrontEnd {
             machine.disk(),
             Heap.REAL,
             parts.memory(),
-            ClockAndRandomness.of(cluster.mutation().frontEndClock(machine), cluster.random())),
+            ClockAndRandomness.of(cluster.mutation().frontEndClock(process), cluster.random())),
         parts.system(),
         new CoordinatorLoads(NodeContext.blockingIoOf(parts.system())),
         cluster.mutation().seenByFrontEnd(parts.replicas()),
@@ -137,7 +145,19 @@ final class FrontEnd {
 
   /** Handles a request. Those from one address are handled in order. */
   void dispatch(int from, ApiMessage request, short version, Consumer<ApiMessage> respond) {
-    InProcessConnection connection = connections.get(from % connections.size());
+    dispatch(connectionOf(from), from, request, version, respond);
+  }
+
+  InProcessConnection connectionOf(int address) {
+    return connections.get(address % connections.size());
+  }
+
+  void dispatch(
+      Connection connection,
+      int from,
+      ApiMessage request,
+      short version,
+      Consumer<ApiMessage> respond) {
     RequestContext context =
         new RequestContext(
             connection, ApiKeys.forId(request.apiKey()), version, 0, "client-" + from, false);

@@ -94,7 +94,10 @@ final class Operator {
     this.faults = faults;
     this.cluster = cluster;
     this.random = cluster.random();
-    this.topics = cluster.scenario().topics().stream().map(cluster.mutation()::created).toList();
+    this.topics =
+        cluster.mutation().topics(cluster.scenario()).stream()
+            .map(cluster.mutation()::created)
+            .toList();
     this.operations = List.copyOf(cluster.scenario().operations());
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.simulation.BrokerService.AtOffset;
+import dev.ritsem.simulation.BrokerService.ConsumerSession;
 import dev.ritsem.simulation.BrokerService.Fetched;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.KeyValueState;
@@ -29,6 +30,7 @@ final class PollingConsumer {
   /** The newest leader epoch in a response; an older leader may not have all records. */
   private int readEpoch = -1;
 
+  private @Nullable ConsumerSession session;
   private boolean settled;
   private boolean rewinds;
 
@@ -68,13 +70,18 @@ final class PollingConsumer {
     IsolationLevel isolation =
         readCommitted ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     int maxWaitMs = client.random().nextBoolean() ? 0 : client.random().nextInt(WAIT_MS_MAX);
+    ConsumerSession used = session;
+    // It is of no use without the response.
+    session = null;
     client.<Fetched>askLeader(
-        (broker, answer) -> broker.fetch(client.partition(), from, isolation, maxWaitMs, answer),
+        (broker, answer) ->
+            broker.fetch(client.partition(), from, isolation, maxWaitMs, used, answer),
         fetched -> onAnswer(from, readCommitted, fetched),
         this::onFailure);
   }
 
   private void onAnswer(long from, boolean readCommitted, Fetched fetched) {
+    session = fetched.session();
     if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE && isCurrent(fetched.leaderEpoch())) {
       observer.readOutOfRange(client.partition(), from);
       client.<AtOffset>askLeader(

@@ -6,13 +6,16 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.liveness.BrokerCondition;
+import dev.ritsem.broker.liveness.ProgressProbe;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.server.SlowClients;
+import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
 import java.util.Comparator;
@@ -21,8 +24,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -35,8 +40,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * The cluster simulation with brokers that are sick but alive, on top of all other faults: their
  * disks are at the reserve, their heaps are nearly full, their requests are slow and take turns,
- * they report stalls, or their listeners cannot be reached. {@code -Dritsem.simulation.seeds=1000}
- * runs more seeds.
+ * their event loops stall, they report stalled disks, or their listeners cannot be reached. {@code
+ * -Dritsem.simulation.seeds=1000} runs more seeds.
  */
 @ExtendWith(QuietLogs.class)
 class ShortageSimulationTest {
@@ -44,6 +49,10 @@ class ShortageSimulationTest {
   private static final int SHORTAGE_MS_MAX = 6_000;
   private static final long DISK_BYTES = 1_000_000_000;
   private static final int STALL_MS = 5_000;
+  private static final int FAILOVER_MS_MAX = 10_000;
+
+  /** No shortage begins later. */
+  private static final long LAST_MS = Simulation.FAULTS_MS - SHORTAGE_MS_MAX / 2;
 
   private enum Shortage {
     NONE,
@@ -51,14 +60,26 @@ class ShortageSimulationTest {
     CPU,
     SPACE,
     PROGRESS,
-    PORT
+    LOOP,
+    PORT,
+    /** Of all links from the other nodes, or to them. Other seeds have cuts among their faults. */
+    CUT
   }
+
+  /** A full disk is drawn apart and more often, because no seed has a lasting one. */
+  private static final List<Shortage> BY_CHANCE =
+      List.copyOf(EnumSet.complementOf(EnumSet.of(Shortage.SPACE, Shortage.CUT)));
 
   private enum Mechanism {
     DEMOTED_FOR_A_STALL,
+    DEMOTED_FOR_ITS_EVENT_LOOP,
     DEMOTED_FOR_ITS_PORT,
     DEMOTED_FOR_A_FULL_DISK,
     RESTORED,
+    STALLED_DISK_REPLACED_IN_TIME,
+    STALLED_LOOP_REPLACED_IN_TIME,
+    CLOSED_PORT_REPLACED_IN_TIME,
+    CUT_OFF_LEADER_REPLACED_IN_TIME,
     DEAF_CONTROLLER_MOVED,
     REFUSED_AT_THE_RESERVE,
     REFUSED_FOR_A_FULL_HEAP
@@ -98,19 +119,27 @@ class ShortageSimulationTest {
     private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
 
     /**
-     * What the first leader has throughout, in a run without anything else that demotes or restarts
-     * a broker: chance rarely lets it last long enough. Null if chance decides all.
+     * What the chosen broker has until it is replaced as leader, in a run without anything else
+     * that demotes or restarts a broker: chance rarely lets it last long enough. Null if chance
+     * decides all.
      */
     private final @Nullable Shortage lasting;
 
-    private @Nullable BrokerId firstLeader;
+    /** Otherwise the first leader is chosen. */
+    private final boolean choosesController;
+
+    private @Nullable BrokerId chosen;
+    private boolean isOver;
     private IntSupplier selfDownings = () -> 0;
 
     Shortages(long seed) {
+      this.choosesController = Math.floorMod(seed, 16) == 3;
       this.lasting =
           switch (Math.floorMod(seed, 16)) {
             case 0 -> Shortage.PROGRESS;
             case 1, 3 -> Shortage.PORT;
+            case 2 -> Shortage.LOOP;
+            case 4 -> Shortage.CUT;
             default -> null;
           };
     }
@@ -120,6 +149,8 @@ class ShortageSimulationTest {
       private final BrokerProcess process;
       private final Replicas replicas;
       private final MemoryBudget memory;
+      private final List<ProgressProbe> probes;
+      private List<EventLoop> stalled = List.of();
       private Shortage shortage = Shortage.NONE;
       private long untilMs;
 
@@ -130,19 +161,26 @@ class ShortageSimulationTest {
         this.process = process;
         this.replicas = replicas;
         this.memory = memory;
+        this.probes = process.threads().eventLoops().stream().map(this::probeOf).toList();
+      }
+
+      private ProgressProbe probeOf(EventLoop loop) {
+        return new ProgressProbe(
+            () -> CompletableFuture.runAsync(() -> {}, loop), process.machine().clock());
       }
 
       void step() {
         Machine machine = process.machine();
         long nowMs = machine.scheduler().nowMs();
-        if (nowMs >= untilMs) {
+        if (nowMs >= untilMs || isChosen()) {
           change(nowMs);
         }
+        stalled.forEach(loop -> loop.stallFor(STEP_MS + 1));
         replicas.measureFreeSpace();
         conditions.put(
             machine.id(),
             new BrokerCondition(
-                0,
+                probes.stream().mapToInt(ProgressProbe::delayMs).max().orElseThrow(),
                 shortage == Shortage.PROGRESS ? STALL_MS : 0,
                 !replicas.fullDirectories().isEmpty(),
                 unreachable(),
@@ -166,6 +204,8 @@ class ShortageSimulationTest {
           reached.add(
               switch (reason) {
                 case "a disk is stalled or very slow" -> Mechanism.DEMOTED_FOR_A_STALL;
+                case "an event loop is stalled or very slow" ->
+                    Mechanism.DEMOTED_FOR_ITS_EVENT_LOOP;
                 case "other brokers cannot connect to it" -> Mechanism.DEMOTED_FOR_ITS_PORT;
                 case "a disk is full" -> Mechanism.DEMOTED_FOR_A_FULL_DISK;
                 default -> throw new AssertionError("demoted because " + reason);
@@ -187,25 +227,43 @@ class ShortageSimulationTest {
             .collect(Collectors.toSet());
       }
 
-      private Shortage draw(Random random) {
-        if (lasting == null) {
-          return Shortage.values()[random.nextInt(Shortage.values().length)];
+      private boolean isChosen() {
+        return lasting != null && process.machine().id().equals(chosen);
+      }
+
+      private Shortage draw(Random random, long nowMs) {
+        if (lasting != null && isChosen()) {
+          return isOver ? Shortage.NONE : lasting;
+        } else if (untilMs == 0 || nowMs >= LAST_MS) {
+          return Shortage.NONE;
+        } else if (lasting == null) {
+          return random.nextInt(3) == 0
+              ? Shortage.SPACE
+              : BY_CHANCE.get(random.nextInt(BY_CHANCE.size()));
         }
-        boolean isFirst = process.machine().id().equals(firstLeader);
-        return isFirst ? lasting : random.nextBoolean() ? Shortage.MEMORY : Shortage.CPU;
+        return random.nextBoolean() ? Shortage.MEMORY : Shortage.CPU;
+      }
+
+      /**
+       * A lasting stall is of all loops. With the short lag time of the simulation, a leader on
+       * another loop would drop its followers before it is demoted.
+       */
+      private List<EventLoop> drawLoops(Random random) {
+        List<EventLoop> all = process.threads().eventLoops();
+        return isChosen() ? all : List.of(all.get(random.nextInt(all.size())));
       }
 
       private void change(long nowMs) {
         Random random = process.cluster().random();
-        boolean isTime = untilMs > 0 && nowMs < Simulation.FAULTS_MS - SHORTAGE_MS_MAX / 2;
-        shortage = isTime ? draw(random) : Shortage.NONE;
+        shortage = draw(random, nowMs);
+        stalled = shortage == Shortage.LOOP ? drawLoops(random) : List.of();
         untilMs =
             nowMs + 1 + random.nextInt(lasting == null ? SHORTAGE_MS_MAX : SHORTAGE_MS_MAX / 2);
         process
             .cluster()
             .network()
             .setListening(process.machine().id().value(), shortage != Shortage.PORT);
-        frontEndClock(process.machine()).slowWork = shortage == Shortage.CPU ? random : null;
+        frontEndClock(process).slowWork = shortage == Shortage.CPU ? random : null;
         memory.heapIsNearlyFull(shortage == Shortage.MEMORY);
         // The reserve is a tenth, so each of its thresholds is passed now and then.
         process
@@ -245,19 +303,65 @@ class ShortageSimulationTest {
     }
 
     @Override
-    WorkClock frontEndClock(Machine machine) {
+    WorkClock frontEndClock(BrokerProcess process) {
+      Machine machine = process.machine();
       return clocks.computeIfAbsent(machine.id(), first -> new WorkClock(machine));
     }
 
     @Override
     void formed(Cluster cluster) {
       selfDownings = cluster.membership()::selfDownings;
-      firstLeader =
+      BrokerId firstLeader =
           TopicsImage.of(cluster.observer().image()).all().stream()
               .flatMap(topic -> topic.partitions().stream())
               .max(Comparator.comparingInt(partition -> partition.replicas().size()))
               .orElseThrow()
               .leader();
+      chosen = choosesController ? cluster.controllers().get(0) : firstLeader;
+      if (lasting != null) {
+        if (lasting == Shortage.CUT) {
+          cutOff(cluster, Objects.requireNonNull(chosen).value());
+        }
+        awaitFailover(cluster, cluster.scheduler().nowMs() + FAILOVER_MS_MAX);
+      }
+    }
+
+    private static void cutOff(Cluster cluster, int leader) {
+      boolean isInbound = cluster.random().nextBoolean();
+      cluster.brokers().stream()
+          .map(BrokerId::value)
+          .filter(other -> other != leader)
+          .forEach(
+              other ->
+                  cluster.network().cut(isInbound ? other : leader, isInbound ? leader : other));
+    }
+
+    /** Each partition with several replicas must get another leader. */
+    private void awaitFailover(Cluster cluster, long deadlineMs) {
+      List<PartitionRegistration> replicated =
+          cluster.observer().partitions().stream()
+              .map(cluster.observer()::registration)
+              .filter(partition -> partition.replicas().size() > 1)
+              .toList();
+      long nowMs = cluster.scheduler().nowMs();
+      if (replicated.stream()
+          .anyMatch(one -> one.leader() == null || one.leader().equals(chosen))) {
+        assertThat(nowMs)
+            .as("the failover from broker %s with %s", chosen, lasting)
+            .isLessThan(deadlineMs);
+        cluster.scheduler().afterMs(STEP_MS, () -> awaitFailover(cluster, deadlineMs));
+        return;
+      }
+      if (!replicated.isEmpty() && !choosesController) {
+        reached.add(
+            switch (Objects.requireNonNull(lasting)) {
+              case PROGRESS -> Mechanism.STALLED_DISK_REPLACED_IN_TIME;
+              case LOOP -> Mechanism.STALLED_LOOP_REPLACED_IN_TIME;
+              case PORT -> Mechanism.CLOSED_PORT_REPLACED_IN_TIME;
+              default -> Mechanism.CUT_OFF_LEADER_REPLACED_IN_TIME;
+            });
+      }
+      cluster.scheduler().afterMs(Math.max(0, LAST_MS - nowMs), () -> isOver = true);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package dev.ritsem.simulation;
 
 import akka.actor.setup.Setup;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.AbstractExecutorService;
@@ -74,7 +76,9 @@ final class SimulatedThreads extends Setup {
 
   /** A thread that runs its tasks in order. */
   final class EventLoop extends Endless {
+    private final Deque<Runnable> backlog = new ArrayDeque<>();
     private long lastDueUs;
+    private long stalledUntilUs;
 
     @Override
     public void execute(Runnable task) {
@@ -85,6 +89,32 @@ final class SimulatedThreads extends Setup {
 
     /** Runs the handler of a socket or a timer, which does not wait behind the queued tasks. */
     void runNow(Runnable task) {
+      if (isStalled() || !backlog.isEmpty()) {
+        backlog.add(task);
+      } else {
+        run(task);
+      }
+    }
+
+    /** Starts no task for so long, as if the current one took that time. */
+    void stallFor(long ms) {
+      Scheduler scheduler = machine.scheduler();
+      stalledUntilUs =
+          Math.max(stalledUntilUs, scheduler.nowUs() + TimeUnit.MILLISECONDS.toMicros(ms));
+      scheduler.afterMs(ms, this::catchUp);
+    }
+
+    private boolean isStalled() {
+      return machine.scheduler().nowUs() < stalledUntilUs;
+    }
+
+    private void catchUp() {
+      while (!backlog.isEmpty() && !isStalled()) {
+        run(backlog.remove());
+      }
+    }
+
+    private void run(Runnable task) {
       machine.execute(
           life,
           () -> {

@@ -117,11 +117,12 @@ final class SingletonHost {
         cluster.voters(),
         liveness ->
             MetadataSubjects.control(
-                controller,
-                ClusterFixture.configRules(new LogConfigRules(Settings::defaults, any -> true)),
-                liveness,
-                new MutationQuotas(settings, machine.clock()),
-                ClockAndRandomness.of(machine.clock(), cluster.random())),
+                    controller,
+                    ClusterFixture.configRules(new LogConfigRules(Settings::defaults, any -> true)),
+                    liveness,
+                    new MutationQuotas(settings, machine.clock()),
+                    ClockAndRandomness.of(machine.clock(), cluster.random()))
+                .within(cluster.mutation().growthLimit(liveness, settings)),
         ClusterScenario.TIMINGS,
         VoterPolicy.MANUAL,
         cluster.membership().seenBy(machine),

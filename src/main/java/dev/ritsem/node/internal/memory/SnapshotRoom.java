@@ -34,7 +34,7 @@ public final class SnapshotRoom implements GrowthLimit {
     this(settings, BYTES_MAX);
   }
 
-  SnapshotRoom(Settings settings, long bytesMax) {
+  public SnapshotRoom(Settings settings, long bytesMax) {
     this.settings = settings;
     this.bytesMax = bytesMax;
   }

@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
@@ -244,10 +245,7 @@ class ShortageSimulationTest {
         return random.nextBoolean() ? Shortage.MEMORY : Shortage.CPU;
       }
 
-      /**
-       * A lasting stall is of all loops. With the short lag time of the simulation, a leader on
-       * another loop would drop its followers before it is demoted.
-       */
+      /** A lasting stall is of all loops. */
       private List<EventLoop> drawLoops(Random random) {
         List<EventLoop> all = process.threads().eventLoops();
         return isChosen() ? all : List.of(all.get(random.nextInt(all.size())));
@@ -278,7 +276,12 @@ class ShortageSimulationTest {
 
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
-      return lasting == null ? drawn : drawn.with(Set.of(), Set.of());
+      // The default lag time. With a short one, a leader is alone in the ISR before it is replaced.
+      return lasting == null
+          ? drawn
+          : drawn
+              .with(Set.of(), Set.of())
+              .withSetting(ReplicationSettings.LAG_TIME_MAX_MS, "30000");
     }
 
     @Override
@@ -319,6 +322,8 @@ class ShortageSimulationTest {
               .leader();
       chosen = choosesController ? cluster.controllers().get(0) : firstLeader;
       if (lasting != null) {
+        // Each new controller would begin to watch the stall anew.
+        cluster.membership().heal();
         if (lasting == Shortage.CUT) {
           cutOff(cluster, Objects.requireNonNull(chosen).value());
         }

@@ -157,6 +157,8 @@ public final class ExpiredRecords {
 
   /** A response is charged for its size, so it must not keep a larger array. */
   private static boolean fillsItsArray(ByteBuffer bytes) {
-    return bytes.hasArray() && bytes.array().length == bytes.remaining();
+    return bytes.hasArray()
+        && bytes.arrayOffset() == 0
+        && bytes.array().length == bytes.remaining();
   }
 }

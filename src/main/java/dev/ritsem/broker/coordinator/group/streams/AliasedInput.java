@@ -7,7 +7,7 @@ import dev.ritsem.broker.coordinator.group.streams.TaskAssignmentInput.Member;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,7 +34,7 @@ final class AliasedInput {
   }
 
   TaskAssignmentInput input() {
-    SortedMap<String, Integer> tasks = new TreeMap<>();
+    NavigableMap<String, Integer> tasks = new TreeMap<>();
     given.tasks().forEach((id, count) -> tasks.put(subtopologies.of(id), count));
     return new TaskAssignmentInput(
         tasks,

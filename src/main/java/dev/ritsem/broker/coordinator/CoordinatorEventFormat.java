@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param <E> events: the records of the topic
  */
 public interface CoordinatorEventFormat<E> {
+  /** A larger record is never appended, so a format need not encode it. */
+  int RECORD_BYTES_MAX = 32 * 1024 * 1024;
+
   byte[] key(E event);
 
   /** The record's value; null for a tombstone, which deletes the key. */

@@ -41,7 +41,7 @@ final class StateMachineCore<
    * The most that one decision may append. Each key repeats the entity's id, so a short request can
    * ask for gigabytes.
    */
-  static final long DECISION_BYTES_MAX = 32L * 1024 * 1024;
+  static final long DECISION_BYTES_MAX = CoordinatorEventFormat.RECORD_BYTES_MAX;
 
   /** So much growth in one decision counts as use of an entity, not as new state. */
   private static final long SMALL_STEP_BYTES = 64 * 1024;
@@ -347,10 +347,14 @@ final class StateMachineCore<
     Decision output = new Decision(request);
     try {
       decision.accept(output);
-      if (request != null && output.hasOutgrownBudget()) {
+      if (request == null || !output.hasOutgrownBudget()) {
+        output.complete();
+      } else if (output.hasAppended()) {
         takeBack(output);
       } else {
-        output.complete();
+        // A rollback would keep what is not logged.
+        logger.warn("{}: no memory for a request; restoring the state from the log", entityId);
+        restore(request, output, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       }
     } catch (WireException refusal) {
       if (request == null || output.hasAppended()) {
@@ -377,20 +381,24 @@ final class StateMachineCore<
     refused.answers.forEach(answer -> answer.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE));
   }
 
-  /** Replaces a failed state machine by a new one with the logged state before the call. */
   private void restart(@Nullable Q request, Decision failed, Throwable fault) {
     logger.error("{}: request failed; restoring the state from the log", entityId, fault);
+    restore(request, failed, ErrorCode.UNKNOWN_SERVER_ERROR);
+  }
+
+  /** Replaces the state machine by a new one with the logged state before the call. */
+  private void restore(@Nullable Q request, Decision failed, ErrorCode error) {
     Object before = failed.savepoint();
     M broken = machine;
     timers.clear();
     if (request != null) {
-      guarded(() -> request.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null));
+      guarded(() -> request.refuse(error, null));
     }
-    failed.answers.forEach(answer -> answer.fail(ErrorCode.UNKNOWN_SERVER_ERROR));
+    failed.answers.forEach(answer -> answer.fail(error));
     guarded(broken::unloaded);
     machine = factory.create(entityId);
     Decision output = new Decision(null);
-    machine.rollBack(before, ErrorCode.UNKNOWN_SERVER_ERROR, clock.nowMs(), output);
+    machine.rollBack(before, error, clock.nowMs(), output);
     machine.loaded(clock.nowMs(), output);
     machine.topicsChanged(image, clock.nowMs(), output);
     output.complete();
@@ -428,7 +436,7 @@ final class StateMachineCore<
     private boolean isAdmitted;
     private boolean keepsTimers;
 
-    /** The size of the state machine before the first event. */
+    /** The size of the state machine before the first event; without one, before the decision. */
     private long bytesBefore;
 
     /** The growth that was admitted. */
@@ -438,6 +446,7 @@ final class StateMachineCore<
       this.client = request == null ? null : request.reply();
       this.exists = !machine.isEmpty();
       this.isAdmitted = exists;
+      this.bytesBefore = machine.heapBytes();
     }
 
     @Override
@@ -529,13 +538,13 @@ final class StateMachineCore<
 
     /** The backstop for a state machine that has not asked before it grew. */
     boolean hasOutgrownBudget() {
-      if (!hasAppended()) {
+      if (!hasAppended() && client == null) {
         return false;
       }
       long unasked = machine.heapBytes() - bytesBefore - allowedBytes;
       return unasked > SMALL_STEP_BYTES
           ? !hasMemory(unasked)
-          : unasked > 0 && !memory.admitsInUse(account(), unasked);
+          : unasked > 0 && hasAppended() && !memory.admitsInUse(account(), unasked);
     }
 
     boolean hasAppended() {

@@ -19,16 +19,28 @@ public final class FieldWriter {
 
   private static final int FIRST_CAPACITY = 64;
 
-  private byte[] bytes = new byte[FIRST_CAPACITY];
+  private byte[] bytes;
   private int size;
   private final boolean flexible;
 
   public FieldWriter(boolean flexible) {
+    this(flexible, FIRST_CAPACITY);
+  }
+
+  /** For a message of known size, which is then never copied. */
+  public FieldWriter(boolean flexible, int capacity) {
     this.flexible = flexible;
+    this.bytes = new byte[capacity];
+  }
+
+  /** The bytes of a text, without its length. */
+  public static int sizeOf(@Nullable String text) {
+    return text == null ? 0 : text.getBytes(StandardCharsets.UTF_8).length;
   }
 
   public byte[] toBytes() {
-    return Arrays.copyOf(bytes, size);
+    // A full array is never written again.
+    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }
 
   public FieldWriter int8(int value) {

@@ -26,6 +26,8 @@ final class Counters {
     ADD_IN_OWN_TRANSACTION,
     /** Adds one as many times as the amount. */
     ADD_ONE_BY_ONE,
+    /** Takes as many bytes as the amount, without asking and without an event. */
+    HOLD,
     READ,
     /** Answers when as many ms as the amount are over. */
     READ_LATER,
@@ -94,6 +96,7 @@ final class Counters {
     private final Map<String, ResponseCallback<Long>> waiting = new LinkedHashMap<>();
     private Sum sum = new Sum(0, Map.of());
     private int timers;
+    private long heldBytes;
     private ClusterImage image = ClusterImage.EMPTY;
 
     Counter(String entityId) {
@@ -114,7 +117,7 @@ final class Counters {
 
     @Override
     public long heapBytes() {
-      return 10_000 + Math.max(0, sum.total() - GROWS_FROM);
+      return 10_000 + heldBytes + Math.max(0, sum.total() - GROWS_FROM);
     }
 
     @Override
@@ -138,6 +141,10 @@ final class Counters {
             output.append(new Added(entityId, 1));
           }
           output.answer(request.reply(), sum.total());
+        }
+        case HOLD -> {
+          heldBytes += request.amount();
+          output.answer(request.reply(), heldBytes);
         }
         case READ -> output.answer(request.reply(), sum.total());
         case READ_LATER -> {

@@ -53,6 +53,28 @@ class StateMachineCoreTest {
   }
 
   @Test
+  void growthWithoutAnAppendIsDroppedIfThereIsNoRoom() {
+    tell(Action.ADD, 5);
+    long before = driver.memory().used();
+    assertThat(tell(Action.HOLD, 100_000).response()).isEqualTo(100_000);
+
+    assertThat(tell(Action.HOLD, driver.memory().limit()).refusal())
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+
+    assertThat(driver.memory().used()).isEqualTo(before);
+    assertThat(driver.machine().total()).isEqualTo(5);
+  }
+
+  @Test
+  void smallStepsWithoutAnAppendStayOnAFullNode() {
+    tell(Action.ADD, 5);
+    driver.memory().charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(driver.memory().limit());
+
+    assertThat(tell(Action.HOLD, 50_000).response()).isEqualTo(50_000);
+    assertThat(tell(Action.HOLD, 50_000).response()).isEqualTo(100_000);
+  }
+
+  @Test
   void smallStepsThatWereNotAskedForDoNotAddUpBeyondTheBudget() {
     tell(Action.ADD, Counters.GROWS_FROM);
 

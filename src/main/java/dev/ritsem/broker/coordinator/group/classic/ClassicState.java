@@ -181,12 +181,23 @@ final class ClassicState {
     loggedBytes = HeapSize.of(newest);
   }
 
+  /** Topics count from the join on: a timer may start the generation, and cannot be refused. */
   long heapBytes() {
     return groupMembers.heapBytes()
         + loggedBytes
-        + topicBytes
+        + Math.max(topicBytes, groupMembers.topicBytes())
         + HeapSize.of(protocolType)
         + HeapSize.of(protocolName);
+  }
+
+  /**
+   * About how much a joining client adds to {@link #heapBytes}.
+   *
+   * @param present the member that joins again, or null
+   */
+  long growthBy(JoinGroup request, @Nullable ClassicMember present) {
+    long type = groupMembers.isEmpty() ? HeapSize.of(request.protocolType()) : 0;
+    return type + GroupMembers.growthBy(request, present);
   }
 
   /** About how much more new assignments take than the logged ones. */

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.metadata.topic.TopicNames;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -53,6 +54,9 @@ public final class ConsumerProtocol {
   private static final int NEWEST = 3;
   private static final int NO_USER_DATA = -1;
 
+  /** A string in a set, without its characters. */
+  private static final int TOPIC_BYTES = 90;
+
   private ConsumerProtocol() {}
 
   /**
@@ -72,7 +76,9 @@ public final class ConsumerProtocol {
       int generation,
       @Nullable String rackId) {}
 
-  /** The topics of all subscriptions; null if one of them cannot be read. */
+  /**
+   * The topics of all subscriptions, without impossible names; null if one of them cannot be read.
+   */
   static @Nullable Set<String> topics(List<Bytes> subscriptions) {
     Set<String> topics = new HashSet<>();
     for (Bytes subscription : subscriptions) {
@@ -80,13 +86,24 @@ public final class ConsumerProtocol {
       if (read.isEmpty()) {
         return null;
       }
-      topics.addAll(read.get().topics());
+      read.get().topics().stream().filter(ConsumerProtocol::mayBeTopic).forEach(topics::add);
     }
     return topics;
   }
 
+  private static boolean mayBeTopic(String name) {
+    return name.length() <= TopicNames.LENGTH_MAX
+        && name.chars().allMatch(character -> character <= Byte.MAX_VALUE);
+  }
+
+  /** The most that a subscription adds to {@link #topics} in the heap, without reading it. */
+  static long topicBytes(Bytes bytes) {
+    long count = topicCount(bytes);
+    return count * TOPIC_BYTES + Math.min(bytes.length(), count * TopicNames.LENGTH_MAX);
+  }
+
   /** How many topics the bytes name if they are a subscription, without reading them. */
-  static int topicCount(Bytes bytes) {
+  private static int topicCount(Bytes bytes) {
     ByteBuffer in = bytes.asBuffer();
     int count =
         in.remaining() < Short.BYTES + Integer.BYTES ? 0 : in.getInt(in.position() + Short.BYTES);

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.wire.record.FieldWriter;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +31,8 @@ final class GroupMembers {
   static final int PENDING_MAX = 10_000;
 
   /**
-   * Maximum total metadata of the members. The leader receives it in one response. A group with
-   * more could not be stored either: it is one record, by default of at most 1 MB.
+   * Maximum total metadata and ids of the members. The leader receives it in one response. A group
+   * with more could not be stored either: it is one record, by default of at most 1 MB.
    */
   static final int METADATA_BYTES_MAX = 16 << 20;
 
@@ -42,7 +46,6 @@ final class GroupMembers {
   private static final int SLOT_BYTES = 20;
 
   private static final int PROTOCOL_BYTES = 150;
-  private static final int TOPIC_BYTES = 90;
 
   private final Map<String, ClassicMember> members = new LinkedHashMap<>();
   private final Map<String, String> memberIdsByInstance = new HashMap<>();
@@ -51,11 +54,13 @@ final class GroupMembers {
   /** Number of members that support each protocol; without zeros. */
   private final Map<String, Integer> supportedProtocols = new HashMap<>();
 
-  /** Total metadata of the members for all their protocols. */
+  /** Total metadata of the members for all their protocols, with their ids and hosts. */
   private long metadataBytes;
 
   /** About what the members take in the heap. */
   private long memberBytes;
+
+  private long topicBytes;
 
   /** The most members that it has had, with pending ones. */
   private int peak;
@@ -194,6 +199,7 @@ final class GroupMembers {
     supportedProtocols.clear();
     metadataBytes = 0;
     memberBytes = 0;
+    topicBytes = 0;
     awaitingJoin = 0;
     leader = null;
   }
@@ -267,9 +273,11 @@ final class GroupMembers {
    *
    * @param present the member that joins again, or null
    */
-  boolean hasRoomFor(List<ClassicProtocol> protocols, @Nullable ClassicMember present) {
+  boolean hasRoomFor(JoinGroup request, @Nullable ClassicMember present) {
     long replaced = present == null ? 0 : bytes(present.protocols());
-    return metadataBytes - replaced + bytes(protocols) <= METADATA_BYTES_MAX;
+    long growth =
+        textGrowth(request, present, FieldWriter::sizeOf) + bytes(request.protocols()) - replaced;
+    return growth <= 0 || metadataBytes + growth <= METADATA_BYTES_MAX;
   }
 
   private static long bytes(List<ClassicProtocol> protocols) {
@@ -334,38 +342,64 @@ final class GroupMembers {
   }
 
   /**
-   * About how much a joining client adds to {@link #heapBytes}.
+   * About how much a joining client adds to {@link #heapBytes} and {@link #topicBytes()}.
    *
    * @param present the member that joins again, or null
    */
   static long growthBy(JoinGroup request, @Nullable ClassicMember present) {
-    long after = heapBytes(request.protocols());
-    return present == null ? MEMBER_BYTES + after : after - heapBytes(present.protocols());
+    List<ClassicProtocol> before = present == null ? List.of() : present.protocols();
+    return (present == null ? MEMBER_BYTES : 0)
+        + textGrowth(request, present, HeapSize::of)
+        + heapBytes(request.protocols())
+        - heapBytes(before)
+        // The group keeps the earlier topics until the next generation.
+        + Math.max(0, topicBytes(request.protocols()) - topicBytes(before));
+  }
+
+  /** What a joining client adds to the texts of the members, except for its short member id. */
+  private static long textGrowth(
+      JoinGroup request, @Nullable ClassicMember present, ToLongFunction<String> size) {
+    long client = size.applyAsLong(request.clientId()) + size.applyAsLong(request.clientHost());
+    if (present == null) {
+      String instanceId = request.instanceId();
+      return client + (instanceId == null ? 0 : size.applyAsLong(instanceId));
+    }
+    // Only a static member that starts again gets another client.
+    return present.memberId().equals(request.memberId())
+        ? 0
+        : client - size.applyAsLong(present.clientId()) - size.applyAsLong(present.clientHost());
+  }
+
+  private static long textBytes(ClassicMember member, ToLongFunction<String> size) {
+    return Stream.of(member.memberId(), member.instanceId(), member.clientId(), member.clientHost())
+        .filter(Objects::nonNull)
+        .mapToLong(size)
+        .sum();
   }
 
   private static long heapBytes(List<ClassicProtocol> protocols) {
-    // The next generation parses the names, which then take many times their length.
-    long topics =
-        protocols.stream()
-            .mapToLong(one -> ConsumerProtocol.topicCount(one.metadata()))
-            .max()
-            .orElse(0);
     // A name may take two bytes for each character.
     long names = protocols.stream().mapToLong(one -> one.name().length()).sum();
-    return bytes(protocols)
-        + names
-        + (long) protocols.size() * PROTOCOL_BYTES
-        + topics * TOPIC_BYTES;
+    return bytes(protocols) + names + (long) protocols.size() * PROTOCOL_BYTES;
+  }
+
+  /** The most that the topics of the members take in the heap once a generation has read them. */
+  long topicBytes() {
+    return topicBytes;
+  }
+
+  private static long topicBytes(List<ClassicProtocol> protocols) {
+    return protocols.stream()
+        .mapToLong(one -> ConsumerProtocol.topicBytes(one.metadata()))
+        .max()
+        .orElse(0);
   }
 
   private void count(ClassicMember member, int change) {
     List<ClassicProtocol> protocols = member.protocols();
-    long texts =
-        HeapSize.of(member.memberId())
-            + HeapSize.of(member.instanceId())
-            + HeapSize.of(member.clientId());
-    memberBytes += change * (MEMBER_BYTES + texts + heapBytes(protocols));
-    metadataBytes += change * bytes(protocols);
+    memberBytes += change * (MEMBER_BYTES + textBytes(member, HeapSize::of) + heapBytes(protocols));
+    topicBytes += change * topicBytes(protocols);
+    metadataBytes += change * (textBytes(member, FieldWriter::sizeOf) + bytes(protocols));
     protocols.stream()
         .map(ClassicProtocol::name)
         .distinct()

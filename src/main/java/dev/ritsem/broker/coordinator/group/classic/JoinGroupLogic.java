@@ -44,7 +44,7 @@ final class JoinGroupLogic {
       refuse(request, error, output);
       return;
     }
-    output.requireMemory(GroupMembers.growthBy(request, present(request)));
+    output.requireMemory(group.growthBy(request, present(request)));
     if (!hasRoomFor(request)) {
       refuseForSize(request, nowMs, output);
     } else if (isNew(request)) {
@@ -61,7 +61,7 @@ final class JoinGroupLogic {
     if (!isNew(request) && !group.isPresent()) {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
-    return groupMembers.hasRoomFor(request.protocols(), present(request))
+    return groupMembers.hasRoomFor(request, present(request))
         ? ErrorCode.NONE
         : ErrorCode.GROUP_MAX_SIZE_REACHED;
   }

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 final class LeaveGroupLogic {
   private static final Logger logger = LoggerFactory.getLogger(LeaveGroupLogic.class);
 
+  /** So many reasons of one request are logged; each may have 64 KB. */
+  private static final int REASONS_MAX = 10;
+
   private final ClassicState group;
   private final GroupMembers groupMembers;
   private final Rebalances rebalances;
@@ -42,16 +45,18 @@ final class LeaveGroupLogic {
   /**
    * Removes one member.
    *
-   * @param reasons receives the reason if it was a member
+   * @param reasons receives the reason if it was one of the first members
    */
   private ErrorCode leave(
       Leaver leaver, List<String> reasons, StateMachineOutput<GroupEvent> output) {
     ClassicMember member = find(leaver);
     if (member != null) {
       remove(member, output);
-      reasons.add(
-          "member %s left; client reason: %s"
-              .formatted(member, leaver.reason() == null ? "not provided" : leaver.reason()));
+      if (reasons.size() < REASONS_MAX) {
+        reasons.add(
+            "member %s left; client reason: %s"
+                .formatted(member, leaver.reason() == null ? "not provided" : leaver.reason()));
+      }
       return ErrorCode.NONE;
     }
     if (groupMembers.forgetPending(leaver.memberId())) {

@@ -10,9 +10,14 @@ import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class JoinGroupTest {
+  /** What a member counts besides its metadata: protocol name, member id, client id and host. */
+  private static final int TEXT_BYTES =
+      ("range" + "client-" + new UUID(0, 0) + "client" + "/127.0.0.1").length();
+
   private final GroupUnderTest group = new GroupUnderTest();
 
   @Test
@@ -290,7 +295,7 @@ class JoinGroupTest {
   @Test
   void theMetadataOfAllMembersIsLimited() {
     ClassicProtocol large =
-        protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX / 2 - "range".length()));
+        protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX / 2 - TEXT_BYTES));
     Answer<JoinGroupResult> first = group.tell(join().with(large));
     Answer<JoinGroupResult> second = group.tell(join().with(large));
     assertThat(group.tell(join().with("range")).response().error())
@@ -320,7 +325,7 @@ class JoinGroupTest {
   @Test
   void aStaticMemberThatStartsAgainDoesNotCountTwice() {
     ClassicProtocol large =
-        protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX - "range".length()));
+        protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX - TEXT_BYTES));
     group.stable(join().instance("i").with(large));
 
     assertThat(group.tell(join().instance("i").with(large)).response().error())

@@ -1,0 +1,93 @@
+package dev.ritsem.broker.coordinator.group.classic;
+
+import static dev.ritsem.broker.coordinator.group.classic.GroupUnderTest.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
+import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.junit.jupiter.api.Test;
+
+class ClassicGroupMemoryTest {
+  /** 30,000 bytes in UTF-8, and 20,000 in the heap. */
+  private static final String LONG_TEXT = "\u20ac".repeat(10_000);
+
+  private final GroupUnderTest group = new GroupUnderTest();
+
+  @Test
+  void aGenerationThatATimerStartsTakesNoMoreThanTheJoins() {
+    List<String> topics = IntStream.range(0, 1_000).mapToObj(i -> "t".repeat(240) + i).toList();
+    group.tell(join().with(new ClassicProtocol("range", subscription(topics))));
+    long joined = group.group().heapBytes();
+
+    group.advanceMs(GroupUnderTest.QUIET_MS);
+
+    assertThat(group.state()).isEqualTo("CompletingRebalance");
+    assertThat(group.group().heapBytes()).isBetween(2 * 240_000L, joined + 100);
+  }
+
+  @Test
+  void namesThatCannotBeTopicsAreNotKept() {
+    Bytes subscription = subscription(List.of("t", "t".repeat(250), "\u20ac"));
+
+    assertThat(ConsumerProtocol.topics(List.of(subscription))).containsExactly("t");
+  }
+
+  @Test
+  void aJoinAsksForTheMemoryOfItsIds() {
+    JoinGroup request =
+        new JoinGroup(
+            "g",
+            "",
+            LONG_TEXT,
+            LONG_TEXT,
+            "host",
+            1,
+            1,
+            "consumer",
+            List.of(),
+            false,
+            false,
+            null,
+            new Answer<>());
+
+    assertThat(GroupMembers.growthBy(request, null)).isGreaterThan(40_000);
+  }
+
+  @Test
+  void instanceIdsCountAsMetadata() {
+    for (int i = 0; i < GroupMembers.METADATA_BYTES_MAX / 30_000; i++) {
+      group.tell(join().instance(i + LONG_TEXT));
+    }
+
+    Answer<JoinGroupResult> last = group.tell(join().instance(LONG_TEXT));
+
+    assertThat(last.isOpen()).isFalse();
+    assertThat(last.response().error()).isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+  }
+
+  @Test
+  void aRecordThatCannotBeAppendedIsNotEncoded() {
+    Member member = new Member("m", LONG_TEXT, "c", "host", 1, 1, Bytes.EMPTY, Bytes.EMPTY);
+    ClassicGroupMetadata metadata =
+        new ClassicGroupMetadata("g", "x", 1, "p", "m", 0, Collections.nCopies(1_200, member));
+
+    assertThatThrownBy(() -> GroupTypes.RECORDS.value(metadata))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  private static Bytes subscription(List<String> topics) {
+    return Bytes.copyOf(
+        org.apache.kafka.clients.consumer.internals.ConsumerProtocol.serializeSubscription(
+            new Subscription(topics)));
+  }
+}

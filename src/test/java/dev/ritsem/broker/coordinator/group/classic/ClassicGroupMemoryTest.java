@@ -4,9 +4,14 @@ import static dev.ritsem.broker.coordinator.group.classic.GroupUnderTest.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.coordinator.group.classic.LeaveGroup.Leaver;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
@@ -16,6 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class ClassicGroupMemoryTest {
   /** 30,000 bytes in UTF-8, and 20,000 in the heap. */
@@ -83,6 +89,27 @@ class ClassicGroupMemoryTest {
 
     assertThatThrownBy(() -> GroupTypes.RECORDS.value(metadata))
         .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void onlyAFewReasonsOfLeaversAreLogged() {
+    Leaver[] leavers =
+        group.stableOf(100).stream()
+            .map(id -> new Leaver(id, null, LONG_TEXT))
+            .toArray(Leaver[]::new);
+    Logger logger = (Logger) LoggerFactory.getLogger(Rebalances.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(lines);
+    try {
+      group.leave(leavers);
+    } finally {
+      logger.detachAppender(lines);
+      logger.setLevel(null);
+    }
+
+    assertThat(lines.list.get(0).getFormattedMessage().length()).isBetween(10_000, 200_000);
   }
 
   private static Bytes subscription(List<String> topics) {

@@ -2,12 +2,13 @@ package dev.ritsem.base.concurrent;
 
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +24,25 @@ public final class FairExecutor {
   private static final Comparator<Place> OLDEST_FIRST =
       Comparator.comparingLong(place -> place.number);
 
+  private static final int KNOWN_OWNERS_MAX = 10_000;
+
+  /** With each task of an owner, the earlier ones count less by this part. */
+  private static final int FADING_PART = 8;
+
   private final Executor target;
   private final int parallelismMax;
   private final Comparator<Place> order;
 
-  /** By owner, the next one first; none is empty. Guarded by this, like all below. */
+  /** Null if tasks are not timed. */
+  private final @Nullable LongSupplier nanos;
+
+  /** By owner; none is empty. Guarded by this, like all below. */
   private final Map<Object, TreeSet<Place>> waiting = new LinkedHashMap<>();
+
+  private final TurnOrder<Object> turns = new TurnOrder<>();
+
+  /** See {@link TimedExecutor#recentNanos}. The owner that ran last is the last one. */
+  private final Map<Object, Long> recentNanos = new LinkedHashMap<>();
 
   /** The calls of {@link #runNext} that the target has queued or is running. */
   private int running;
@@ -37,6 +51,9 @@ public final class FairExecutor {
   private int deferred;
 
   private long entered;
+
+  /** Whether the target has queued or is running {@link #runSpare}. */
+  private boolean isSpareBusy;
 
   /** Runs one task, when it is its turn. */
   public final class Place implements Executor {
@@ -78,10 +95,12 @@ public final class FairExecutor {
    * @param parallelismMax how many tasks run at the same time
    */
   public FairExecutor(Executor target, int parallelismMax) {
-    this(target, parallelismMax, NEWEST_FIRST);
+    this(target, parallelismMax, NEWEST_FIRST, null);
   }
 
-  private FairExecutor(Executor target, int parallelismMax, Comparator<Place> order) {
+  private FairExecutor(
+      Executor target, int parallelismMax, Comparator<Place> order, @Nullable LongSupplier nanos) {
+    this.nanos = nanos;
     this.target = target;
     this.parallelismMax = parallelismMax;
     this.order =
@@ -93,12 +112,23 @@ public final class FairExecutor {
    * order: those that are ready too early would fill the memory.
    */
   public static FairExecutor inOrder(Executor target, int parallelismMax) {
-    return new FairExecutor(target, parallelismMax, OLDEST_FIRST);
+    return new FairExecutor(target, parallelismMax, OLDEST_FIRST, null);
   }
 
   /** The same, limited only by the threads and the queue of the target. */
   public static FairExecutor inOrder(Executor target) {
     return inOrder(target, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #inOrder}, but owners whose recent tasks were cheap go first ({@link TurnOrder}).
+   * It is for owners of which one user can have many, such as topics. One cheap task may run beyond
+   * the parallelism, so that it need not wait until an expensive one ends.
+   *
+   * @param nanos the time by which tasks are measured, read on their thread
+   */
+  public static FairExecutor cheapFirst(Executor target, int parallelismMax, LongSupplier nanos) {
+    return new FairExecutor(target, parallelismMax, OLDEST_FIRST, nanos);
   }
 
   /**
@@ -115,8 +145,18 @@ public final class FairExecutor {
   }
 
   /** An executor for any number of tasks of one owner. */
-  public Executor of(Object owner) {
-    return task -> place(owner).execute(task);
+  public TimedExecutor of(Object owner) {
+    return new TimedExecutor() {
+      @Override
+      public void execute(Runnable task) {
+        place(owner).execute(task);
+      }
+
+      @Override
+      public long recentNanos() {
+        return FairExecutor.this.recentNanosOf(owner);
+      }
+    };
   }
 
   /**
@@ -153,6 +193,7 @@ public final class FairExecutor {
   }
 
   private void enter(Place place, Runnable task) {
+    Runnable runner = this::runNext;
     synchronized (this) {
       if (place.used) {
         return;
@@ -160,13 +201,51 @@ public final class FairExecutor {
       place.task = task;
       place.number = ++entered;
       waiting.computeIfAbsent(place.owner, owner -> new TreeSet<>(order)).add(place);
+      turns.add(place.owner, recentNanosOf(place.owner));
       if (running == parallelismMax) {
         deferred++;
-        return;
+        if (!claimSpare()) {
+          return;
+        }
+        runner = this::runSpare;
+      } else {
+        running++;
       }
-      running++;
     }
-    target.execute(this::runNext);
+    target.execute(runner);
+  }
+
+  private synchronized boolean claimSpare() {
+    if (isSpareBusy || deferred == 0 || !turns.hasCheap()) {
+      return false;
+    }
+    isSpareBusy = true;
+    return true;
+  }
+
+  private void runSpare() {
+    Runnable task = takeCheap();
+    try {
+      if (task != null) {
+        task.run();
+      }
+    } finally {
+      synchronized (this) {
+        isSpareBusy = false;
+      }
+      if (claimSpare()) {
+        target.execute(this::runSpare);
+      }
+    }
+  }
+
+  private synchronized @Nullable Runnable takeCheap() {
+    Object owner = deferred == 0 ? null : turns.takeCheap(any -> true);
+    if (owner == null) {
+      return null;
+    }
+    deferred--;
+    return takeFrom(owner);
   }
 
   private synchronized boolean remove(Place place) {
@@ -180,6 +259,9 @@ public final class FairExecutor {
     place.task = null;
     waiting.computeIfPresent(
         place.owner, (owner, places) -> places.remove(place) && places.isEmpty() ? null : places);
+    if (!waiting.containsKey(place.owner)) {
+      turns.remove(place.owner);
+    }
     return true;
   }
 
@@ -207,22 +289,45 @@ public final class FairExecutor {
 
   /** A task of the next owner, who then is the last one; null if none waits. */
   private synchronized @Nullable Runnable take() {
-    Iterator<Map.Entry<Object, TreeSet<Place>>> owners = waiting.entrySet().iterator();
-    if (!owners.hasNext()) {
-      return null;
-    }
-    Map.Entry<Object, TreeSet<Place>> next = owners.next();
-    Object owner = next.getKey();
-    TreeSet<Place> places = next.getValue();
-    owners.remove();
+    Object owner = turns.take(any -> true);
+    return owner == null ? null : takeFrom(owner);
+  }
+
+  private synchronized @Nullable Runnable takeFrom(Object owner) {
+    TreeSet<Place> places = Objects.requireNonNull(waiting.remove(owner));
     Place place = places.first();
     places.remove(place);
     if (!places.isEmpty()) {
       waiting.put(owner, places);
+      turns.add(owner, recentNanosOf(owner));
     }
     Runnable task = place.task;
     place.used = true;
     place.task = null;
-    return task;
+    return task == null || nanos == null ? task : timed(owner, task, nanos);
+  }
+
+  private Runnable timed(Object owner, Runnable task, LongSupplier time) {
+    return () -> {
+      long begun = time.getAsLong();
+      try {
+        task.run();
+      } finally {
+        note(owner, time.getAsLong() - begun);
+      }
+    };
+  }
+
+  private synchronized void note(Object owner, long tookNanos) {
+    long before = recentNanosOf(owner);
+    recentNanos.remove(owner);
+    recentNanos.put(owner, Math.max(tookNanos, before - before / FADING_PART));
+    if (recentNanos.size() > KNOWN_OWNERS_MAX) {
+      recentNanos.remove(recentNanos.keySet().iterator().next());
+    }
+  }
+
+  private synchronized long recentNanosOf(Object owner) {
+    return recentNanos.getOrDefault(owner, TimedExecutor.UNKNOWN_NANOS);
   }
 }

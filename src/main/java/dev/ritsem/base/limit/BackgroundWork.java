@@ -1,22 +1,26 @@
 package dev.ritsem.base.limit;
 
+import dev.ritsem.base.concurrent.TimedExecutor;
+import dev.ritsem.base.concurrent.TurnOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The share of a {@link SharedBudget} for work that no client waits for. Steps of such work wait
  * for memory without holding any, and their owners take turns. Small steps have a quarter of the
  * budget and large ones an eighth, so small ones never wait for large ones. The last step that
- * begins may exceed that part. Thread-safe; does not block.
+ * begins may exceed that part, and so may one small step of a cheap owner. Thread-safe; does not
+ * block.
  *
  * @param <K> the owners
  */
@@ -33,13 +37,18 @@ public final class BackgroundWork<K> {
   private final class Lane {
     private final int partOfTheBudget;
 
-    /** By owner, the next one first; none is empty. */
-    private final Map<K, Queue<Turn>> waiting = new LinkedHashMap<>();
+    /** By owner; none is empty. */
+    private final Map<K, Queue<Turn>> waiting = new HashMap<>();
+
+    private final TurnOrder<K> order = new TurnOrder<>();
 
     /** Contains no zeros. */
     private final Map<K, Long> held = new HashMap<>();
 
     private long total;
+
+    /** The last step that began although the lane was full. */
+    private @Nullable Turn spare;
 
     private Lane(int partOfTheBudget) {
       this.partOfTheBudget = partOfTheBudget;
@@ -49,9 +58,13 @@ public final class BackgroundWork<K> {
       return Math.max(1, budget.limit() / partOfTheBudget);
     }
 
-    /** An owner gets only half, because its steps may all wait for a broker that hangs. */
     private boolean hasRoomFor(K owner) {
-      return total < share() && 2 * held.getOrDefault(owner, 0L) < share();
+      return total < share() && isBelowHalf(owner);
+    }
+
+    /** An owner gets only half, because its steps may all wait for a broker that hangs. */
+    private boolean isBelowHalf(K owner) {
+      return 2 * held.getOrDefault(owner, 0L) < share();
     }
 
     private void count(K owner, long bytes) {
@@ -62,30 +75,49 @@ public final class BackgroundWork<K> {
 
     private void admit(List<Turn> admitted) {
       while (total < share()) {
-        K owner = waiting.keySet().stream().filter(this::hasRoomFor).findFirst().orElse(null);
-        Queue<Turn> turns = owner == null ? null : waiting.remove(owner);
-        if (turns == null) {
+        K owner = order.take(this::hasRoomFor);
+        if (owner == null) {
           return;
         }
-        Turn turn = turns.remove();
-        if (!turns.isEmpty()) {
-          waiting.put(turn.owner, turns);
-        }
-        count(turn.owner, turn.bytes);
-        admitted.add(turn);
+        admitted.add(begin(owner));
       }
+    }
+
+    /** One step of a cheap owner need not wait until an expensive one ends. */
+    private void admitSpare(List<Turn> admitted) {
+      if (spare == null || spare.bytes == 0 || spare.lane != this) {
+        K owner = order.takeCheap(this::isBelowHalf);
+        spare = owner == null ? null : begin(owner);
+        if (spare != null) {
+          admitted.add(spare);
+        }
+      }
+    }
+
+    private Turn begin(K owner) {
+      Queue<Turn> turns = Objects.requireNonNull(waiting.get(owner));
+      Turn turn = turns.remove();
+      if (turns.isEmpty()) {
+        waiting.remove(owner);
+      } else {
+        order.add(owner, TimedExecutor.recentNanosOf(turns.element().executor));
+      }
+      count(owner, turn.bytes);
+      return turn;
     }
   }
 
   /** The memory of a step that runs. For one thread at a time. */
   public final class Turn {
     private final K owner;
+    private final Executor executor;
     private final SharedBudget<K>.Claim claim;
     private final CompletableFuture<Turn> begun = new CompletableFuture<>();
     private Lane lane;
     private long bytes;
 
-    private Turn(K owner, long bytes) {
+    private Turn(K owner, long bytes, Executor executor) {
+      this.executor = executor;
       this.owner = owner;
       this.claim = budget.pinForBackground(owner);
       this.lane = laneFor(bytes);
@@ -138,14 +170,17 @@ public final class BackgroundWork<K> {
   /**
    * Runs a step on the executor when it is its turn, and holds memory until its result is complete.
    * The caller must bound the steps that wait.
+   *
+   * @param executor if it is a {@link TimedExecutor}, an owner with cheap steps goes first
    */
   public <T> CompletionStage<T> run(
       K owner, long bytes, Executor executor, Function<Turn, CompletionStage<T>> step) {
-    Turn turn = new Turn(owner, bytes);
+    Turn turn = new Turn(owner, bytes, executor);
     CompletionStage<T> result =
         turn.begun.thenComposeAsync(step, executor).whenComplete((done, fault) -> turn.resize(0));
     synchronized (this) {
       turn.lane.waiting.computeIfAbsent(owner, first -> new ArrayDeque<>()).add(turn);
+      turn.lane.order.add(owner, TimedExecutor.recentNanosOf(executor));
     }
     admit();
     return result;
@@ -159,6 +194,7 @@ public final class BackgroundWork<K> {
     List<Turn> admitted = new ArrayList<>();
     synchronized (this) {
       small.admit(admitted);
+      small.admitSpare(admitted);
       large.admit(admitted);
     }
     for (Turn turn : admitted) {

@@ -48,7 +48,7 @@ final class Downloads {
       TransferLimit limit,
       int delayedMax,
       Clock clock) {
-    this.queue = FairExecutor.inOrder(threads);
+    this.queue = FairExecutor.cheapFirst(threads, Integer.MAX_VALUE, clock::nanoTime);
     this.timer = timer;
     this.limit = limit;
     this.delayedMax = delayedMax;

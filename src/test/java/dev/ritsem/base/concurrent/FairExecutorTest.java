@@ -14,6 +14,8 @@ class FairExecutorTest {
   private final Queue<Runnable> handedOn = new ArrayDeque<>();
   private final FairExecutor fair = new FairExecutor(handedOn::add, 2);
   private final List<String> done = new ArrayList<>();
+  private long nanos;
+  private final FairExecutor timed = FairExecutor.cheapFirst(handedOn::add, 1, () -> nanos);
 
   private FairExecutor.Place add(String owner, String name) {
     FairExecutor.Place place = fair.place(owner);
@@ -39,6 +41,88 @@ class FairExecutorTest {
 
     assertThat(done)
         .containsExactly("flood 3", "honest 1", "flood 2", "honest 0", "flood 1", "flood 0");
+  }
+
+  private void work(String owner, long ms) {
+    timed
+        .of(owner)
+        .execute(
+            () -> {
+              nanos += ms * 1_000_000;
+              done.add(owner);
+            });
+  }
+
+  private void becomeKnown(String owner, long ms) {
+    for (int i = 0; i < 30; i++) {
+      work(owner, ms);
+    }
+    runAll();
+    done.clear();
+  }
+
+  @Test
+  void cheapOwnersPassExpensiveAndUnknownOnes() {
+    becomeKnown("cheap", 1);
+    becomeKnown("also cheap", 1);
+    for (int i = 0; i < 100; i++) {
+      becomeKnown("slow " + i, 2_000);
+      becomeKnown("mixed " + i, 1);
+      work("mixed " + i, 2_000);
+      work("mixed " + i, 1);
+    }
+    becomeKnown("cheap", 1);
+    for (int i = 0; i < 100; i++) {
+      work("slow " + i, 2_000);
+      work("mixed " + i, 2_000);
+      work("new " + i, 2_000);
+    }
+    work("cheap", 1);
+    work("also cheap", 1);
+    runAll();
+
+    assertThat(done.subList(0, 3)).contains("cheap", "also cheap");
+  }
+
+  @Test
+  void aCheapOwnerDoesNotWaitUntilAnExpensiveTaskEnds() {
+    becomeKnown("cheap", 1);
+    timed
+        .of("slow")
+        .execute(
+            () -> {
+              work("new", 1);
+              work("cheap", 1);
+              work("cheap", 1);
+              runAll();
+              done.add("slow");
+            });
+    runAll();
+
+    assertThat(done).containsExactly("cheap", "cheap", "slow", "new");
+  }
+
+  @Test
+  void cheapOwnersDoNotStarveOthers() {
+    becomeKnown("cheap", 0);
+    for (int i = 0; i < 1_000; i++) {
+      work("cheap", 0);
+    }
+    work("new", 1);
+    runAll();
+
+    assertThat(done.indexOf("new")).isBetween(0, 2 * 250 + 1);
+  }
+
+  @Test
+  void theOwnerThatRanLongestAgoIsForgotten() {
+    becomeKnown("cheap", 1);
+    for (int i = 0; i < 10_000; i++) {
+      work("other " + i, 1);
+    }
+    runAll();
+
+    assertThat(timed.of("cheap").recentNanos()).isEqualTo(TimedExecutor.UNKNOWN_NANOS);
   }
 
   @Test

@@ -2,9 +2,11 @@ package dev.ritsem.base.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class BackgroundWorkTest {
@@ -17,6 +19,10 @@ class BackgroundWorkTest {
       String owner, BackgroundWork<String>.Turn turn, CompletableFuture<Void> end) {}
 
   private void ask(String owner, long megabytes, int steps) {
+    ask(owner, megabytes, steps, Runnable::run);
+  }
+
+  private void ask(String owner, long megabytes, int steps, Executor executor) {
     for (int i = 0; i < steps; i++) {
       var unused =
           budget
@@ -24,7 +30,7 @@ class BackgroundWorkTest {
               .run(
                   owner,
                   megabytes * MB,
-                  Runnable::run,
+                  executor,
                   turn -> {
                     CompletableFuture<Void> end = new CompletableFuture<>();
                     begun.add(new Begun(owner, turn, end));
@@ -44,6 +50,26 @@ class BackgroundWorkTest {
     }
 
     assertThat(begun).extracting(Begun::owner).hasSize(9).contains("cheap");
+  }
+
+  @Test
+  void anOwnerWithCheapStepsPassesManyOthers() {
+    FairExecutor readers = FairExecutor.cheapFirst(Runnable::run, 1, () -> 0);
+    for (int i = 0; i < 30; i++) {
+      readers.of("cheap").execute(() -> {});
+    }
+    for (int i = 0; i < 100; i++) {
+      ask("new " + i, 3, 1, readers.of("new " + i));
+    }
+    ask("cheap", 3, 3, readers.of("cheap"));
+    assertThat(begun).extracting(Begun::owner).hasSize(5).endsWith("cheap");
+
+    begun.get(4).end().complete(null);
+    assertThat(begun).extracting(Begun::owner).hasSize(6).endsWith("cheap", "cheap");
+
+    begun.get(0).end().complete(null);
+    begun.get(1).end().complete(null);
+    assertThat(begun).extracting(Begun::owner).hasSize(7).endsWith("cheap", "cheap", "cheap");
   }
 
   @Test

@@ -31,7 +31,7 @@ public final class DeliveryFeature implements Feature {
             node.memory(),
             node.clock(),
             (delayMs, task) -> schedule(node, delayMs, task),
-            FairExecutor.inOrder(node.blockingIo(), READERS));
+            FairExecutor.cheapFirst(node.blockingIo(), READERS, node.clock()::threadCpuNanos));
     node.shutdown()
         .onUnbind(
             "delayed delivery",

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
 import dev.ritsem.wire.record.LogRecord;
@@ -50,11 +51,12 @@ final class RemoteTimeSearches {
       Executor threads,
       ScheduledExecutorService timer,
       LongSupplier limitMs,
-      BlockingWaits waits) {
+      BlockingWaits waits,
+      Clock clock) {
     this.decodings = decodings;
     this.reader = reader;
     this.indexes = indexes;
-    this.queue = FairExecutor.inOrder(threads);
+    this.queue = FairExecutor.cheapFirst(threads, Integer.MAX_VALUE, clock::nanoTime);
     this.timer = timer;
     this.limitMs = limitMs;
     this.waits = waits;

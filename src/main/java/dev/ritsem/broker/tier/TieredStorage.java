@@ -148,7 +148,8 @@ public final class TieredStorage {
             threads.searches(),
             threads.timer(),
             () -> setting(TierSettings.LIST_OFFSETS_TIMEOUT_MS),
-            threads.waits());
+            threads.waits(),
+            parts.sources().clock());
     this.copyLimit = limit(TierSettings.COPY_MAX_BYTES_PER_SECOND);
     this.transfer =
         new SegmentTransfer(

@@ -137,7 +137,8 @@ class ReadAheadTest extends TieredPartitionInMemory {
             waiting::add,
             timer,
             () -> 1,
-            BlockingWaits.BLOCKING);
+            BlockingWaits.BLOCKING,
+            clock);
 
     assertThat(searches.firstAtOrAfter(segments, 1, 0, 1).toCompletableFuture())
         .failsWithin(Duration.ofSeconds(30));

@@ -61,7 +61,7 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            decodings, reader, indexes, thread, timer, () -> 60_000, BlockingWaits.BLOCKING);
+            decodings, reader, indexes, thread, timer, () -> 60_000, BlockingWaits.BLOCKING, clock);
     try {
       assertThatThrownBy(searches.firstAtOrAfter(segments, 1, 0, 300).toCompletableFuture()::join)
           .hasMessageContaining("timed out");

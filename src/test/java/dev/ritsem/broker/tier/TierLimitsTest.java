@@ -163,7 +163,8 @@ class TierLimitsTest {
             neverRun -> {},
             timer,
             () -> 60_000,
-            BlockingWaits.BLOCKING);
+            BlockingWaits.BLOCKING,
+            clock);
     CompletableFuture<Optional<TimestampAndOffset>> search =
         searches.firstAtOrAfter(RemoteSegments.NONE, 1, 0, 10).toCompletableFuture();
 

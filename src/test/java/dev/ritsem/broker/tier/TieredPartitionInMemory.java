@@ -152,7 +152,8 @@ abstract class TieredPartitionInMemory {
                 Runnable::run,
                 timer,
                 () -> 1_000,
-                BlockingWaits.BLOCKING),
+                BlockingWaits.BLOCKING,
+                clock),
             new DeletionCheck.Services(
                 scans,
                 Runnable::run,

@@ -24,6 +24,11 @@ public enum OperationLimit {
   FETCHED_BATCHES(16),
   /** A batch that is shown over HTTP, which takes about five times its size. */
   SHOWN_BATCH(64),
+  /**
+   * The JSON of a key or value with a schema, in UTF-8. Four threads may each hold a key and a
+   * value about four times, which is a sixth of the heap.
+   */
+  DECODED_VALUE(192),
   /** An index of a remote segment. */
   REMOTE_INDEX(16),
   /** The objects of a forwarded request, while it is decoded. */

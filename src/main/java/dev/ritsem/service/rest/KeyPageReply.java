@@ -2,6 +2,7 @@ package dev.ritsem.service.rest;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.client.internal.browse.FoundRecord;
 import dev.ritsem.service.rest.format.ReadableRecord;
@@ -11,7 +12,6 @@ import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.schema.UntrustedJson;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -58,7 +58,7 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
   }
 
   private HttpReply write(KeyPage page, Set<Integer> missing) {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    ByteArrayBuilder body = new ByteArrayBuilder();
     try (JsonGenerator json = JSON.createGenerator(body)) {
       json.writeStartObject();
       json.writeNumberField("partition", read.partition());

@@ -6,8 +6,8 @@ import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
 import akka.pattern.Patterns;
 import akka.stream.javadsl.Source;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.http.HttpException;
@@ -22,8 +22,6 @@ import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
 import dev.ritsem.wire.routing.Retries;
-import dev.ritsem.wire.schema.UntrustedJson;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +61,7 @@ final class TopicFollower {
 
   private static final int FORBIDDEN = 403;
   private static final byte[] NONE = new byte[0];
-  private static final JsonFactory JSON = UntrustedJson.factory().build();
+  private static final byte[] END_OF_EVENT = {'\n', '\n'};
 
   private final Topic topic;
   private final Client client;
@@ -237,7 +235,7 @@ final class TopicFollower {
   private byte[] events(
       TopicPartition partition, long offset, ReadRecords read, DecodedStep decoded) {
     List<FoundRecord> found = decoded.records();
-    ByteArrayOutputStream events = new ByteArrayOutputStream();
+    ByteArrayBuilder events = new ByteArrayBuilder();
     String undecoded = topic.filter().undecoded(partition, decoded.missingSchemas());
     if (undecoded != null) {
       warn(events, undecoded);
@@ -264,33 +262,32 @@ final class TopicFollower {
       if (++steps % STEPS_PER_CHECK != 0) {
         open.add(partition);
       }
-      events.writeBytes(positionOnly());
+      events.write(positionOnly());
     }
     pause = Duration.ofMillis(bytes == 0 ? 0 : client.charge().applyAsInt(bytes));
     return events.toByteArray();
   }
 
   /** A named event, so that clients do not mistake it for a record. */
-  private static void warn(ByteArrayOutputStream events, String warning) {
-    events.writeBytes(
+  private static void warn(ByteArrayBuilder events, String warning) {
+    events.write(
         "event: warning\ndata: {\"warning\":%s}\n\n"
             .formatted(RecordText.quoted(warning))
             .getBytes(StandardCharsets.UTF_8));
   }
 
-  private void write(ByteArrayOutputStream events, ReadRecord one, FoundRecord found) {
+  private void write(ByteArrayBuilder events, ReadRecord one, FoundRecord found) {
     if (topic.events()) {
-      String event = CloudEvents.json(one.record());
+      byte[] event = CloudEvents.json(one.record());
       if (event != null) {
-        count++;
-        events.writeBytes(
-            "id: %s\ndata: %s\n\n".formatted(position, event).getBytes(StandardCharsets.UTF_8));
+        begin(events);
+        events.write(event);
+        events.write(END_OF_EVENT);
       }
       return;
     }
-    count++;
-    events.writeBytes(("id: " + position + "\ndata: ").getBytes(StandardCharsets.US_ASCII));
-    try (JsonGenerator json = JSON.createGenerator(events)) {
+    begin(events);
+    try (JsonGenerator json = RecordText.generator(events)) {
       if (one.isWhole()) {
         ReadableRecord.write(json, one.record(), found);
       } else {
@@ -299,6 +296,11 @@ final class TopicFollower {
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write JSON", e);
     }
-    events.writeBytes("\n\n".getBytes(StandardCharsets.US_ASCII));
+    events.write(END_OF_EVENT);
+  }
+
+  private void begin(ByteArrayBuilder events) {
+    count++;
+    events.write(("id: " + position + "\ndata: ").getBytes(StandardCharsets.US_ASCII));
   }
 }

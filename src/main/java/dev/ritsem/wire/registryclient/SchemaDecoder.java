@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.UntrustedJson;
@@ -30,12 +31,12 @@ public final class SchemaDecoder {
 
   /**
    * Names come from the schema, so a few bytes can stand for gigabytes of JSON. A value may have so
-   * many characters, and some for each of its bytes, up to a limit.
+   * many bytes of it, and some for each of its own, up to a limit.
    */
-  private static final int JSON_LENGTH_BASE = 64_000;
+  private static final int JSON_BYTES_BASE = 64_000;
 
-  private static final int JSON_LENGTH_PER_BYTE = 100;
-  private static final int JSON_LENGTH_MAX = 8_000_000;
+  private static final int JSON_BYTES_PER_BYTE = 100;
+  static final int JSON_BYTES_MAX = 16_000_000;
 
   /** Each level takes some of the thread's stack. */
   private static final int NESTED_MAX = 200;
@@ -61,6 +62,8 @@ public final class SchemaDecoder {
    */
   private final boolean standard;
 
+  private final long jsonBytesMax;
+
   /**
    * A value.
    *
@@ -71,14 +74,21 @@ public final class SchemaDecoder {
   public record Decoded(int schema, String format, @Nullable String json, String problem) {}
 
   SchemaDecoder(KnownSchemas schemas, boolean certain) {
-    this(schemas, certain, null, false);
+    this(
+        schemas,
+        certain,
+        null,
+        false,
+        Math.min(JSON_BYTES_MAX, OperationLimit.DECODED_VALUE.bytes()));
   }
 
   private SchemaDecoder(
       KnownSchemas schemas,
       boolean certain,
       @Nullable ReaderPermissions permissions,
-      boolean standard) {
+      boolean standard,
+      long jsonBytesMax) {
+    this.jsonBytesMax = jsonBytesMax;
     this.standard = standard;
     this.permissions = permissions;
     this.schemas = schemas;
@@ -145,12 +155,18 @@ public final class SchemaDecoder {
    * @param registry checks the permissions of that reader
    */
   public SchemaDecoder forReader(RemoteRegistry registry, Clock clock) {
-    return new SchemaDecoder(schemas, certain, new ReaderPermissions(registry, clock), standard);
+    return new SchemaDecoder(
+        schemas, certain, new ReaderPermissions(registry, clock), standard, jsonBytesMax);
   }
 
   /** The same for programs: see {@link ParsedSchema#writeStandardJson}. */
   public SchemaDecoder inStandardJson() {
-    return new SchemaDecoder(schemas, certain, permissions, true);
+    return new SchemaDecoder(schemas, certain, permissions, true, jsonBytesMax);
+  }
+
+  /** The same for a process that decodes one value at a time, which may therefore be larger. */
+  public SchemaDecoder forTool() {
+    return new SchemaDecoder(schemas, certain, permissions, standard, JSON_BYTES_MAX);
   }
 
   /**
@@ -202,8 +218,7 @@ public final class SchemaDecoder {
     LimitedText text =
         new LimitedText(
             Math.min(
-                JSON_LENGTH_MAX,
-                JSON_LENGTH_BASE + (long) JSON_LENGTH_PER_BYTE * value.remaining()));
+                jsonBytesMax, JSON_BYTES_BASE + (long) JSON_BYTES_PER_BYTE * value.remaining()));
     try (JsonGenerator json = (standard ? STANDARD_JSON : JSON).createGenerator(text)) {
       if (standard) {
         schema.writeStandardJson(value, json);

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.security.TestCertificate;
@@ -40,6 +41,7 @@ import org.apache.avro.generic.GenericData;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -317,10 +319,38 @@ class SchemaDecoderTest {
     SchemaDecoder decoder = decoder();
 
     assertThat(decode(decoder, value(1, 0xfe, 0xff, 0xff, 0xff, 0x0f)).problem())
-        .isEqualTo("it is too large: its JSON form exceeds 64,500 characters");
+        .isEqualTo("it is too large: its JSON form exceeds 64,500 bytes");
     assertThat(decode(decoder, value(2, deep)).problem()).contains("does not match its schema");
     assertThat(decode(decoder, value(3, 0xfe, 0xff, 0xff, 0xff, 0x0f)).problem())
         .contains("the value is truncated");
+  }
+
+  @Test
+  void theJsonOfAValueIsLimitedByTheHeapInBytesOfUtf8() {
+    String name = "一".repeat(30);
+    registry.add(
+        "/schemas/ids/1",
+        "AVRO",
+        """
+        {"type": "array", "items":
+          {"type": "record", "name": "R", "fields": [{"name": "%s", "type": "int"}]}}
+        """
+            .formatted(name),
+        List.of());
+    long limit = Math.min(OperationLimit.DECODED_VALUE.bytes(), SchemaDecoder.JSON_BYTES_MAX);
+    int fitting = (int) (limit - 1) / (3 * name.length() + "{'':0},".length());
+    SchemaDecoder decoder = decoder();
+
+    assertThat(decode(decoder, zeros(fitting)).problem()).isEmpty();
+    assertThat(decode(decoder, zeros(fitting + 1)).problem()).startsWith("it is too large");
+    assertThat(decode(decoder.forTool(), zeros(150_000)).problem()).isEmpty();
+  }
+
+  /** An Avro array whose items are a zero byte each. */
+  private static byte[] zeros(int count) {
+    ByteBuffer value = ByteBuffer.allocate(count + 16).put(value(1));
+    ByteUtils.writeVarint(count, value);
+    return Arrays.copyOf(value.array(), value.position() + count + 1);
   }
 
   @Test

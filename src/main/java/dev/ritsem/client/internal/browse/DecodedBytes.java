@@ -22,6 +22,9 @@ public record DecodedBytes(
     String format, String text, int bytes, @Nullable Integer schema, @Nullable String problem) {
   static final DecodedBytes NONE = new DecodedBytes("null", "", 0);
 
+  private static final int LONG_ESCAPES_BASE = 64;
+  private static final int CHARACTERS_PER_LONG_ESCAPE = 8;
+
   DecodedBytes(String format, String text, int bytes) {
     this(format, text, bytes, null, null);
   }
@@ -55,7 +58,7 @@ public record DecodedBytes(
     int size = bytes.remaining();
     try {
       CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(bytes.duplicate());
-      if (text.chars().noneMatch(DecodedBytes::isUnreadable)) {
+      if (text.chars().noneMatch(DecodedBytes::isUnreadable) && !hasManyLongEscapes(text)) {
         return new DecodedBytes("text", text.toString(), size);
       }
     } catch (CharacterCodingException e) {
@@ -68,6 +71,12 @@ public record DecodedBytes(
 
   private static boolean isUnreadable(int character) {
     return Character.isISOControl(character) && !Character.isWhitespace(character);
+  }
+
+  /** Whether JSON would make a text much longer: it needs six bytes for most control characters. */
+  public static boolean hasManyLongEscapes(CharSequence text) {
+    long escapes = text.chars().filter(c -> c < ' ' && "\b\t\n\f\r".indexOf(c) < 0).count();
+    return escapes > LONG_ESCAPES_BASE + text.length() / CHARACTERS_PER_LONG_ESCAPE;
   }
 
   /** The same with at most so many characters. */

@@ -2,6 +2,7 @@ package dev.ritsem.service.rest.consume;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.service.rest.format.RecordText;
@@ -12,7 +13,6 @@ import dev.ritsem.wire.registryclient.SchemaPrefix;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
 import dev.ritsem.wire.schema.UntrustedJson;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ final class ConsumedRecords {
   private final @Nullable SchemaDecoder schemas;
 
   private final int bytesMax;
-  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  private final ByteArrayBuilder bytes = new ByteArrayBuilder();
 
   /**
    * @param schemas decode keys and values; null if they are as they are
@@ -85,7 +85,7 @@ final class ConsumedRecords {
    * @throws HttpException if the first one cannot be written
    */
   boolean add(TopicPartition partition, ReadRecord one) {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    ByteArrayBuilder text = new ByteArrayBuilder();
     String problem = one.isWhole() ? write(partition, one.record(), text) : "is too large for HTTP";
     if (problem == null) {
       if (!isEmpty()) {
@@ -95,7 +95,7 @@ final class ConsumedRecords {
         }
         bytes.write(',');
       }
-      bytes.writeBytes(text.toByteArray());
+      bytes.write(text.toByteArray());
       return true;
     }
     if (isEmpty()) {
@@ -109,14 +109,14 @@ final class ConsumedRecords {
 
   /** Writes a record; returns why it is not possible, or null. */
   private @Nullable String write(
-      TopicPartition partition, LogRecord record, ByteArrayOutputStream text) {
+      TopicPartition partition, LogRecord record, ByteArrayBuilder text) {
     try (JsonGenerator json = JSON.createGenerator(text)) {
       json.writeStartObject();
       json.writeStringField("topic", partition.topic());
       if (!write(json, "key", record.key()) || !write(json, "value", record.value())) {
         return schemas == null
             ? "is not " + format.describe()
-            : "has no registered schema, or does not match its schema";
+            : "has no registered schema, does not match its schema, or is too large as JSON";
       }
       json.writeNumberField("partition", partition.partition());
       json.writeNumberField("offset", record.offset());

@@ -2,16 +2,19 @@ package dev.ritsem.service.rest.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.internal.browse.DecodedBytes;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,12 +163,11 @@ public final class CloudEvents {
     return new RecordHeader(name, UTF_8.encode(value));
   }
 
-  /** A record as an event in structured mode; null if it is none. */
-  public static @Nullable String json(LogRecord record) {
+  /** A record as an event in structured mode, in UTF-8; null if it is none. */
+  public static byte @Nullable [] json(LogRecord record) {
     Map<String, String> headers = new TreeMap<>();
     for (RecordHeader header : record.headers()) {
-      ByteBuffer value = header.value();
-      String text = value == null ? null : RecordText.utf8(value);
+      String text = text(header.value());
       if (text != null) {
         headers.put(header.key().toLowerCase(Locale.ROOT), text);
       }
@@ -172,48 +175,58 @@ public final class CloudEvents {
     ByteBuffer value = record.value();
     String type = headers.getOrDefault(CONTENT_TYPE, "");
     if (type.startsWith(STRUCTURED)) {
-      String text = value == null ? null : RecordText.utf8(value);
-      return text == null ? null : RecordText.json(text);
+      String text = text(value);
+      String event = text == null ? null : RecordText.json(text);
+      return event == null ? null : event.getBytes(UTF_8);
     }
     return headers.containsKey(IN_RECORD + "specversion") ? json(headers, type, value) : null;
   }
 
-  private static String json(Map<String, String> headers, String type, @Nullable ByteBuffer value) {
-    List<String> members = new ArrayList<>();
-    headers.forEach(
-        (name, text) -> {
-          if (name.startsWith(IN_RECORD)) {
-            members.add(member(name.substring(IN_RECORD.length()), RecordText.quoted(text)));
-          }
-        });
-    if (!type.isEmpty()) {
-      members.add(member("datacontenttype", RecordText.quoted(type)));
-    }
-    if (value != null) {
-      String text = RecordText.utf8(value);
-      String data = text != null && isJson(type) ? RecordText.json(text) : null;
-      if (data != null) {
-        members.add(member("data", data));
-      } else if (text != null) {
-        members.add(member("data", RecordText.quoted(text)));
-      } else {
-        members.add(
-            member(
-                "data_base64",
-                RecordText.quoted(
-                    UTF_8.decode(Base64.getEncoder().encode(value.duplicate())).toString())));
+  private static byte[] json(Map<String, String> headers, String type, @Nullable ByteBuffer value) {
+    ByteArrayBuilder event = new ByteArrayBuilder();
+    try (JsonGenerator json = RecordText.generator(event)) {
+      json.writeStartObject();
+      for (Map.Entry<String, String> header : headers.entrySet()) {
+        if (header.getKey().startsWith(IN_RECORD)) {
+          json.writeStringField(header.getKey().substring(IN_RECORD.length()), header.getValue());
+        }
       }
+      if (!type.isEmpty()) {
+        json.writeStringField("datacontenttype", type);
+      }
+      if (value != null) {
+        writeData(json, type, value);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write to memory", e);
     }
-    return "{" + String.join(",", members) + "}";
+    return event.toByteArray();
+  }
+
+  private static void writeData(JsonGenerator json, String type, ByteBuffer value)
+      throws IOException {
+    String text = text(value);
+    String data = text != null && isJson(type) ? RecordText.json(text) : null;
+    if (data != null) {
+      json.writeFieldName("data");
+      json.writeRawValue(data);
+    } else if (text != null) {
+      json.writeStringField("data", text);
+    } else {
+      json.writeBinaryField("data_base64", Utils.toArray(value));
+    }
+  }
+
+  /** Null if the bytes are no UTF-8, or if much of them are control characters. */
+  private static @Nullable String text(@Nullable ByteBuffer bytes) {
+    String text = bytes == null ? null : RecordText.utf8(bytes);
+    return text == null || DecodedBytes.hasManyLongEscapes(text) ? null : text;
   }
 
   /** Data without a type is JSON. */
   private static boolean isJson(String type) {
     String plain = type.split(";", 2)[0].strip();
     return plain.isEmpty() || plain.endsWith("/json") || plain.endsWith("+json");
-  }
-
-  private static String member(String name, String value) {
-    return RecordText.quoted(name) + ":" + value;
   }
 }

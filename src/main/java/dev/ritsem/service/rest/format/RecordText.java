@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,6 +20,13 @@ public final class RecordText {
   private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   private RecordText() {}
+
+  /**
+   * Writes UTF-8. Jackson's generator for bytes would escape each emoji, to three times its size.
+   */
+  public static JsonGenerator generator(OutputStream bytes) throws IOException {
+    return JSON.createGenerator(new OutputStreamWriter(bytes, StandardCharsets.UTF_8));
+  }
 
   /** UTF-8 as text; null if the bytes are something else. */
   static @Nullable String utf8(ByteBuffer bytes) {

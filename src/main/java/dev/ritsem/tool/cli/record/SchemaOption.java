@@ -53,7 +53,8 @@ public final class SchemaOption {
           .orElseGet(
               () ->
                   SchemaDecoder.of(
-                      cluster, connection.timeout(), CACHE_BYTES, SystemClock.INSTANCE));
+                      cluster, connection.timeout(), CACHE_BYTES, SystemClock.INSTANCE))
+          .forTool();
     } catch (SettingsException e) {
       throw new ToolException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }

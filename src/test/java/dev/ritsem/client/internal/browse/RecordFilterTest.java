@@ -153,6 +153,12 @@ class RecordFilterTest {
   }
 
   @Test
+  void aTextThatJsonWouldMakeSixTimesAsLongIsShownAsBytes() {
+    assertThat(text("\u001c".repeat(1_000)).format()).isEqualTo("hex");
+    assertThat(text("a\u001cb" + "\n".repeat(1_000)).format()).isEqualTo("text");
+  }
+
+  @Test
   void aSearchHasALimitedNumberOfConditions() {
     assertThatThrownBy(() -> RecordFilter.parse("value.a=1" + " and value.a=1".repeat(20)))
         .hasMessageContaining("a search has at most 20 conditions");

@@ -11,8 +11,10 @@ import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,7 +46,7 @@ class CloudEventsTest {
         .containsEntry("content-type", "application/json");
     assertThat(text(record.key())).isEqualTo("ada");
     assertThat(text(record.value())).isEqualTo("{\"n\": 1.50}");
-    assertThat(CloudEvents.json(stored(record)))
+    assertThat(json(record))
         .isEqualTo(
             "{\"id\":\"1\",\"partitionkey\":\"ada\",\"source\":\"/café\",\"specversion\":\"1.0\","
                 + "\"type\":\"paid\",\"datacontenttype\":\"application/json\",\"data\":{\"n\":1.50}}");
@@ -56,7 +58,16 @@ class CloudEventsTest {
 
     assertThat(record.value()).isNull();
     assertThat(record.key()).as("only if it is wanted").isNull();
-    assertThat(CloudEvents.json(stored(record))).doesNotContain("data");
+    assertThat(json(record)).doesNotContain("data");
+  }
+
+  @Test
+  void controlCharactersDoNotMakeAnEventSixTimesAsLarge() {
+    Map<String, String> attributes = new HashMap<>(ATTRIBUTES);
+    attributes.put("subject", "%01".repeat(3_000));
+    RecordToWrite record = read("text/plain", attributes, "\0".repeat(3_000), false).get(0);
+
+    assertThat(json(record)).contains("\"data_base64\":\"AAAA").hasSizeLessThan(5_000);
   }
 
   @Test
@@ -66,16 +77,14 @@ class CloudEventsTest {
     assertThat(text(record.value())).isEqualTo(EVENT);
     assertThat(headers(record))
         .containsEntry("content-type", "application/cloudevents+json; charset=UTF-8");
-    assertThat(CloudEvents.json(stored(record))).isEqualTo(EVENT);
+    assertThat(json(record)).isEqualTo(EVENT);
   }
 
   @Test
   void aNumberWithAHugeExponentIsCopiedAsWritten() {
     String event = EVENT.replace("1.50", "1e99999999999");
 
-    assertThat(
-            CloudEvents.json(stored(read(CloudEvents.STRUCTURED, Map.of(), event, false).get(0))))
-        .isEqualTo(event);
+    assertThat(json(read(CloudEvents.STRUCTURED, Map.of(), event, false).get(0))).isEqualTo(event);
   }
 
   @Test
@@ -133,6 +142,10 @@ class CloudEventsTest {
   private static List<RecordToWrite> read(
       String type, Map<String, String> attributes, String body, boolean keyed) {
     return CloudEvents.read(type, attributes, body.getBytes(UTF_8), keyed).orElse(List.of());
+  }
+
+  private static String json(RecordToWrite record) {
+    return new String(Objects.requireNonNull(CloudEvents.json(stored(record))), UTF_8);
   }
 
   private static LogRecord stored(RecordToWrite record) {

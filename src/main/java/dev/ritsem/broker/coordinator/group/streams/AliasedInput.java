@@ -38,8 +38,8 @@ final class AliasedInput {
     given.tasks().forEach((id, count) -> tasks.put(subtopologies.of(id), count));
     return new TaskAssignmentInput(
         tasks,
-        given.stateful().stream()
-            .filter(given.tasks()::containsKey)
+        given.tasks().keySet().stream()
+            .filter(given.stateful()::contains)
             .map(subtopologies::of)
             .collect(Collectors.toSet()),
         given.standbyReplicas(),

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.time.Clock;
 import java.time.Duration;
@@ -109,7 +110,7 @@ final class CoordinatorTurns {
     waitingCount = 0;
     left.forEach(
         (account, line) -> {
-          var unused = line.turn().thenRun(() -> loopTurns.release(account, 1));
+          Callbacks.onSuccess(line.turn(), () -> loopTurns.release(account, 1));
           line.entities().values().forEach(all -> all.forEach(work -> work.ifStopped().run()));
         });
   }
@@ -117,7 +118,7 @@ final class CoordinatorTurns {
   private Line queue(String account, Map<Object, Deque<Work>> entities) {
     CompletionStage<Void> turn = loopTurns.acquireWhenFree(account, 1, Runnable::run);
     // Through the loop's queue: an actor that gets a message from itself keeps the thread.
-    var unused = turn.thenRunAsync(() -> onTurn.accept(account), loop);
+    Callbacks.onComplete(turn, (done, failure) -> onTurn.accept(account), loop);
     return new Line(turn, entities);
   }
 

@@ -220,6 +220,9 @@ final class AppendQueue {
       return new Batch(++lastNumber, items, build(items, batchBytesMax, nowMs), ErrorCode.NONE);
     } catch (BatchRejected tooLarge) {
       return new Batch(++lastNumber, items, null, ErrorCode.RECORD_LIST_TOO_LARGE);
+    } catch (RuntimeException | Error fault) {
+      items.forEach(this::release);
+      throw fault;
     }
   }
 

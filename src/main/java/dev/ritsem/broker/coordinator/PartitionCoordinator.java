@@ -274,13 +274,23 @@ final class PartitionCoordinator<
       self.tell(new RecordsCommitted());
     }
     machines.loaded(loaded.openTransactions());
-    return onRound(
-        new Round<>(
-            loaded.machines().entrySet().iterator(),
-            one -> machines.start(one.getKey(), one.getValue()),
-            this::hasFullBacklog,
-            () -> serve(loaded),
-            () -> {}));
+    Behavior<Command> next = Behaviors.stopped();
+    try {
+      next =
+          onRound(
+              new Round<>(
+                  loaded.machines().entrySet().iterator(),
+                  one -> machines.start(one.getKey(), one.getValue()),
+                  this::hasFullBacklog,
+                  () -> serve(loaded),
+                  () -> {}));
+      return next;
+    } finally {
+      if (!Behavior.isAlive(next)) {
+        // This is not the actor's behavior yet, so it would get no signal.
+        release();
+      }
+    }
   }
 
   private void serve(Loaded<M> loaded) {
@@ -626,6 +636,11 @@ final class PartitionCoordinator<
   }
 
   private Behavior<Command> onPostStop() {
+    release();
+    return this;
+  }
+
+  private void release() {
     leadership.handle().deactivate();
     held.abandon();
     turns.abandon();
@@ -635,6 +650,5 @@ final class PartitionCoordinator<
     machines.stopAll();
     appends.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     backlog.resize(0);
-    return this;
   }
 }

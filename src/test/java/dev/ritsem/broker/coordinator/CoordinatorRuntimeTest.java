@@ -603,7 +603,24 @@ class CoordinatorRuntimeTest {
     assertThat(order).startsWith("entity", "request", "entity");
   }
 
-  private static void workFor(Duration time) {
+  @Test
+  void aCoordinatorThatFailsAtItsStartHoldsUpNoOther() {
+    broker.createTopic();
+    partition.store(batch(Counters.UNSTARTABLE, 1));
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load has begun", () -> broker.keptLoads() == 1);
+    AwaitedReply<Long> held = broker.tell(ENTITY, Action.READ, 0);
+    broker.runLoads();
+    assertThat(held.await()).isEqualTo("NOT_COORDINATOR");
+
+    broker.lead(1, 1);
+
+    assertThat(broker.askUntilServed(CoordinatorFixture.entityOf(1), Action.READ, 0))
+        .isEqualTo("0");
+  }
+
+  static void workFor(Duration time) {
     long endNanos = SystemClock.INSTANCE.nanoTime() + time.toNanos();
     while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
       Thread.onSpinWait();

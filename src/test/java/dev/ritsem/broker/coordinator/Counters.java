@@ -17,6 +17,9 @@ final class Counters {
 
   private Counters() {}
 
+  /** An entity that fails, slowly, whenever it is loaded. */
+  static final String UNSTARTABLE = "unstartable";
+
   enum Action {
     /** Adds the amount and answers the new sum. */
     ADD,
@@ -195,7 +198,12 @@ final class Counters {
     }
 
     @Override
-    public void loaded(long nowMs, StateMachineOutput<Added> output) {}
+    public void loaded(long nowMs, StateMachineOutput<Added> output) {
+      if (entityId.equals(UNSTARTABLE)) {
+        CoordinatorRuntimeTest.workFor(CoordinatorTurns.TURN);
+        throw new IllegalStateException("an entity that cannot start");
+      }
+    }
 
     @Override
     public void topicsChanged(ClusterImage now, long nowMs, StateMachineOutput<Added> output) {

@@ -170,7 +170,7 @@ public final class BatchFilter {
     if (buffer == null) {
       throw new WireException(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "The batch at offset %s would take over a sixteenth of the heap once it is rewritten. Raise the topic's compression level, or the heap"
+          "The batch at offset %s would take over a sixteenth of the heap once it is rewritten. Increase the heap"
               .formatted(batch.baseOffset()));
     }
     ByteBuffer written = buffer.buffer();

@@ -37,9 +37,10 @@ final class BatchRewriter {
         recompression.write(target, rules.levels().forBytes(recordBytes), recordBytes);
     if (buffer != null) {
       return finish(buffer.buffer());
-    } else if (!recompression.overflowed()) {
+    } else if (recompression.wasLate()) {
+      // Retriable: a quicker try may have stored it, and producers split a batch that is too large.
       throw new BatchRejected(
-          ErrorCode.MESSAGE_TOO_LARGE,
+          ErrorCode.REQUEST_TIMED_OUT,
           "The batch takes too long to compress with the topic's codec. Send smaller batches, or use that codec");
     } else if (bytesMax < rules.maxMessageBytes()) {
       throw new BatchRejected(

@@ -21,7 +21,11 @@ final class Recompression {
   private final int bytesMax;
   private final CompressionTime time;
   private final Source source;
+
+  /** Whether the last attempt has failed by the size of its result. */
   private boolean overflowed;
+
+  private boolean wasLate;
 
   Recompression(RecordBatch batch, int bytesMax, CompressionTime time, Source source) {
     this.batch = batch;
@@ -48,14 +52,13 @@ final class Recompression {
       return attempt(codec, fast, Long.MAX_VALUE);
     }
     BatchBuffer written = attempt(codec, level, time.nanosMax());
-    return written == null && !overflowed && fastIsInTime
-        ? attempt(codec, fast, Long.MAX_VALUE)
-        : written;
+    wasLate = written == null && !overflowed;
+    return wasLate && fastIsInTime ? attempt(codec, fast, Long.MAX_VALUE) : written;
   }
 
-  /** Whether the last attempt has failed by the size of its result. */
-  boolean overflowed() {
-    return overflowed;
+  /** Whether the topic's level took too long, so that another try may have another result. */
+  boolean wasLate() {
+    return wasLate;
   }
 
   private @Nullable BatchBuffer attempt(Compression codec, int level, long nanosMax)

@@ -4,6 +4,7 @@ import static dev.ritsem.wire.record.RandomRecords.NOW_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -51,8 +52,22 @@ class RecompressionTest {
   @Test
   void aProducedBatchThatIsTooSlowAtEveryLevelIsRejected() {
     assertThatThrownBy(() -> produce(Compression.GZIP, HIGH, tooScarceForGzip))
-        .isInstanceOf(BatchRejected.class)
+        .isInstanceOfSatisfying(BatchRejected.class, RecompressionTest::isRetriable)
         .hasMessageContaining("takes too long");
+  }
+
+  /** A producer splits a batch that is too large, although an earlier attempt may be stored. */
+  @Test
+  void aProducedBatchThatFitsOnlyAtTheSlowLevelIsNotCalledTooLarge() {
+    int bytesMax = produce(Compression.GZIP, HIGH.fast(), ample).remaining() - 1;
+    assertThat(produce(Compression.GZIP, HIGH, ample, bytesMax).remaining()).isPositive();
+
+    assertThatThrownBy(() -> produce(Compression.GZIP, HIGH, scarce, bytesMax))
+        .isInstanceOfSatisfying(BatchRejected.class, RecompressionTest::isRetriable);
+  }
+
+  private static void isRetriable(BatchRejected rejected) {
+    assertThat(rejected.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
   }
 
   @Test
@@ -80,15 +95,20 @@ class RecompressionTest {
             });
 
     assertThat(recompression.write(Compression.GZIP, HIGH, 20L * VALUE_BYTES)).isNull();
-    assertThat(recompression.overflowed()).isTrue();
+    assertThat(recompression.wasLate()).isFalse();
     assertThat(values).hasValueLessThan(5);
   }
 
   private static ByteBuffer produce(
       Compression codec, CompressionLevels levels, CompressionTime time) {
+    return produce(codec, levels, time, 1 << 20);
+  }
+
+  private static ByteBuffer produce(
+      Compression codec, CompressionLevels levels, CompressionTime time, int bytesMax) {
     BatchRules rules =
         new BatchRules(
-            1 << 20, 1 << 20, Optional.of(codec), levels, TimestampType.CREATE_TIME, 1, 1, false);
+            bytesMax, 1 << 20, Optional.of(codec), levels, TimestampType.CREATE_TIME, 1, 1, false);
     Compression sent = codec == Compression.ZSTD ? Compression.GZIP : Compression.ZSTD;
     return BatchValidator.validate(
             batch(sent), rules, NOW_MS, Origin.CLIENT, new DecompressedBytes(), time, null)

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -221,6 +222,7 @@ final class AppendQueue {
     } catch (BatchRejected tooLarge) {
       return new Batch(++lastNumber, items, null, ErrorCode.RECORD_LIST_TOO_LARGE);
     } catch (RuntimeException | Error fault) {
+      HeapExhaustion.report(fault);
       items.forEach(this::release);
       throw fault;
     }

@@ -65,7 +65,7 @@ final class FormingNode {
   private @Nullable Run process;
   private int starts;
 
-  /** An Akka cluster. All members have the same list, but each judges reachability itself. */
+  /** An Akka cluster. All members have the same list, but each has its own reachability. */
   private record Membership(List<Run> members, int voters, String clusterId) {}
 
   FormingNode(FormationWorld world, int id, int voters) {

@@ -23,7 +23,7 @@ public final class ReplicationSettings {
           .atLeast(1L)
           .documentation(
               "A follower that has lagged for this long is removed from the in-sync replicas. A"
-                  + " follower without a connection is removed after 2 s.")
+                  + " follower without a connection is removed after 2 s. The last in-sync follower stays for at least 10 s.")
           .build();
 
   public static final Setting<Integer> FETCH_BYTES_MAX =

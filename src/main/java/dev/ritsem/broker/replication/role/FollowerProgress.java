@@ -111,16 +111,22 @@ final class FollowerProgress {
     return end >= leaderEnd && logStart() >= leaderStart;
   }
 
+  /** Whether it has lacked something for longer than replica.lag.time.max.ms. */
+  boolean lags(long leaderStart, long leaderEnd, IsrRules rules, long nowMs) {
+    return !hasAll(leaderStart, leaderEnd) && nowMs - caughtUpMs > rules.lagMaxMs();
+  }
+
   /** Whether it has lagged for longer than the rules allow. */
   boolean isOutOfSync(
       long leaderStart, long leaderEnd, IsrRules rules, boolean areAllLost, long nowMs) {
-    if (hasAll(leaderStart, leaderEnd)) {
+    if (hasAll(leaderStart, leaderEnd)
+        || (areAllLost && nowMs - caughtUpMs < rules.aloneAfterMs())) {
       return false;
     }
-    if (nowMs - caughtUpMs > rules.lagMaxMs()) {
+    if (lags(leaderStart, leaderEnd, rules, nowMs)) {
       return true;
     }
-    if (linked || (areAllLost && nowMs - caughtUpMs < rules.aloneAfterMs())) {
+    if (linked) {
       return false;
     }
     return isKnown()

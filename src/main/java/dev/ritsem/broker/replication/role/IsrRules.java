@@ -7,9 +7,9 @@ package dev.ritsem.broker.replication.role;
  * @param deadLinkMaxMs how long ago its last fetch request may be once its connection is lost: it
  *     is down, not slow
  * @param silenceMaxMs the same for one that has not fetched since the leader's role began
- * @param aloneAfterMs how long a leader that has lost the connections of all followers waits before
- *     it continues alone. The controller removes followers that are down sooner; if it is the
- *     leader that is cut off, they must stay in the ISR to be elected
+ * @param aloneAfterMs how long a leader whose followers are all disconnected or lagging waits
+ *     before it continues alone. The controller removes followers that are down or stalled sooner;
+ *     if it is the leader that is cut off or stalled, they must stay in the ISR to be elected
  * @param retryMs how long to wait after the controller has refused a proposal
  */
 public record IsrRules(
@@ -19,13 +19,13 @@ public record IsrRules(
   private static final long ALONE_AFTER_MS = 10_000L;
   private static final long RETRY_MS = 500L;
 
-  /** The rules for a configured lag; the other times are never longer. */
+  /** The rules for a configured lag; only the time until a leader is alone can be longer. */
   public static IsrRules of(long lagMaxMs) {
     return new IsrRules(
         lagMaxMs,
         Math.min(lagMaxMs, DEAD_LINK_MAX_MS),
         Math.min(lagMaxMs, SILENCE_MAX_MS),
-        Math.min(lagMaxMs, ALONE_AFTER_MS),
+        ALONE_AFTER_MS,
         RETRY_MS);
   }
 }

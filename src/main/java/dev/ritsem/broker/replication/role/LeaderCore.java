@@ -376,13 +376,16 @@ final class LeaderCore<T> {
 
   private boolean shouldBeMember(FollowerProgress follower, IsrCandidates candidates, long nowMs) {
     return follower.isMember()
-        ? !follower.isOutOfSync(logStart, logEnd, rules, hasLostAllFollowers(), nowMs)
+        ? !follower.isOutOfSync(logStart, logEnd, rules, hasLostAllFollowers(nowMs), nowMs)
         : isCaughtUp(follower) && candidates.mayJoin(follower.id(), follower.brokerEpoch());
   }
 
-  private boolean hasLostAllFollowers() {
+  /**
+   * Then the fault may be this leader's. A cut or stalled connection can still seem to be alive.
+   */
+  private boolean hasLostAllFollowers(long nowMs) {
     for (FollowerProgress follower : counted) {
-      if (follower.isLinked()) {
+      if (follower.isLinked() && !follower.lags(logStart, logEnd, rules, nowMs)) {
         return false;
       }
     }

@@ -168,6 +168,36 @@ class LeaderCoreTest {
   }
 
   @Test
+  void aShortLagTimeDoesNotLeaveALeaderAloneBeforeItCanBeReplaced() {
+    LeaderCore<String> core = leaderWithLagOfTwoSeconds();
+    core.linkLost(SECOND, 7);
+
+    assertThat(core.propose(ANY, 3, 2_001)).as("one link only seems to be alive").isNull();
+    assertThat(core.propose(ANY, 3, 9_999)).isNull();
+    assertThat(core.propose(ANY, 3, 10_000)).containsExactly(new IsrMember(SELF, 3));
+  }
+
+  @Test
+  void aShortLagTimeAppliesWhileAnotherFollowerKeepsUp() {
+    LeaderCore<String> core = leaderWithLagOfTwoSeconds();
+    core.followerFetched(THIRD, 7, 10, 1);
+
+    assertThat(core.propose(ANY, 3, 2_000)).isNull();
+    assertThat(core.propose(ANY, 3, 2_500))
+        .containsExactly(new IsrMember(SELF, 3), new IsrMember(THIRD, 7));
+  }
+
+  /** Both followers lack an append of time 0. */
+  private static LeaderCore<String> leaderWithLagOfTwoSeconds() {
+    IsrHandover start = IsrHandover.of(new LeaderAndIsr(EPOCH, 0, REPLICAS, REPLICAS));
+    LeaderCore<String> core = new LeaderCore<>(SELF, start, 0, 0, 0, 1, IsrRules.of(2_000), 0);
+    core.followerFetched(SECOND, 7, 0, 0);
+    core.followerFetched(THIRD, 7, 0, 0);
+    append(core, 10, 0);
+    return core;
+  }
+
+  @Test
   void aDisconnectedFollowerLeavesSoonIfItLacksRecords() {
     LeaderCore<String> core = leader(List.of(SELF, SECOND, THIRD), 0, 0);
     core.followerFetched(THIRD, 7, 0, 0);

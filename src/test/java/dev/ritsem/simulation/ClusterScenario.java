@@ -210,26 +210,6 @@ record ClusterScenario(
         settings);
   }
 
-  ClusterScenario withSetting(Setting<?> setting, String value) {
-    return new ClusterScenario(
-        brokers,
-        partitions,
-        replication,
-        flushBeforeAck,
-        segmentBytes,
-        cleanup,
-        tiered,
-        restMs,
-        transactions,
-        groups,
-        keyIndex,
-        logDirectories,
-        faults,
-        aim,
-        operations,
-        settings.overriddenBy(Map.of(setting, value), "the simulation"));
-  }
-
   ClusterScenario withCoordinators() {
     return new ClusterScenario(
         brokers,

@@ -13,7 +13,6 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
-import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
@@ -51,6 +50,9 @@ class ShortageSimulationTest {
   private static final long DISK_BYTES = 1_000_000_000;
   private static final int STALL_MS = 5_000;
   private static final int FAILOVER_MS_MAX = 10_000;
+
+  /** Too short for one controller to watch a stall to the end. */
+  private static final int CONTROLLER_MS = 2_500;
 
   /** No shortage begins later. */
   private static final long LAST_MS = Simulation.FAULTS_MS - SHORTAGE_MS_MAX / 2;
@@ -129,12 +131,16 @@ class ShortageSimulationTest {
     /** Otherwise the first leader is chosen. */
     private final boolean choosesController;
 
+    /** Otherwise the controller changes only by chance. */
+    private final boolean movesController;
+
     private @Nullable BrokerId chosen;
     private boolean isOver;
     private IntSupplier selfDownings = () -> 0;
 
     Shortages(long seed) {
       this.choosesController = Math.floorMod(seed, 16) == 3;
+      this.movesController = Set.of(0, 2).contains(Math.floorMod(seed, 32));
       this.lasting =
           switch (Math.floorMod(seed, 16)) {
             case 0 -> Shortage.PROGRESS;
@@ -245,10 +251,15 @@ class ShortageSimulationTest {
         return random.nextBoolean() ? Shortage.MEMORY : Shortage.CPU;
       }
 
-      /** A lasting stall is of all loops. */
+      /** A lasting stall is of all loops, or always of the same one. */
       private List<EventLoop> drawLoops(Random random) {
+        if (isChosen() && !stalled.isEmpty()) {
+          return stalled;
+        }
         List<EventLoop> all = process.threads().eventLoops();
-        return isChosen() ? all : List.of(all.get(random.nextInt(all.size())));
+        return isChosen() && random.nextBoolean()
+            ? all
+            : List.of(all.get(random.nextInt(all.size())));
       }
 
       private void change(long nowMs) {
@@ -276,12 +287,7 @@ class ShortageSimulationTest {
 
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
-      // The default lag time. With a short one, a leader is alone in the ISR before it is replaced.
-      return lasting == null
-          ? drawn
-          : drawn
-              .with(Set.of(), Set.of())
-              .withSetting(ReplicationSettings.LAG_TIME_MAX_MS, "30000");
+      return lasting == null ? drawn : drawn.with(Set.of(), Set.of());
     }
 
     @Override
@@ -322,12 +328,19 @@ class ShortageSimulationTest {
               .leader();
       chosen = choosesController ? cluster.controllers().get(0) : firstLeader;
       if (lasting != null) {
-        // Each new controller would begin to watch the stall anew.
-        cluster.membership().heal();
         if (lasting == Shortage.CUT) {
           cutOff(cluster, Objects.requireNonNull(chosen).value());
+        } else if (movesController) {
+          keepMovingController(cluster);
         }
         awaitFailover(cluster, cluster.scheduler().nowMs() + FAILOVER_MS_MAX);
+      }
+    }
+
+    private void keepMovingController(Cluster cluster) {
+      if (!isOver) {
+        cluster.membership().handOver();
+        cluster.scheduler().afterMs(CONTROLLER_MS, () -> keepMovingController(cluster));
       }
     }
 

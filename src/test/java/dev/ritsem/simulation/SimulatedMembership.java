@@ -145,6 +145,12 @@ final class SimulatedMembership {
     cluster.scheduler().afterMs(LOOK_MS, this::look);
   }
 
+  /** Moves the controller, and stops the old one at once. */
+  void handOver() {
+    move();
+    stopOn(previous);
+  }
+
   private void move() {
     List<BrokerId> others = new ArrayList<>(cluster.brokers());
     others.remove(current);

@@ -12,9 +12,15 @@ import java.util.Set;
  * @param isFull whether a log directory refuses records
  * @param unreachable brokers that it fails to connect to
  * @param replicasMax how many replicas it has memory for, including those that it has
+ * @param steadyMs for how long it has reported the same symptoms, see {@link SymptomHistory}
  */
 public record BrokerCondition(
-    int loopDelayMs, int diskDelayMs, boolean isFull, Set<BrokerId> unreachable, int replicasMax) {
+    int loopDelayMs,
+    int diskDelayMs,
+    boolean isFull,
+    Set<BrokerId> unreachable,
+    int replicasMax,
+    int steadyMs) {
   public static final BrokerCondition WELL =
       new BrokerCondition(0, 0, false, Set.of(), Integer.MAX_VALUE);
 
@@ -23,6 +29,20 @@ public record BrokerCondition(
 
   public BrokerCondition {
     unreachable = unreachable.size() > UNREACHABLE_MAX ? Set.of() : Set.copyOf(unreachable);
+  }
+
+  /** A measurement, without its history. */
+  public BrokerCondition(
+      int loopDelayMs,
+      int diskDelayMs,
+      boolean isFull,
+      Set<BrokerId> unreachable,
+      int replicasMax) {
+    this(loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax, 0);
+  }
+
+  BrokerCondition steadyFor(int ms) {
+    return new BrokerCondition(loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax, ms);
   }
 
   int delayMs() {

@@ -17,6 +17,7 @@ import dev.ritsem.broker.liveness.BrokerSessionCore.State;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.ControllerActor;
 import dev.ritsem.broker.metadata.controller.ControllerReply;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -86,6 +87,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
   private final ActorRef<ControllerReply<BrokerRegistration>> fencings;
 
   private final Deque<Sent> sent = new ArrayDeque<>();
+  private final SymptomHistory symptoms = new SymptomHistory();
 
   /** The send time of the heartbeat whose response the next heartbeat confirms. */
   private long confirmedSentAt;
@@ -386,6 +388,8 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
       sent.removeFirst();
     }
     ActorRef<Command> self = getContext().getSelf();
+    ClusterImage image = parts.images().current();
+    boolean isDemoted = BrokersImage.of(image).isDemoted(parts.self());
     parts
         .heartbeats()
         .send(
@@ -394,10 +398,10 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
                 core.brokerEpoch(),
                 parts.memberUid(),
                 core.number(),
-                parts.images().current().version(),
+                image.version(),
                 core.isReady(),
                 core.isLeaving(),
-                parts.condition().get(),
+                symptoms.report(parts.condition().get(), isDemoted, clock.nanoTime()),
                 core.confirmed()),
             response -> self.tell(new Responded(response)));
   }

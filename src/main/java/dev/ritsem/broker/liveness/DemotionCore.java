@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At most half of the brokers are demoted. One is restored after it has been well for ten
  * seconds. Without its load any broker looks well, so that time doubles with each relapse.
+ *
+ * <p>A new controller takes the time before its start from the reports: see {@link #duration}.
  *
  * <p>Times are in nanoseconds.
  */
@@ -62,6 +66,7 @@ final class DemotionCore {
   /** One registration of a broker. */
   private static final class Patient {
     private final long brokerEpoch;
+    private final long firstSeenAt;
     private BrokerCondition condition = BrokerCondition.WELL;
     private long reportedAt;
 
@@ -77,6 +82,7 @@ final class DemotionCore {
 
     Patient(long brokerEpoch, long now) {
       this.brokerEpoch = brokerEpoch;
+      this.firstSeenAt = now;
       this.since = now;
     }
   }
@@ -152,16 +158,14 @@ final class DemotionCore {
   /** The reason for a demotion; empty for a restoration; null if nothing is to change. */
   private @Nullable String decide(BrokerId id, Patient patient, long now) {
     Complaint complaint = patient.complaint;
-    long duration = now - patient.since;
     if (isDemoted(id)) {
       boolean isNeeded = patient.condition.isFull() && !areAllUp();
-      return complaint == null && (isNeeded || duration >= WELL_FOR.toNanos() << patient.relapses)
-          ? ""
-          : null;
+      long wellFor = WELL_FOR.toNanos() << patient.relapses;
+      return complaint == null && (isNeeded || duration(id, patient, now) >= wellFor) ? "" : null;
     }
     boolean isSlow = complaint == Complaint.SLOW_DISK || complaint == Complaint.SLOW_LOOP;
     if (complaint == null
-        || duration < (isSlow ? SLOW_FOR.toNanos() : confirmationNanos)
+        || duration(id, patient, now) < (isSlow ? SLOW_FOR.toNanos() : confirmationNanos)
         || now - patient.reportedAt > confirmationNanos
         || !hasRoomForAnother(id, now)) {
       return null;
@@ -171,6 +175,21 @@ final class DemotionCore {
     patient.relapses = isRelapse ? Math.min(DOUBLINGS_MAX, patient.relapses + 1) : 0;
     patient.demotedAt = now;
     return complaint.text;
+  }
+
+  /**
+   * For how long the broker has been sick, or well. If it has been so since the first reports
+   * arrived, it began when the symptoms last changed: its own, or those of half of the others.
+   */
+  private long duration(BrokerId id, Patient patient, long now) {
+    long watched = now - patient.since;
+    if (watched < confirmationNanos || patient.since - patient.firstSeenAt >= sessionNanos) {
+      return watched;
+    }
+    int[] others = sortedWithout(id, BrokerCondition::steadyMs);
+    int othersMs = others.length == 0 ? 0 : others[(others.length - 1) / 2];
+    int reportedMs = Math.min(patient.condition.steadyMs(), othersMs);
+    return Math.max(watched, TimeUnit.MILLISECONDS.toNanos(reportedMs));
   }
 
   private boolean areAllUp() {
@@ -204,13 +223,16 @@ final class DemotionCore {
 
   /** The higher one of two in the middle. */
   private int medianDelayMsWithout(BrokerId id) {
-    int[] others =
-        patients.entrySet().stream()
-            .filter(one -> !one.getKey().equals(id))
-            .mapToInt(one -> one.getValue().condition.delayMs())
-            .sorted()
-            .toArray();
+    int[] others = sortedWithout(id, BrokerCondition::delayMs);
     return others.length == 0 ? Integer.MAX_VALUE : others[others.length / 2];
+  }
+
+  private int[] sortedWithout(BrokerId id, ToIntFunction<BrokerCondition> figure) {
+    return patients.entrySet().stream()
+        .filter(one -> !one.getKey().equals(id))
+        .mapToInt(one -> figure.applyAsInt(one.getValue().condition))
+        .sorted()
+        .toArray();
   }
 
   /** All brokers try to reach a demoted one, because none may follow it. */

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *  welcome    type i8 = 18
  *  heartbeat  type i8 = 1 | broker id i32 | broker epoch i64 | member uid i64 | number i64 | image version i64
  *             | flags i8 (1 ready, 2 wants shutdown, 4 confirms, 8 full) | token
- *             | loop delay i32 | disk delay i32 | replicas max i32 | count i8 | unreachable broker ids i32
+ *             | loop delay i32 | disk delay i32 | replicas max i32 | steady ms i32
+ *             | count i8 | unreachable broker ids i32
  *  response   type i8 = 16 | number i64 | voter id i32 | controller epoch i32 | image version i64 | fenced i8
  *             and, with type 17, the controller's part: error i16 | flags i8 (1 fenced, 2 should shut down)
  *             | image version i64 | token | message (i16 length, UTF-8)
@@ -130,7 +131,8 @@ public final class HeartbeatFrame {
     putToken(to, token == null ? new HeartbeatReplyToken(0, 0) : token);
     to.putInt(condition.loopDelayMs())
         .putInt(condition.diskDelayMs())
-        .putInt(condition.replicasMax());
+        .putInt(condition.replicasMax())
+        .putInt(condition.steadyMs());
     to.put((byte) condition.unreachable().size());
     condition.unreachable().stream().sorted().forEach(broker -> to.putInt(broker.value()));
     end(to, start);
@@ -174,11 +176,13 @@ public final class HeartbeatFrame {
     int loopDelayMs = frame.getInt();
     int diskDelayMs = frame.getInt();
     int replicasMax = frame.getInt();
+    int steadyMs = frame.getInt();
     Set<BrokerId> unreachable = new HashSet<>();
     for (int left = frame.get(); left > 0; left--) {
       unreachable.add(new BrokerId(frame.getInt()));
     }
-    return new BrokerCondition(loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax);
+    return new BrokerCondition(
+        loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax, steadyMs);
   }
 
   /** Writes a voter's response with its length. */

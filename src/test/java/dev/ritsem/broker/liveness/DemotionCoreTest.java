@@ -23,8 +23,9 @@ class DemotionCoreTest {
       new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)), 0);
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
-  private final DemotionCore core = new DemotionCore(ClusterTimings.of(Profile.SAFE));
   private final Map<Integer, BrokerCondition> conditions = new HashMap<>();
+  private final Map<Integer, SymptomHistory> histories = new HashMap<>();
+  private DemotionCore core = newController();
   private long now;
 
   @BeforeEach
@@ -47,11 +48,30 @@ class DemotionCoreTest {
                 0,
                 true,
                 false,
-                conditions.getOrDefault(id, BrokerCondition.WELL),
+                reportOf(id),
                 null),
             now);
       }
       core.due(now).forEach(change -> cluster.commit(cluster.core.decide(cluster.image, change)));
+    }
+  }
+
+  private BrokerCondition reportOf(int id) {
+    return histories
+        .computeIfAbsent(id, first -> new SymptomHistory())
+        .report(
+            conditions.getOrDefault(id, BrokerCondition.WELL), cluster.broker(id).isDemoted(), now);
+  }
+
+  private static DemotionCore newController() {
+    return new DemotionCore(ClusterTimings.of(Profile.SAFE));
+  }
+
+  /** Each controller lasts two seconds. */
+  private void runControllers(int count) {
+    for (int i = 0; i < count; i++) {
+      core = newController();
+      run(2);
     }
   }
 
@@ -83,6 +103,52 @@ class DemotionCoreTest {
     run(60);
 
     assertThat(demoted()).isEmpty();
+  }
+
+  @Test
+  void controllersThatKeepChangingDemoteAndRestore() {
+    conditions.put(0, STALLED);
+    runControllers(1);
+    assertThat(demoted()).isEmpty();
+    runControllers(1);
+    assertThat(demoted()).containsExactly(0);
+
+    runControllers(10);
+    conditions.clear();
+    runControllers(5);
+    assertThat(demoted()).containsExactly(0);
+    runControllers(1);
+    assertThat(demoted()).isEmpty();
+  }
+
+  @Test
+  void aNewControllerSparesTheLastToRecoverFromACommonStall() {
+    conditions.putAll(Map.of(0, STALLED, 1, STALLED, 2, STALLED));
+    runControllers(10);
+    conditions.keySet().retainAll(Set.of(0));
+    runControllers(1);
+
+    assertThat(demoted()).isEmpty();
+  }
+
+  @Test
+  void aShortPeakAmongSlowBrokersIsNoStall() {
+    conditions.putAll(Map.of(0, STALLED, 1, STALLED, 2, STALLED));
+    run(20);
+    conditions.put(0, new BrokerCondition(0, 60_000, false, Set.of(), 0));
+    run(2);
+
+    assertThat(demoted()).isEmpty();
+  }
+
+  @Test
+  void aNewControllerDoesNotRestoreABrokerThatHasJustBecomeReachable() {
+    conditions.putAll(Map.of(1, MISSES_0, 2, MISSES_0));
+    run(20);
+    conditions.clear();
+    runControllers(4);
+
+    assertThat(demoted()).containsExactly(0);
   }
 
   @Test

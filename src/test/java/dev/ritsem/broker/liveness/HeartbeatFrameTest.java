@@ -100,7 +100,7 @@ class HeartbeatFrameTest {
         14,
         flag,
         !flag,
-        new BrokerCondition(15, 16, flag, Set.of(broker(1), broker(7)), 17),
+        new BrokerCondition(15, 16, flag, Set.of(broker(1), broker(7)), 17, 18),
         token);
   }
 

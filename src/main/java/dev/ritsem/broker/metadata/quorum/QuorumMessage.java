@@ -46,6 +46,11 @@ public sealed interface QuorumMessage extends ControlMessage {
   /** The voter is in contact with no other writer and would vote for this one. */
   record PreVoteResponse(VoterId voter, WriterId writer, int epoch) implements ToWriter {}
 
+  /**
+   * The writer has stopped, so another one gets a pre-vote at once. Safety does not depend on it.
+   */
+  record Resignation(WriterId writer) implements ToVoter {}
+
   /** Requests the voter's vote for an epoch. A voter then rejects messages of lower epochs. */
   record VoteRequest(WriterId writer, int epoch) implements ToVoter {}
 

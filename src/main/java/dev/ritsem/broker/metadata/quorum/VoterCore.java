@@ -16,6 +16,7 @@ import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.Rejection;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.RepairRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.RepairResponse;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.Resignation;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.ToVoter;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteRequest;
@@ -186,6 +187,8 @@ final class VoterCore {
       onVoteRequest(request, nowMs);
     } else if (message instanceof PreVoteRequest request) {
       onPreVoteRequest(request, nowMs);
+    } else if (message instanceof Resignation resignation) {
+      onResignation(resignation);
     } else if (message instanceof LogTailRequest read) {
       onLogTailRequest(read);
     } else if (message instanceof CatchUpRequest request) {
@@ -210,6 +213,12 @@ final class VoterCore {
       respond(request.writer(), new PreVoteResponse(self, request.writer(), request.epoch()));
     } else {
       reject(request.writer(), request.epoch());
+    }
+  }
+
+  private void onResignation(Resignation resignation) {
+    if (resignation.writer().equals(lastWriter)) {
+      lastWriter = null;
     }
   }
 

@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.Rejection;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.RepairRequest;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.Resignation;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.ToWriter;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteResponse;
@@ -243,6 +244,9 @@ final class WriterCore {
       readers.addAll(writing.writerEpoch().end(reason));
     }
     failReaders(new NotWriterException(reason));
+    if (!(before instanceof Idle)) {
+      requested().forEach(voter -> out.send(voter, new Resignation(self)));
+    }
   }
 
   void receive(ToWriter message, long nowMs) {

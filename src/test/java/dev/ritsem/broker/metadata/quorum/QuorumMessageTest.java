@@ -25,6 +25,7 @@ import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.Rejection;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.RepairRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.RepairResponse;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.Resignation;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteResponse;
@@ -58,6 +59,7 @@ class QuorumMessageTest {
     return List.of(
         new PreVoteRequest(WRITER, 1),
         new PreVoteResponse(VOTER, WRITER, 1),
+        new Resignation(WRITER),
         new VoteRequest(WRITER, 2),
         vote,
         new IncompleteVoteResponse(vote, new LogEnd(2, 12)),

@@ -18,6 +18,7 @@ import dev.ritsem.broker.metadata.quorum.QuorumMessage.LogTailResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.Rejection;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.Resignation;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteResponse;
 import java.io.IOException;
@@ -86,6 +87,17 @@ class VoterCoreTest extends VoterFixture {
     nowMs++;
     answer(new PreVoteRequest(RIVAL, 2), PreVoteResponse.class);
     answer(new PreVoteRequest(RIVAL, 1), Rejection.class);
+  }
+
+  @Test
+  void anotherWriterGetsAPreVoteAtOnceAfterAResignation() {
+    fill(1, 0);
+    receive(new Resignation(RIVAL));
+    answer(new PreVoteRequest(RIVAL, 2), Rejection.class);
+
+    receive(new Resignation(WRITER));
+
+    answer(new PreVoteRequest(RIVAL, 2), PreVoteResponse.class);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteRequest;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.Resignation;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.WriterId;
@@ -19,17 +20,28 @@ class WriterCoreTest {
   private static final BrokerId NODE = new BrokerId(1);
   private static final WriterId WRITER = new WriterId(NODE, new UUID(0, 1));
 
+  private final List<QuorumMessage> sent = new ArrayList<>();
+  private final WriterCore writer =
+      new WriterCore(
+          WRITER,
+          List.of(NODE),
+          (to, message) -> sent.add(message),
+          Seeds.random(1),
+          QuorumLimits.DEFAULT);
+
+  @Test
+  void aWriterTellsTheVotersThatItResigns() {
+    CompletableFuture<Confirmed> read = writer.confirm(0);
+
+    writer.resign();
+
+    assertThat(read).isCompletedExceptionally();
+    assertThat(sent).last().isEqualTo(new Resignation(WRITER));
+  }
+
   /** A controller that restarts keeps its node's writer, so it would never leave the epoch. */
   @Test
   void aWriterThatNoMajorityConfirmsStartsAnElection() {
-    List<QuorumMessage> sent = new ArrayList<>();
-    WriterCore writer =
-        new WriterCore(
-            WRITER,
-            List.of(NODE),
-            (to, message) -> sent.add(message),
-            Seeds.random(1),
-            QuorumLimits.DEFAULT);
     CompletableFuture<Confirmed> first = writer.confirm(0);
     VoterId voter = new VoterId(NODE, new UUID(1, 1));
     writer.receive(new VoteResponse(voter, WRITER, 1, 0, 0, 0, VoterSet.NONE, List.of()), 0);

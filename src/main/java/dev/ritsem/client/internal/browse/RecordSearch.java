@@ -50,6 +50,9 @@ public final class RecordSearch {
   /** The limit for the matches of one step; a megabyte of compressed records can hold far more. */
   private static final int STEP_CHARACTERS = 4_000_000;
 
+  /** A step ends after so many bytes of records, matching or not, so that others get their turn. */
+  private static final int STEP_DECODED_BYTES = 8_000_000;
+
   /** How long a search waits for the new leader of a partition. */
   private static final long LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -336,6 +339,7 @@ public final class RecordSearch {
     long position = range.position();
     long size = 0;
     long characters = 0;
+    long decodedBytes = 0;
     for (RecordBatch batch : BatchIterator.over(records.buffer())) {
       if (position >= range.end() || found + matches.size() >= query.max()) {
         break;
@@ -350,6 +354,8 @@ public final class RecordSearch {
                 && record.timestamp() >= fromMs
                 && record.timestamp() <= query.toMs()) {
               FoundRecord one = FoundRecord.of(partition, record, schemas, unread);
+              // A schema can turn a few bytes into a long text.
+              decodedBytes += Math.max(record.bytesInMemory(), one.characters());
               if (query.filter().accepts(one)) {
                 FoundRecord shown = one.cut(TEXT_MAX);
                 matches.add(shown);
@@ -358,9 +364,11 @@ public final class RecordSearch {
                 reportedTooLarge = true;
                 missing.add(RecordFilter.tooLarge(one));
               }
-              if (characters >= STEP_CHARACTERS) {
-                return new Matches(matches, record.offset() + 1, size);
-              }
+            } else if (record.offset() >= position) {
+              decodedBytes += record.bytesInMemory();
+            }
+            if (characters >= STEP_CHARACTERS || decodedBytes >= STEP_DECODED_BYTES) {
+              return new Matches(matches, record.offset() + 1, size);
             }
           }
         }

@@ -129,6 +129,19 @@ class RecordSearchTest {
         .contains("offset 0 of orders-0", "too large");
   }
 
+  @Test
+  void recordsThatDoNotMatchEndAStepToo() throws Exception {
+    headers = new Header[30];
+    Arrays.fill(headers, new RecordHeader("zeros", new byte[60_000]));
+    end = 5;
+    filter = RecordFilter.parse("4");
+    RecordSearch search = search(false);
+    next(search);
+
+    assertThat(next(search).progress().searched()).isEqualTo(3);
+    assertThat(values(search, 1)).containsExactly("4");
+  }
+
   private RecordSearch search(boolean follow) {
     return search(follow, 0);
   }

@@ -1,17 +1,16 @@
 package dev.ritsem.service.rest;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.client.internal.browse.FoundRecord;
 import dev.ritsem.service.rest.format.ReadableRecord;
+import dev.ritsem.service.rest.format.RecordText;
 import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
-import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -38,7 +37,6 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
   private static final int DECODED_BYTES_MAX = 4_000_000;
 
   private static final int OK = 200;
-  private static final JsonFactory JSON = UntrustedJson.factory().build();
 
   /** The bytes that count toward the reader's quota. */
   long storedBytes(KeyPage page) {
@@ -59,7 +57,7 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
 
   private HttpReply write(KeyPage page, Set<Integer> missing) {
     ByteArrayBuilder body = new ByteArrayBuilder();
-    try (JsonGenerator json = JSON.createGenerator(body)) {
+    try (JsonGenerator json = RecordText.generator(body)) {
       json.writeStartObject();
       json.writeNumberField("partition", read.partition());
       json.writeNumberField("last_sequence", page.lastSequence());

@@ -1,0 +1,30 @@
+package dev.ritsem.service.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.wire.calls.KeyPage;
+import dev.ritsem.wire.calls.KeyRead;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class KeyPageReplyTest {
+  @Test
+  void emojiAreNotEscaped() {
+    String emoji = Character.toString(0x1F600).repeat(1_000);
+    KeyPage.KeyHeader header = new KeyPage.KeyHeader("mood", emoji.getBytes(UTF_8));
+    KeyPage page =
+        new KeyPage(1, 0, 1, List.of(new KeyPage.KeyRecord(1, 0, 0, new byte[1], List.of(header))));
+
+    HttpReply reply =
+        new KeyPageReply(new KeyRead("topic", 0, new byte[1], 1, 1, 1, false), null)
+            .of(page, Runnable::run)
+            .toCompletableFuture()
+            .join();
+
+    assertThat(UTF_8.decode(((HttpReply.Document) reply).body()).toString())
+        .contains(emoji, "\"valueBase64\":\"AA==\"")
+        .endsWith("}]}");
+  }
+}

@@ -83,13 +83,13 @@ public final class ConditionalBatch {
     }
     List<RecordError> errors = new ArrayList<>();
     long bytes = 0;
-    try (RecordIterator records = RecordIterator.bounded(batch)) {
+    int readBytesMax = (int) Math.min(RECORD_BYTES_MAX, heldBytesMax);
+    try (RecordIterator records = RecordIterator.bounded(batch, readBytesMax)) {
       while (records.hasNext()) {
         LogRecord record = records.next();
-        long recordBytes = record.bytesInMemory();
+        long recordBytes = records.isCut() ? readBytesMax + 1 : record.bytesInMemory();
         bytes += recordBytes;
-        if (records.isCut()
-            || recordBytes > RECORD_BYTES_MAX
+        if (recordBytes > RECORD_BYTES_MAX
             || Math.max(bytes, batch.sizeInBytes()) > BATCH_BYTES_MAX) {
           throw tooLarge(
               "%s MB, or %s MB per record, after decompression"

@@ -82,7 +82,12 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
    * {@link #isCut}.
    */
   public static RecordIterator bounded(RecordBatch batch) {
-    return over(batch, Integer.MAX_VALUE, Math.max(BOUNDED_BYTES_MAX, batch.sizeInBytes()));
+    return bounded(batch, Math.max(BOUNDED_BYTES_MAX, batch.sizeInBytes()));
+  }
+
+  /** The same with another limit for a record. */
+  public static RecordIterator bounded(RecordBatch batch, int recordBytesMax) {
+    return over(batch, Integer.MAX_VALUE, recordBytesMax);
   }
 
   /**

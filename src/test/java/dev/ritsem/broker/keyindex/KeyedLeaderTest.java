@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
@@ -38,6 +39,7 @@ import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.RecordIterator;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -299,6 +301,24 @@ class KeyedLeaderTest {
     assertThat(List.of(answers.next().error(), answers.next().error()))
         .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
     assertThat(answers.next().isStored()).isTrue();
+  }
+
+  /** Each event loop may do this at the same time. */
+  @Test
+  void aRecordThatIsTooLargeForTheHeapIsNotRead() {
+    useSmallestHeap();
+    ByteBuffer batch =
+        KeyedBatches.of(
+            new BatchBuilder(Compression.GZIP),
+            0,
+            List.of(new Numbered("a", 1, "x".repeat(15 << 20))));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    add(batch);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
   }
 
   /** Erasure compresses the rest of a batch again, perhaps far worse than its producer. */

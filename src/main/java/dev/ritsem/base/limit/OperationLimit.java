@@ -3,7 +3,8 @@ package dev.ritsem.base.limit;
 /**
  * The most that one operation may build on the heap. Such memory is freed, or charged to the {@link
  * MemoryBudget}, when the operation ends. Few threads run each kind of operation, so each limit is
- * a small part of the JVM's heap, whatever the budget of a node in it.
+ * a small part of the JVM's heap, whatever the budget of a node in it. What every event loop may do
+ * with large batches is also charged while it runs: see {@link PeakMemory}.
  */
 public enum OperationLimit {
   /** A batch in a log. Its readers hold it whole, and several kinds of them run at once. */
@@ -20,6 +21,8 @@ public enum OperationLimit {
   ZSTD_WINDOW(8),
   /** A batch that is compressed again. */
   REWRITTEN_BATCH(16),
+  /** The buffers of all event loops that are too small for {@link PeakMemory}. */
+  ORDINARY_BATCHES(8),
   /** The batches that a reader within the node copies. */
   FETCHED_BATCHES(16),
   /** A batch that is shown over HTTP, which takes about five times its size. */

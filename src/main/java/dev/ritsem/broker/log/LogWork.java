@@ -28,6 +28,9 @@ public interface LogWork {
    */
   record More(long bytes) implements Step {}
 
+  /** Calls again after a pause: there is no memory for the next batch at the moment. */
+  record Later() implements Step {}
+
   /**
    * Has the log's writer make a change, then calls again.
    *

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.record;
 
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
@@ -14,7 +15,7 @@ final class BatchBuffer extends ByteBufferOutputStream {
   private static final long REWRITTEN_BYTES_MAX = OperationLimit.REWRITTEN_BATCH.bytes();
 
   /** Beyond this, a buffer for rewriting does not grow: it would be on the heap twice meanwhile. */
-  private static final int GROWN_BYTES_MAX = 2 << 20;
+  private static final int GROWN_BYTES_MAX = PeakMemory.ORDINARY_BYTES_MAX;
 
   private final int heldBytesMax;
   private final int bytesMax;
@@ -42,13 +43,15 @@ final class BatchBuffer extends ByteBufferOutputStream {
    * outgrow the batch are only measured at first, and then written to a buffer of their size.
    */
   static <E extends Exception> BatchBuffer rewriting(
-      RecordBatch batch, int bytesMax, Content<E> content) throws E {
+      RecordBatch batch, int bytesMax, PeakMemory memory, Content<E> content) throws E {
     int heldBytesMax = Math.min(bytesMax, Math.max(GROWN_BYTES_MAX, batch.sizeInBytes()));
+    memory.hold(PeakMemory.Buffer.REWRITTEN, heldBytesMax);
     BatchBuffer first = new BatchBuffer(batch.sizeInBytes(), heldBytesMax, bytesMax);
     content.writeTo(first);
     if (first.droppedBytes == 0 || first.overflowed()) {
       return first;
     }
+    memory.hold(PeakMemory.Buffer.REWRITTEN, heldBytesMax + first.writtenBytes());
     BatchBuffer exact = new BatchBuffer((int) first.writtenBytes(), bytesMax);
     content.writeTo(exact);
     return exact;

@@ -2,6 +2,7 @@ package dev.ritsem.wire.record;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -87,8 +88,8 @@ public final class BatchFilter {
   }
 
   /** The batch with the retained records; there must be at least one. */
-  public RecordBatch write(CompressionLevels levels, CompressionTime time) {
-    return write(levels, time, batch.baseTimestamp());
+  public RecordBatch write(CompressionLevels levels, CompressionTime time, PeakMemory memory) {
+    return write(levels, time, memory, batch.baseTimestamp());
   }
 
   /**
@@ -97,8 +98,8 @@ public final class BatchFilter {
    * @param deleteHorizonMs ms since the epoch
    */
   public RecordBatch writeWithHorizon(
-      CompressionLevels levels, CompressionTime time, long deleteHorizonMs) {
-    RecordBatch written = write(levels, time, deleteHorizonMs);
+      CompressionLevels levels, CompressionTime time, PeakMemory memory, long deleteHorizonMs) {
+    RecordBatch written = write(levels, time, memory, deleteHorizonMs);
     written
         .buffer()
         .putShort(
@@ -148,12 +149,14 @@ public final class BatchFilter {
     readBytes = records.consumed();
   }
 
-  private RecordBatch write(CompressionLevels levels, CompressionTime time, long baseTimestamp) {
+  private RecordBatch write(
+      CompressionLevels levels, CompressionTime time, PeakMemory memory, long baseTimestamp) {
     Recompression recompression =
         new Recompression(
             batch,
             BatchBuffer.rewrittenBytesMax(batch),
             time,
+            memory,
             output -> run(records -> copyKept(records, baseTimestamp, output)));
     Compression target = codec;
     BatchBuffer buffer;

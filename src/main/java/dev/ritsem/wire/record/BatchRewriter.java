@@ -1,6 +1,7 @@
 package dev.ritsem.wire.record;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,11 +29,12 @@ final class BatchRewriter {
    * @param recordBytes their size without compression
    * @throws BatchRejected if the result is larger than the topic allows, or takes too long
    */
-  RecordBatch rewrite(boolean offsetsInOrder, long recordBytes, CompressionTime time)
+  RecordBatch rewrite(
+      boolean offsetsInOrder, long recordBytes, CompressionTime time, PeakMemory memory)
       throws IOException {
     int bytesMax = Math.min(rules.maxMessageBytes(), BatchBuffer.rewrittenBytesMax(batch));
     Recompression recompression =
-        new Recompression(batch, bytesMax, time, output -> copy(offsetsInOrder, output));
+        new Recompression(batch, bytesMax, time, memory, output -> copy(offsetsInOrder, output));
     BatchBuffer buffer =
         recompression.write(target, rules.levels().forBytes(recordBytes), recordBytes);
     if (buffer != null) {

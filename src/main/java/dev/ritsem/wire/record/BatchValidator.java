@@ -2,6 +2,7 @@ package dev.ritsem.wire.record;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -69,7 +70,14 @@ public final class BatchValidator {
   public static ValidatedBatches validate(
       ByteBuffer records, BatchRules rules, long nowMs, Origin origin) {
     return validate(
-        records, rules, nowMs, origin, new DecompressedBytes(), CompressionTime.UNLIMITED, null);
+        records,
+        rules,
+        nowMs,
+        origin,
+        new DecompressedBytes(),
+        CompressionTime.UNLIMITED,
+        PeakMemory.uncharged(),
+        null);
   }
 
   /**
@@ -79,6 +87,7 @@ public final class BatchValidator {
    * @param time for compressing it with the topic's codec
    * @param schemas decides about the schemas of the records; null if they need none
    * @throws SchemasNotKnown if it cannot decide yet
+   * @throws PeakMemory.NoMemoryNow if the batch needs large buffers, and others hold too many
    */
   public static ValidatedBatches validate(
       ByteBuffer records,
@@ -87,10 +96,12 @@ public final class BatchValidator {
       Origin origin,
       DecompressedBytes decompressed,
       CompressionTime time,
+      PeakMemory memory,
       @Nullable SchemaScan schemas) {
     RecordBatch batch = onlyBatch(records);
     checkHeader(batch, rules, origin);
     Compression source = compressionOf(batch);
+    memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
     RecordsCheck check = new RecordsCheck(batch, rules, nowMs, schemas);
     try {
       long recordBytes = checkRecords(batch, source, check, rules, decompressed);
@@ -102,7 +113,7 @@ public final class BatchValidator {
           target == source && check.offsetsInOrder()
               ? batch
               : new BatchRewriter(batch, source, target, rules)
-                  .rewrite(check.offsetsInOrder(), recordBytes, time);
+                  .rewrite(check.offsetsInOrder(), recordBytes, time, memory);
       storable.setMaxTimestamp(rules.timestampType(), maxTimestamp);
       return new ValidatedBatches(
           bytesOf(storable),

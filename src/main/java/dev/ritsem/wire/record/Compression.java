@@ -150,6 +150,14 @@ public enum Compression {
     };
   }
 
+  /**
+   * The heap that reading a batch's records takes, where that can be more than a few megabytes: a
+   * block of Snappy, and its copy. May be 0 for blocks of an ordinary size.
+   */
+  public static long inflatedAtOnce(RecordBatch batch) {
+    return batch.compressionId() == SNAPPY.id ? SnappyInput.largestBlock(batch.recordsBytes()) : 0;
+  }
+
   /** Rounds up to a power of two. */
   private static int zstdWindowBits(long bytes) {
     int bits = Long.SIZE - Long.numberOfLeadingZeros(bytes - 1);

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class Recompression {
   private final RecordBatch batch;
   private final int bytesMax;
   private final CompressionTime time;
+  private final PeakMemory memory;
   private final Source source;
 
   /** Whether the last attempt has failed by the size of its result. */
@@ -27,10 +29,12 @@ final class Recompression {
 
   private boolean wasLate;
 
-  Recompression(RecordBatch batch, int bytesMax, CompressionTime time, Source source) {
+  Recompression(
+      RecordBatch batch, int bytesMax, CompressionTime time, PeakMemory memory, Source source) {
     this.batch = batch;
     this.bytesMax = bytesMax;
     this.time = time;
+    this.memory = memory;
     this.source = source;
   }
 
@@ -65,7 +69,8 @@ final class Recompression {
       throws IOException {
     try {
       BatchBuffer buffer =
-          BatchBuffer.rewriting(batch, bytesMax, into -> compress(codec, level, nanosMax, into));
+          BatchBuffer.rewriting(
+              batch, bytesMax, memory, into -> compress(codec, level, nanosMax, into));
       return overflowed ? null : buffer;
     } catch (AttemptEnded e) {
       return null;

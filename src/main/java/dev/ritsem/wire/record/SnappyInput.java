@@ -1,9 +1,12 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.xerial.snappy.Snappy;
 
 /**
@@ -80,18 +83,51 @@ final class SnappyInput extends InputStream {
   /** Whether there is at least one more byte; decompresses the next block if need be. */
   private boolean fill() throws IOException {
     while (blockPosition == blockLimit) {
-      if (!input.hasRemaining()) {
+      int length = findBlock();
+      if (length == 0) {
         return false;
       }
-      if (!framed) {
-        nextBlock(input.remaining());
-      } else if (!isAtNextStream()) {
-        nextBlock(nextLength());
-      } else if (!skipHeader(input)) {
+      nextBlock(length);
+    }
+    return true;
+  }
+
+  /** Moves to the next block, and returns its compressed length; 0 at the end. */
+  private int findBlock() throws IOException {
+    while (framed && isAtNextStream()) {
+      if (!skipHeader(input)) {
         throw new IOException("corrupt header between snappy streams");
       }
     }
-    return true;
+    return framed && input.hasRemaining() ? nextLength() : input.remaining();
+  }
+
+  /** See {@link Compression#inflatedAtOnce}. Decompresses nothing. */
+  static long largestBlock(ByteBuffer compressed) {
+    ByteBuffer input = compressed.duplicate();
+    long largest = 0;
+    try {
+      SnappyInput blocks = new SnappyInput(input, 0);
+      while (mayBeLarge(input.remaining())) {
+        int length = blocks.findBlock();
+        if (mayBeLarge(length)) {
+          // A block begins with its size.
+          long size = ByteUtils.readUnsignedVarint(input.duplicate());
+          long sizeMax =
+              Math.min((long) length * EXPANSION_MAX, OperationLimit.INFLATED_BATCH.bytes());
+          largest = Math.max(largest, length + Math.min(size, sizeMax));
+        }
+        input.position(input.position() + length);
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      // Reading ends there too, and reports it.
+      return largest;
+    }
+    return largest;
+  }
+
+  private static boolean mayBeLarge(long compressedBytes) {
+    return compressedBytes * (1 + EXPANSION_MAX) > PeakMemory.ORDINARY_BYTES_MAX;
   }
 
   private boolean isAtNextStream() {

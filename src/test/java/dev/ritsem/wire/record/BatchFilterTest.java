@@ -2,6 +2,7 @@ package dev.ritsem.wire.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,13 +38,17 @@ class BatchFilterTest {
               .isEqualTo(kept.stream().anyMatch(record -> record.value() == null));
           if (!kept.isEmpty()) {
             check(
-                filter.write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED),
+                filter.write(
+                    CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, PeakMemory.uncharged()),
                 batch,
                 kept,
                 codec);
             RecordBatch marked =
                 filter.writeWithHorizon(
-                    CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, NOW_MS + 86_400_000);
+                    CompressionLevels.DEFAULTS,
+                    CompressionTime.UNLIMITED,
+                    PeakMemory.uncharged(),
+                    NOW_MS + 86_400_000);
             check(marked, batch, kept, codec);
             assertThat(marked.hasDeleteHorizon()).isTrue();
             assertThat(marked.deleteHorizonMs()).isEqualTo(NOW_MS + 86_400_000);
@@ -94,12 +99,16 @@ class BatchFilterTest {
     RecordBatch batch = batch(Seeds.random(1), Compression.LZ4);
     RecordBatch marked =
         BatchFilter.apply(batch, (offset, key, tombstone) -> true)
-            .writeWithHorizon(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, NOW_MS + 5);
+            .writeWithHorizon(
+                CompressionLevels.DEFAULTS,
+                CompressionTime.UNLIMITED,
+                PeakMemory.uncharged(),
+                NOW_MS + 5);
     long last = RecordIterator.toList(batch).get(batch.recordsCount() - 1).offset();
 
     RecordBatch less =
         BatchFilter.apply(marked, (offset, key, tombstone) -> offset == last)
-            .write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED);
+            .write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, PeakMemory.uncharged());
 
     assertThat(less.deleteHorizonMs()).isEqualTo(NOW_MS + 5);
     assertThat(RecordIterator.toList(less))

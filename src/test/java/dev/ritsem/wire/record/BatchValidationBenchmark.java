@@ -1,5 +1,6 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.limit.PeakMemory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -72,6 +73,7 @@ public class BatchValidationBenchmark {
         Origin.CLIENT,
         new DecompressedBytes(),
         CompressionTime.UNLIMITED,
+        PeakMemory.uncharged(),
         new SchemaScan(null, KNOWN));
   }
 

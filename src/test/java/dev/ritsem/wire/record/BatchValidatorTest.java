@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.config.LogConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -390,7 +391,7 @@ class BatchValidatorTest {
         new BatchRewriter(
             RecordBatch.at(plain, 0), Compression.NONE, compression, BatchRules.INTERNAL);
     try {
-      return rewriter.rewrite(true, 0, CompressionTime.UNLIMITED).buffer();
+      return rewriter.rewrite(true, 0, CompressionTime.UNLIMITED, PeakMemory.uncharged()).buffer();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

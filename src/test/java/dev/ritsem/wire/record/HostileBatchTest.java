@@ -9,6 +9,7 @@ import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -178,6 +179,7 @@ class HostileBatchTest {
           Origin.CLIENT,
           decompressed,
           CompressionTime.UNLIMITED,
+          PeakMemory.uncharged(),
           null);
     }
     assertThat(decompressed.areTooMany()).isTrue();
@@ -254,7 +256,8 @@ class HostileBatchTest {
     BatchFilter filter = BatchFilter.apply(batch, (offset, key, tombstone) -> offset > 0);
 
     long before = allocatedBytes();
-    RecordBatch written = filter.write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED);
+    RecordBatch written =
+        filter.write(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, PeakMemory.uncharged());
 
     assertThat(allocatedBytes() - before).isLessThan(14 << 20);
     assertThat(written.sizeInBytes()).isGreaterThan(9 << 20).isEqualTo(written.buffer().capacity());

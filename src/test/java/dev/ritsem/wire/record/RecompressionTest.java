@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -88,6 +89,7 @@ class RecompressionTest {
             RecordBatch.at(batch(Compression.NONE), 0),
             1_000,
             CompressionTime.UNLIMITED,
+            PeakMemory.uncharged(),
             output -> {
               while (values.incrementAndGet() < 20) {
                 output.write(value);
@@ -111,14 +113,21 @@ class RecompressionTest {
             bytesMax, 1 << 20, Optional.of(codec), levels, TimestampType.CREATE_TIME, 1, 1, false);
     Compression sent = codec == Compression.ZSTD ? Compression.GZIP : Compression.ZSTD;
     return BatchValidator.validate(
-            batch(sent), rules, NOW_MS, Origin.CLIENT, new DecompressedBytes(), time, null)
+            batch(sent),
+            rules,
+            NOW_MS,
+            Origin.CLIENT,
+            new DecompressedBytes(),
+            time,
+            PeakMemory.uncharged(),
+            null)
         .buffer();
   }
 
   private static ByteBuffer filter(
       Compression codec, CompressionLevels levels, CompressionTime time) {
     return BatchFilter.apply(RecordBatch.at(batch(codec), 0), (offset, key, gone) -> offset > 0)
-        .write(levels, time)
+        .write(levels, time, PeakMemory.uncharged())
         .buffer();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,6 +163,7 @@ class SchemaScanTest {
         Origin.CLIENT,
         new DecompressedBytes(),
         CompressionTime.UNLIMITED,
+        PeakMemory.uncharged(),
         new SchemaScan(keys, values));
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log.compaction;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.compaction.CleanedTransactions.Marker;
 import dev.ritsem.broker.log.index.AbortedTransaction;
@@ -38,6 +39,7 @@ final class BatchCleaner {
   private final ActiveProducers producers;
   private final CompressionLevels levels;
   private final CompressionTime time;
+  private final PeakMemory memory;
   private final long expiredUpToMs;
   private final long deleteHorizonMs;
   private long inflatedBytes;
@@ -54,6 +56,7 @@ final class BatchCleaner {
       ActiveProducers producers,
       CompressionLevels levels,
       CompressionTime time,
+      PeakMemory memory,
       long nowMs,
       long deleteRetentionMs,
       boolean deletionsExpire) {
@@ -62,6 +65,7 @@ final class BatchCleaner {
     this.producers = producers;
     this.levels = levels;
     this.time = time;
+    this.memory = memory;
     this.expiredUpToMs = deletionsExpire ? nowMs : Long.MIN_VALUE;
     this.deleteHorizonMs = Clock.later(nowMs, deleteRetentionMs);
   }
@@ -77,6 +81,7 @@ final class BatchCleaner {
    * @param endsSegment whether it is the last batch of the segment that is being made
    * @param index takes the aborted transactions whose marker this batch is
    * @return the batch itself, its replacement, or null if it is removed
+   * @throws PeakMemory.NoMemoryNow after which the same batch has to be passed again
    */
   @Nullable RecordBatch clean(
       RecordBatch batch, boolean endsSegment, Consumer<AbortedTransaction> index) {
@@ -106,9 +111,9 @@ final class BatchCleaner {
         && filter.keepsTombstones()
         && !batch.hasDeleteHorizon()
         && !hasUnscannedTombstone) {
-      return filter.writeWithHorizon(levels, time, deleteHorizonMs);
+      return filter.writeWithHorizon(levels, time, memory, deleteHorizonMs);
     }
-    return filter.keepsAll() ? batch : filter.write(levels, time);
+    return filter.keepsAll() ? batch : filter.write(levels, time, memory);
   }
 
   /** By how many bytes the records that were read so far are larger than their batches. */
@@ -167,7 +172,7 @@ final class BatchCleaner {
     }
     if (!batch.hasDeleteHorizon()) {
       return BatchFilter.apply(batch, (offset, key, tombstone) -> true)
-          .writeWithHorizon(levels, time, deleteHorizonMs);
+          .writeWithHorizon(levels, time, memory, deleteHorizonMs);
     }
     if (mustStay || expiredUpToMs < batch.deleteHorizonMs()) {
       return batch;

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log.compaction;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.CleanableLog;
 import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.wire.record.BatchFilter;
@@ -20,6 +21,7 @@ final class KeyScan {
   private final boolean erases;
   private final ByteBuffer buffer;
   private final long batchBytesMax;
+  private final PeakMemory memory;
   private final MarkerScan markers;
   private final CleanedTransactions transactions = new CleanedTransactions();
 
@@ -42,6 +44,7 @@ final class KeyScan {
     this.newest = newest;
     this.buffer = buffers.read();
     this.batchBytesMax = buffers.batchBytesMax();
+    this.memory = buffers.memory();
     this.markers = new MarkerScan(view, target.firstDirtyOffset(), buffers.readAhead());
     this.index = view.floor(target.firstDirtyOffset());
   }
@@ -89,7 +92,13 @@ final class KeyScan {
       reading = SegmentReading.from(view, index, target.firstDirtyOffset(), buffer);
       transactions.expect(markers.takeAborted(view.endOffsetOf(index)));
     }
-    RecordBatch batch = reading.next(batchBytesMax);
+    RecordBatch batch;
+    try {
+      batch = reading.next(batchBytesMax, memory);
+    } catch (PeakMemory.NoMemoryNow e) {
+      reading.repeat();
+      throw e;
+    }
     if (batch != null) {
       return note(batch);
     }

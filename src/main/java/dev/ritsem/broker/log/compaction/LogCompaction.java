@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log.compaction;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.CleanableLog;
 import dev.ritsem.broker.log.CleanedSegment;
 import dev.ritsem.broker.log.Log;
@@ -55,6 +56,7 @@ public final class LogCompaction implements LogWork {
   private final ActiveProducers producers;
   private final CleanableLog target;
   private final CleanerLimits limits;
+  private final PeakMemory memory;
   private final boolean deletionsExpire;
   private final long nowMs;
   private final Disk disk;
@@ -79,7 +81,18 @@ public final class LogCompaction implements LogWork {
    */
   public static LogCompaction begin(
       Log log, CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
-    return new LogCompaction(log, log.cleaning().begin(target), target, limits, deletionsExpire);
+    return begin(log, target, limits, PeakMemory.uncharged(), deletionsExpire);
+  }
+
+  /** The same within a node, whose memory is charged with large batches during each step. */
+  public static LogCompaction begin(
+      Log log,
+      CleanableLog target,
+      CleanerLimits limits,
+      PeakMemory memory,
+      boolean deletionsExpire) {
+    return new LogCompaction(
+        log, log.cleaning().begin(target), target, limits, memory, deletionsExpire);
   }
 
   private LogCompaction(
@@ -87,6 +100,7 @@ public final class LogCompaction implements LogWork {
       LogCleaning.Start start,
       CleanableLog target,
       CleanerLimits limits,
+      PeakMemory memory,
       boolean deletionsExpire) {
     this.log = log;
     this.disk = log.disk();
@@ -96,6 +110,7 @@ public final class LogCompaction implements LogWork {
     this.interruptions = start.interruptions();
     this.target = target;
     this.limits = limits;
+    this.memory = memory;
     this.deletionsExpire = deletionsExpire;
     this.nowMs = log.nowMs();
   }
@@ -118,8 +133,10 @@ public final class LogCompaction implements LogWork {
    */
   @Override
   public Step step() {
-    try {
+    try (memory) {
       return isCurrent() ? work() : overtaken();
+    } catch (PeakMemory.NoMemoryNow e) {
+      return new Later();
     } catch (NoSuchFileException e) {
       // Retention has deleted a segment.
       return overtaken();
@@ -193,7 +210,8 @@ public final class LogCompaction implements LogWork {
             ByteBuffer.allocate(limits.bufferBytes()),
             ByteBuffer.allocate(limits.bufferBytes()),
             ByteBuffer.allocate(limits.bufferBytes()),
-            limits.batchBytesMax());
+            limits.batchBytesMax(),
+            memory);
     KeyScan begun = new KeyScan(view, target, map, config.erases(), all);
     newest = map;
     buffers = all;
@@ -214,6 +232,7 @@ public final class LogCompaction implements LogWork {
             producers,
             config.batchRules().levels(),
             CompressionTime.inBackground(log.clock()),
+            memory,
             nowMs,
             config.deleteRetentionMs(),
             deletionsExpire);

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log.compaction;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.index.AbortedTransaction;
@@ -24,6 +25,7 @@ final class SegmentCopy {
   private final ByteBuffer readBuffer;
   private final ByteBuffer writeBuffer;
   private final long batchBytesMax;
+  private final PeakMemory memory;
   private final int indexIntervalBytes;
   private final Segment target;
   private final DiskFile file;
@@ -49,6 +51,7 @@ final class SegmentCopy {
     this.readBuffer = buffers.read();
     this.writeBuffer = buffers.write().clear();
     this.batchBytesMax = buffers.batchBytesMax();
+    this.memory = buffers.memory();
     this.indexIntervalBytes = indexIntervalBytes;
     this.target = target;
     this.file = target.openForAppends();
@@ -59,8 +62,14 @@ final class SegmentCopy {
    * The buffers of a compaction; one is for its {@link MarkerScan}.
    *
    * @param batchBytesMax of the buffer that a larger batch gets for itself
+   * @param memory is charged with that buffer
    */
-  record Buffers(ByteBuffer read, ByteBuffer readAhead, ByteBuffer write, long batchBytesMax) {}
+  record Buffers(
+      ByteBuffer read,
+      ByteBuffer readAhead,
+      ByteBuffer write,
+      long batchBytesMax,
+      PeakMemory memory) {}
 
   static SegmentCopy begin(
       PublishedView view,
@@ -109,17 +118,26 @@ final class SegmentCopy {
       if (reading == null) {
         bytes += beginSource(bytesMax - bytes);
       } else {
-        RecordBatch batch = reading.next(batchBytesMax);
-        if (batch == null) {
-          endSource();
-        } else {
-          long inflated = cleaner.inflatedBytes();
-          bytes += batch.sizeInBytes() + copy(batch, reading.isAtEnd());
-          bytes += cleaner.inflatedBytes() - inflated;
-        }
+        bytes += copyNext(reading);
       }
     }
     return bytes;
+  }
+
+  private long copyNext(SegmentReading source) throws IOException {
+    try {
+      RecordBatch batch = source.next(batchBytesMax, memory);
+      if (batch == null) {
+        endSource();
+        return 0;
+      }
+      long inflated = cleaner.inflatedBytes();
+      long bytes = (long) batch.sizeInBytes() + copy(batch, source.isAtEnd());
+      return bytes + cleaner.inflatedBytes() - inflated;
+    } catch (PeakMemory.NoMemoryNow e) {
+      source.repeat();
+      throw e;
+    }
   }
 
   /** Makes the files survive a crash of the machine. */

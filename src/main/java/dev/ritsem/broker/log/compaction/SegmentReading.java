@@ -2,12 +2,14 @@ package dev.ritsem.broker.log.compaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.broker.log.segment.BatchScanner;
 import dev.ritsem.broker.log.segment.Damage;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.broker.log.segment.SegmentLookup;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +29,12 @@ public final class SegmentReading implements AutoCloseable {
 
   /** The checksum of the batches so far; 0 unless all of them are read. */
   private long checksum;
+
+  /** The same two before the last batch, for {@link #repeat}. */
+  private long offsetBefore;
+
+  private long checksumBefore;
+  private boolean isRepeated;
 
   private SegmentReading(Segment segment, BatchScanner batches, long endOffset, boolean isWhole) {
     this.endOffset = endOffset;
@@ -74,18 +82,22 @@ public final class SegmentReading implements AutoCloseable {
    * @throws WireException CORRUPT_MESSAGE if it is damaged
    */
   public @Nullable RecordBatch next() throws IOException {
-    return next(Integer.MAX_VALUE);
+    return next(Integer.MAX_VALUE, PeakMemory.uncharged());
   }
 
   /**
    * Like {@link #next()}.
    *
    * @throws WireException MESSAGE_TOO_LARGE if the batch has more bytes
+   * @throws PeakMemory.NoMemoryNow after which {@link #repeat} lets the reading go on
    */
-  @Nullable RecordBatch next(long bytesMax) throws IOException {
-    if (!advance()) {
+  @Nullable RecordBatch next(long bytesMax, PeakMemory memory) throws IOException {
+    if (!isRepeated && !advance()) {
       return null;
     }
+    isRepeated = false;
+    offsetBefore = nextOffset;
+    checksumBefore = checksum;
     if (batches.batch().sizeInBytes() > bytesMax) {
       RecordBatch header = checkedHeader();
       throw new WireException(
@@ -93,8 +105,17 @@ public final class SegmentReading implements AutoCloseable {
           "The batch at offset %s of %s has %s bytes, too many to compact with this heap. Increase it"
               .formatted(header.baseOffset(), segment, header.sizeInBytes()));
     }
+    memory.hold(PeakMemory.Buffer.STORED, batches.batch().sizeInBytes());
     RecordBatch batch = batches.inMemory();
+    memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
     return checked(batch, batch.hasValidCrc());
+  }
+
+  /** Makes {@link #next} read the batch of its last call again. */
+  void repeat() {
+    isRepeated = true;
+    nextOffset = offsetBefore;
+    checksum = checksumBefore;
   }
 
   /** Like {@link #next()}, but only a control batch is sure to have more than its header. */

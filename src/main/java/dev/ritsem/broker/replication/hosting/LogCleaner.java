@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.CleanableLog;
 import dev.ritsem.broker.log.Log;
@@ -54,6 +55,9 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   /** Akka refuses timers of many months, and the setting may be lowered again. */
   private static final long BACKOFF_MS_MAX = Duration.ofDays(1).toMillis();
+
+  /** In the memory budget. */
+  private static final String ACCOUNT = "(compaction)";
 
   sealed interface Command {}
 
@@ -247,11 +251,12 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private void begin(Found found) {
     ReplicaHandle partition = found.partition();
     CleanerLimits limits = CleanerLimits.of(settings);
+    PeakMemory memory = new PeakMemory(partition.memory().transients(), ACCOUNT);
     boolean deletionsExpire = areAllInSync(partition);
     CompletionStage<Optional<LogCompaction>> begun =
         partition.runOnLog(
             "a compaction",
-            log -> LogCompaction.begin(log, found.target(), limits, deletionsExpire));
+            log -> LogCompaction.begin(log, found.target(), limits, memory, deletionsExpire));
     RunningCompaction run =
         new RunningCompaction(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);

@@ -51,6 +51,8 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   /** After this time a resting worker looks whether the limit has changed. */
   private static final long REST_MS_MAX = 1_000;
 
+  private static final long LATER_MS = 100;
+
   private final Parts parts;
   private final TimerScheduler<Command> timers;
   private @Nullable LogWork resting;
@@ -130,6 +132,9 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     if (stepped.fault() != null) {
       return abandon(stepped.work(), stepped.fault());
     }
+    if (stepped.step() instanceof LogWork.Later) {
+      return restFor(stepped.work(), LATER_MS);
+    }
     if (!(stepped.step() instanceof LogWork.More more)) {
       return onEnded(new Ended(stepped.step() == LogWork.End.DONE, null));
     }
@@ -137,7 +142,10 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   }
 
   private Behavior<Command> rest(LogWork work, long bytes) {
-    long restMs = parts.restMs().applyAsLong(bytes);
+    return restFor(work, parts.restMs().applyAsLong(bytes));
+  }
+
+  private Behavior<Command> restFor(LogWork work, long restMs) {
     if (restMs <= 0 || cancelled) {
       return step(work);
     }

@@ -306,7 +306,7 @@ public final class ReplicaHandle implements Partition {
     chargeRefusals();
   }
 
-  MemoryBudget memory() {
+  public MemoryBudget memory() {
     return memory;
   }
 

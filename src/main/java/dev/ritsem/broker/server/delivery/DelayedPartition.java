@@ -6,6 +6,7 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.BackgroundWork;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.read.LogView;
@@ -465,6 +466,7 @@ final class DelayedPartition {
             Origin.COORDINATOR,
             new DecompressedBytes(),
             CompressionTime.inBackground(clock),
+            PeakMemory.uncharged(),
             null);
       } catch (BatchRejected e) {
         // No record is skipped because it fits only at the topic's level, which is slow.

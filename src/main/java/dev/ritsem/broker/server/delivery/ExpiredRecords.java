@@ -1,8 +1,13 @@
 package dev.ritsem.broker.server.delivery;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.wire.record.BatchFilter;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.CompressionLevels;
 import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.record.DecompressedBytes;
@@ -34,9 +39,11 @@ public final class ExpiredRecords {
   /** After this time, a response with rewritten batches gets no further ones. */
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
+  private final SharedBudget<String> budget;
   private final Clock clock;
 
-  public ExpiredRecords(Clock clock) {
+  public ExpiredRecords(SharedBudget<String> budget, Clock clock) {
+    this.budget = budget;
     this.clock = clock;
   }
 
@@ -51,16 +58,22 @@ public final class ExpiredRecords {
    *
    * @param records whole batches; the caller releases the result instead, and nothing if this fails
    * @param config of their topic
+   * @param account is charged with large buffers
+   * @throws WireException REPLICA_NOT_AVAILABLE if there is no memory for them at the moment. All
+   *     consumers try again after this error, while some readers take no records for the log's end
    */
-  public RecordsSlice removeFrom(RecordsSlice records, LogConfig config) {
+  public RecordsSlice removeFrom(RecordsSlice records, LogConfig config, String account) {
     if (config.recordTtlMs() < 0 || records.sizeInBytes() == 0) {
       return records;
     }
     boolean isUnchanged = false;
-    try {
-      ByteBuffer remaining = remaining(records.toByteBuffer(), config);
+    try (PeakMemory memory = new PeakMemory(budget, account)) {
+      memory.hold(PeakMemory.Buffer.STORED, records.sizeInBytes());
+      ByteBuffer remaining = remaining(records.toByteBuffer(), config, memory);
       isUnchanged = remaining == null;
       return remaining == null ? records : new MemoryRecordsSlice(remaining);
+    } catch (PeakMemory.NoMemoryNow e) {
+      throw new WireException(ErrorCode.REPLICA_NOT_AVAILABLE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
@@ -71,7 +84,7 @@ public final class ExpiredRecords {
   }
 
   /** The remaining batches; null if no record has expired. */
-  private @Nullable ByteBuffer remaining(ByteBuffer all, LogConfig config) {
+  private @Nullable ByteBuffer remaining(ByteBuffer all, LogConfig config, PeakMemory memory) {
     long nowMs = clock.nowMs();
     long startNanos = clock.nanoTime();
     List<ByteBuffer> kept = new ArrayList<>();
@@ -88,7 +101,7 @@ public final class ExpiredRecords {
       }
       RecordBatch batch = RecordBatch.at(all, position);
       position += batch.sizeInBytes();
-      RecordBatch remaining = remaining(batch, config, nowMs, decompressed);
+      RecordBatch remaining = remaining(batch, config, nowMs, decompressed, memory);
       changed |= remaining != batch;
       if (remaining != null) {
         if (changed && !kept.isEmpty() && remaining.sizeInBytes() > RESPONSE_BYTES_MAX) {
@@ -111,7 +124,11 @@ public final class ExpiredRecords {
 
   /** The batch without its expired records: itself if there are none, null if all have expired. */
   private @Nullable RecordBatch remaining(
-      RecordBatch batch, LogConfig config, long nowMs, DecompressedBytes decompressed) {
+      RecordBatch batch,
+      LogConfig config,
+      long nowMs,
+      DecompressedBytes decompressed,
+      PeakMemory memory) {
     // A damaged batch must not get a new checksum: its consumer has to notice.
     if (batch.isControl() || batch.isEmpty() || !batch.hasValidCrc()) {
       return batch;
@@ -120,6 +137,7 @@ public final class ExpiredRecords {
     if (batch.maxTimestamp() >= 0 && batch.maxTimestamp() <= expiredMs) {
       return null;
     }
+    memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
     BitSet expired = new BitSet();
     try (RecordIterator records = RecordIterator.outlines(batch)) {
       while (records.hasNext()) {
@@ -139,7 +157,7 @@ public final class ExpiredRecords {
             batch, (offset, key, tombstone) -> !expired.get((int) (offset - batch.baseOffset())));
     return filter.keepsNone()
         ? null
-        : filter.write(CompressionLevels.DEFAULTS, CompressionTime.onEventLoop(clock));
+        : filter.write(CompressionLevels.DEFAULTS, CompressionTime.onEventLoop(clock), memory);
   }
 
   private static ByteBuffer bytes(RecordBatch batch) {

@@ -1,7 +1,9 @@
 package dev.ritsem.broker.server.share;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.server.share.KeyOrder.RecordKey;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
@@ -37,23 +39,29 @@ final class ReadBatches implements LogBatches {
   private final RecordsSlice records;
   private final NavigableSet<AbortedTransaction> aborted = new TreeSet<>(BY_PRODUCER);
   private final DecompressedBytes decompressed;
+  private final PeakMemory memory;
   private final List<LogBatch> seen = new ArrayList<>();
 
   /**
    * @param aborted transactions whose records are not for consumers
    */
   ReadBatches(RecordsSlice records, List<AbortedTransaction> aborted) {
-    this(records, aborted, new DecompressedBytes());
+    this(records, aborted, new DecompressedBytes(), PeakMemory.uncharged());
   }
 
   /**
    * @param decompressed counts the reading of keys; the batches end when that is too much
+   * @param memory for large batches; the batches end before one that it refuses
    */
   ReadBatches(
-      RecordsSlice records, List<AbortedTransaction> aborted, DecompressedBytes decompressed) {
+      RecordsSlice records,
+      List<AbortedTransaction> aborted,
+      DecompressedBytes decompressed,
+      PeakMemory memory) {
     this.records = records;
     this.aborted.addAll(aborted);
     this.decompressed = decompressed;
+    this.memory = memory;
   }
 
   @Override
@@ -138,8 +146,15 @@ final class ReadBatches implements LogBatches {
         return null;
       }
       int end = position + header.sizeInBytes();
-      RecordBatch whole =
-          RecordBatch.fits(header.buffer(), header.position()) ? header : read(position, end);
+      RecordBatch whole;
+      try {
+        memory.hold(PeakMemory.Buffer.STORED, header.sizeInBytes());
+        whole = RecordBatch.fits(header.buffer(), header.position()) ? header : read(position, end);
+        // For its keys.
+        memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(whole));
+      } catch (PeakMemory.NoMemoryNow e) {
+        return null;
+      }
       boolean isForConsumers = !header.isControl() && !header.isEmpty() && !isAborted(header);
       return whole.hasValidCrc()
           ? new LogBatch(header.baseOffset(), header.lastOffset(), isForConsumers, end)

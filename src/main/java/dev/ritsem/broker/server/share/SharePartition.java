@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
@@ -131,7 +132,7 @@ public final class SharePartition {
                 claimFor(0),
                 () -> parts.timer().runIn(1, () -> fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
     this.createdNanos = parts.clock().nanoTime();
-    this.expired = new ExpiredRecords(parts.clock());
+    this.expired = new ExpiredRecords(parts.memory(), parts.clock());
     this.deadLetters =
         new DeadLetterSender(
             key, partition, account, parts, this::nextDeadLetters, this::deadLettersWritten);
@@ -325,12 +326,15 @@ public final class SharePartition {
         read.records().release();
         return nothing(end);
       }
-      RecordsSlice records = expired.removeFrom(read.records(), partition.view().config());
+      RecordsSlice records = withoutExpired(read.records());
+      if (records == null) {
+        return nothing(end);
+      }
       boolean isDelivered = false;
-      try {
+      try (PeakMemory peak = new PeakMemory(parts.memory(), account)) {
         List<AbortedTransaction> aborted =
             committed ? log.abortedTransactions(next, read.upToOffset()) : List.of();
-        ReadBatches batches = new ReadBatches(records, aborted, decompressed);
+        ReadBatches batches = new ReadBatches(records, aborted, decompressed, peak);
         List<AcquiredRange> ranges = from.acquire(request, next, batches, nowMs());
         if (!ranges.isEmpty()) {
           long last = ranges.get(ranges.size() - 1).lastOffset();
@@ -344,6 +348,18 @@ public final class SharePartition {
       }
     }
     return nothing(from.mayAcquire() ? end : -1);
+  }
+
+  /** Null if there is no memory for that now. */
+  private @Nullable RecordsSlice withoutExpired(RecordsSlice records) {
+    try {
+      return expired.removeFrom(records, partition.view().config(), account);
+    } catch (WireException e) {
+      if (e.error() == ErrorCode.REPLICA_NOT_AVAILABLE) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   /**

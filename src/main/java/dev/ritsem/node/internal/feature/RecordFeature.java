@@ -94,6 +94,7 @@ public final class RecordFeature implements Feature {
                 transactions.verifier(),
                 registry.schemas(),
                 node.configuration().effective(),
+                node.memory(),
                 node.clock()))
         .add(ApiKeys.FETCH, fetch)
         .add(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, node.blockingIo()))

@@ -3,6 +3,7 @@ package dev.ritsem.broker.log.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.producer.ActiveProducers;
 import dev.ritsem.broker.log.producer.ProducerStates;
@@ -210,6 +211,7 @@ class BatchCleanerTest {
         ActiveProducers.of(producers),
         CompressionLevels.DEFAULTS,
         CompressionTime.UNLIMITED,
+        PeakMemory.uncharged(),
         nowMs,
         RETENTION_MS,
         true);

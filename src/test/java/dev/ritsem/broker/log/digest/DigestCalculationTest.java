@@ -3,6 +3,7 @@ package dev.ritsem.broker.log.digest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.BatchFilter;
@@ -61,7 +62,11 @@ class DigestCalculationTest {
     RecordBatch commit = end(8, ControlRecordType.COMMIT);
     RecordBatch first =
         BatchFilter.apply(log.get(0), (offset, key, tombstone) -> offset == 0)
-            .writeWithHorizon(CompressionLevels.DEFAULTS, CompressionTime.UNLIMITED, NOW_MS + 5);
+            .writeWithHorizon(
+                CompressionLevels.DEFAULTS,
+                CompressionTime.UNLIMITED,
+                PeakMemory.uncharged(),
+                NOW_MS + 5);
 
     assertThat(state(List.of(first, log.get(2), commit))).isEqualTo(state(log));
   }

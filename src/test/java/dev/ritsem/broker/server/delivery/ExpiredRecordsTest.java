@@ -1,9 +1,13 @@
 package dev.ritsem.broker.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.ZstdOutputStream;
 import com.sun.management.ThreadMXBean;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
@@ -30,12 +34,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ExpiredRecordsTest {
+  private static final String USER = "User:alice";
   private static final long TTL_MS = 1_000;
   private static final LogConfig CONFIG =
       LogConfig.defaults().with(TopicSettings.RECORD_TTL_MS, TTL_MS);
 
   private final ManualClock clock = new ManualClock(1_800_000_000_000L);
-  private final ExpiredRecords expired = new ExpiredRecords(clock);
+  private final SharedBudget<String> budget = new SharedBudget<>(20 << 20);
+  private final ExpiredRecords expired = new ExpiredRecords(budget, clock);
   private final long nowMs = clock.nowMs();
   private final long oldMs = nowMs - TTL_MS;
 
@@ -49,7 +55,7 @@ class ExpiredRecordsTest {
             batch(codec, 10, new Timed(oldMs, 0), new Timed(nowMs, 0), new Timed(nowMs, nowMs)),
             batch(codec, 13, new Timed(nowMs, nowMs + 1), new Timed(oldMs + 1, 0)));
 
-    List<RecordBatch> remaining = batches(expired.removeFrom(slice, CONFIG));
+    List<RecordBatch> remaining = batches(expired.removeFrom(slice, CONFIG, USER));
 
     assertThat(remaining).hasSize(2).allMatch(RecordBatch::hasValidCrc);
     assertThat(offsets(remaining)).containsExactly(11L, 13L, 14L);
@@ -67,7 +73,8 @@ class ExpiredRecordsTest {
       }
     }
 
-    assertThat(offsets(batches(expired.removeFrom(slice(large), CONFIG)))).containsExactly(0L, 1L);
+    assertThat(offsets(batches(expired.removeFrom(slice(large), CONFIG, USER))))
+        .containsExactly(0L, 1L);
   }
 
   @Test
@@ -91,7 +98,7 @@ class ExpiredRecordsTest {
             batch(Compression.GZIP, 11, new Timed(oldMs, 0), new Timed(nowMs, 0)),
             batch(Compression.GZIP, 13, new Timed(oldMs, 0), new Timed(nowMs, 0)));
 
-    assertThat(offsets(batches(new ExpiredRecords(hasty).removeFrom(slice, CONFIG))))
+    assertThat(offsets(batches(new ExpiredRecords(budget, hasty).removeFrom(slice, CONFIG, USER))))
         .containsExactly(12L);
   }
 
@@ -101,15 +108,34 @@ class ExpiredRecordsTest {
     ByteBuffer growing = at(1, growingToNineMegabytes());
     ByteBuffer both = ByteBuffer.allocate(small.remaining() + growing.remaining());
     both.put(small).put(growing.duplicate()).flip();
-    assertThat(offsets(batches(expired.removeFrom(new MemoryRecordsSlice(both), CONFIG))))
+    assertThat(offsets(batches(expired.removeFrom(new MemoryRecordsSlice(both), CONFIG, USER))))
         .containsExactly(0L);
 
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
-    RecordsSlice alone = expired.removeFrom(new MemoryRecordsSlice(growing), CONFIG);
+    RecordsSlice alone = expired.removeFrom(new MemoryRecordsSlice(growing), CONFIG, USER);
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(16 << 20);
     assertThat(offsets(batches(alone))).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
+  void onlyLargeBatchesWaitWhileOthersHoldTheMemory() throws IOException {
+    ByteBuffer growing = growingToNineMegabytes();
+    RecordsSlice ordinary =
+        slice(batch(Compression.SNAPPY, 0, new Timed(oldMs, 0), new Timed(nowMs, 0)));
+    SharedBudget<String>.Claim others = budget.pin("User:mallory", budget.limit());
+
+    assertThatThrownBy(() -> expired.removeFrom(new MemoryRecordsSlice(growing), CONFIG, USER))
+        .isInstanceOfSatisfying(
+            WireException.class,
+            refused -> assertThat(refused.error()).isEqualTo(ErrorCode.REPLICA_NOT_AVAILABLE));
+    assertThat(offsets(batches(expired.removeFrom(ordinary, CONFIG, USER)))).containsExactly(1L);
+
+    others.release();
+    assertThat(offsets(batches(expired.removeFrom(new MemoryRecordsSlice(growing), CONFIG, USER))))
+        .containsExactly(1L, 2L, 3L);
+    assertThat(budget.used()).isZero();
   }
 
   /** Four equal values, too far apart for the broker's window. The first has expired. */
@@ -144,7 +170,7 @@ class ExpiredRecordsTest {
             batch(Compression.NONE, 65, new Timed(nowMs, 0)),
             batch(Compression.NONE, 2, new Timed(nowMs, 0)));
 
-    assertThat(batches(expired.removeFrom(slice, CONFIG)))
+    assertThat(batches(expired.removeFrom(slice, CONFIG, USER)))
         .map(RecordBatch::nextOffset)
         .containsExactly(1L);
   }
@@ -154,7 +180,7 @@ class ExpiredRecordsTest {
     ByteBuffer damaged = batch(Compression.NONE, 0, new Timed(oldMs, 0), new Timed(nowMs, 0));
     damaged.put(damaged.limit() - 10, (byte) 1);
 
-    assertThat(batches(expired.removeFrom(slice(damaged), CONFIG)))
+    assertThat(batches(expired.removeFrom(slice(damaged), CONFIG, USER)))
         .hasSize(1)
         .noneMatch(RecordBatch::hasValidCrc);
   }
@@ -170,7 +196,7 @@ class ExpiredRecordsTest {
             batch(Compression.NONE, 2, new Timed(oldMs, 0)),
             batch(Compression.NONE, 3, new Timed(oldMs, 0), new Timed(nowMs, 5)));
 
-    List<RecordBatch> remaining = batches(expired.removeFrom(slice, CONFIG));
+    List<RecordBatch> remaining = batches(expired.removeFrom(slice, CONFIG, USER));
 
     assertThat(remaining).extracting(RecordBatch::isControl).containsExactly(true, false);
     assertThat(remaining.get(1).recordsCount()).isZero();
@@ -181,9 +207,11 @@ class ExpiredRecordsTest {
   @Test
   void otherRecordsAreSentFromTheFile() {
     RecordsSlice slice = slice(batch(Compression.NONE, 0, new Timed(nowMs, 0)));
-    assertThat(expired.removeFrom(slice, CONFIG)).isSameAs(slice);
+    assertThat(expired.removeFrom(slice, CONFIG, USER)).isSameAs(slice);
     RecordsSlice old = slice(batch(Compression.NONE, 0, new Timed(oldMs, 1)));
-    assertThat(expired.removeFrom(old, LogConfig.defaults())).as("without limit").isSameAs(old);
+    assertThat(expired.removeFrom(old, LogConfig.defaults(), USER))
+        .as("without limit")
+        .isSameAs(old);
   }
 
   private static ByteBuffer batch(Compression codec, long baseOffset, Timed... records) {

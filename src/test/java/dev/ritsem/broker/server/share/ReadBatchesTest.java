@@ -2,9 +2,12 @@ package dev.ritsem.broker.server.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordBatch;
@@ -97,6 +100,27 @@ class ReadBatchesTest {
         .hasSize(count)
         .allMatch(batch -> batch.isForConsumers() == (batch.firstOffset() % 4 != 0));
     assertThat(visits).hasValueLessThan(count);
+  }
+
+  @Test
+  void theBatchesEndBeforeALargeOneWithoutMemory() {
+    ByteBuffer bytes = ByteBuffer.allocate(4 << 20).put(batchesAt(List.of(4L)));
+    try (BatchBuilder large = new BatchBuilder(Compression.NONE).baseOffset(5)) {
+      large.append(0, null, ByteBuffer.allocate(3 << 20), List.of());
+      bytes.put(large.build()).flip();
+    }
+    SharedBudget<String> budget = new SharedBudget<>(20 << 20);
+    ReadBatches batches =
+        new ReadBatches(
+            new MemoryRecordsSlice(bytes),
+            List.of(),
+            new DecompressedBytes(),
+            new PeakMemory(budget, "alice"));
+    SharedBudget<String>.Claim others = budget.pin("mallory", budget.limit());
+
+    assertThat(batches).map(LogBatch::firstOffset).containsExactly(4L);
+    others.release();
+    assertThat(batches).map(LogBatch::firstOffset).containsExactly(4L, 5L);
   }
 
   private static ReadBatches read(ByteBuffer batches) {

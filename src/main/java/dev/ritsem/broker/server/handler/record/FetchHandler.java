@@ -60,7 +60,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     this.clock = clock;
     this.slowTopics = new SlowClients(clock, TimeUnit.MINUTES.toNanos(1));
     this.rounds = new LongRounds(clock);
-    this.expired = new ExpiredRecords(clock);
+    this.expired = new ExpiredRecords(memory.transients(), clock);
     this.sessions = new FetchSessions(settings.sessionsMax(), memory, random, clock);
   }
 

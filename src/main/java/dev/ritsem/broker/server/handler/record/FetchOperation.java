@@ -334,7 +334,8 @@ final class FetchOperation implements Runnable {
         .setRecords(
             read.log().isEmpty()
                 ? NO_RECORDS
-                : new WireRecords(expired.removeFrom(read.log().records(), view.config())));
+                : new WireRecords(
+                    expired.removeFrom(read.log().records(), view.config(), reply.account())));
     answerAtOnce |= minBytes > 1 && isCatchingUp(view, read);
     // More than the topic's limit would never come.
     answerAtOnce |=

@@ -1,6 +1,8 @@
 package dev.ritsem.broker.server.handler.record;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.server.Reply;
@@ -33,6 +35,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   private final TopicSchemas schemas;
   private final LeaderConfirmation confirmation;
   private final Supplier<Settings> settings;
+  private final MemoryBudget memory;
   private final Clock clock;
   private final CompressionTime compression;
   private final SlowClients slow;
@@ -48,12 +51,14 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
       TransactionVerifier verifier,
       TopicSchemas schemas,
       Supplier<Settings> settings,
+      MemoryBudget memory,
       Clock clock) {
     this.partitions = partitions;
     this.verification = new TransactionVerification(verifier);
     this.schemas = schemas;
     this.confirmation = new LeaderConfirmation(partitions, brokers);
     this.settings = settings;
+    this.memory = memory;
     this.clock = clock;
     this.compression = CompressionTime.onEventLoop(clock);
     this.slow = new SlowClients(clock);
@@ -87,11 +92,16 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
       }
       hasWaited = false;
       long start = clock.nanoTime();
-      CompletionStage<?> awaited =
-          operation.run(
-              clock.nowMs(), compression, () -> clock.nanoTime() - start > SlowClients.TURN_NANOS);
-      slow.worked(account, start);
-      return awaited;
+      try (PeakMemory peak = new PeakMemory(memory.transients(), account)) {
+        CompletionStage<?> awaited =
+            operation.run(
+                clock.nowMs(),
+                compression,
+                peak,
+                () -> clock.nanoTime() - start > SlowClients.TURN_NANOS);
+        slow.worked(account, start);
+        return awaited;
+      }
     }
   }
 }

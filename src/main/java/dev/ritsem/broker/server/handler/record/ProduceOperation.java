@@ -8,6 +8,7 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
@@ -175,7 +176,7 @@ final class ProduceOperation {
    * @return what some batches wait for, and then this has to be called again; null if none waits
    */
   @Nullable CompletionStage<?> run(
-      long nowMs, CompressionTime compression, BooleanSupplier isTimeUp) {
+      long nowMs, CompressionTime compression, PeakMemory memory, BooleanSupplier isTimeUp) {
     if (parts.isEmpty()) {
       finish();
       return null;
@@ -191,6 +192,7 @@ final class ProduceOperation {
                 context.connection().account()),
             decompressed,
             compression,
+            memory,
             new ArrayList<>(0));
     List<Part> waiting = new ArrayList<>(0);
     for (int i = 0; i < parts.size(); i++) {
@@ -225,6 +227,7 @@ final class ProduceOperation {
       TransactionalProduce transaction,
       DecompressedBytes decompressed,
       CompressionTime compression,
+      PeakMemory memory,
       List<CompletableFuture<?>> ends) {}
 
   private boolean mayUseTransactionalId() {
@@ -296,13 +299,14 @@ final class ProduceOperation {
     LogConfig config = partition.view().config();
     BatchRules rules = rulesOf(partition.id().topic(), config.batchRules());
     SchemaCheck check = part.schemaCheck(partition, config);
-    if (check == null) {
-      return validate(records, rules, round, null);
-    }
     try {
-      return check.validate(scan -> validate(records, rules, round, scan), reply::hold);
+      return check == null
+          ? validate(records, rules, round, null)
+          : check.validate(scan -> validate(records, rules, round, scan), reply::hold);
     } catch (BatchRejected e) {
-      partition.refused(batch, e.error());
+      if (check != null || e.error() == ErrorCode.REQUEST_TIMED_OUT) {
+        partition.refused(batch, e.error());
+      }
       throw e;
     }
   }
@@ -331,7 +335,10 @@ final class ProduceOperation {
               Origin.CLIENT,
               round.decompressed,
               round.compression,
+              round.memory,
               schemas);
+    } catch (PeakMemory.NoMemoryNow e) {
+      throw new BatchRejected(ErrorCode.REQUEST_TIMED_OUT, "No memory for a large batch now");
     } catch (BatchRejected e) {
       invalidRecords += e.recordErrors().size();
       throw e;

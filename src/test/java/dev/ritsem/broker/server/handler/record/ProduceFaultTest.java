@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.controller.CoreController;
@@ -55,6 +56,7 @@ class ProduceFaultTest {
             new AskedVerifier(),
             NoSchemas.INSTANCE,
             Settings::defaults,
+            MemoryBudget.unlimited(),
             new ManualClock(SystemClock.INSTANCE.nowMs()));
 
     ProduceResponseData response =
@@ -112,6 +114,7 @@ class ProduceFaultTest {
                 new AskedVerifier(),
                 NoSchemas.INSTANCE,
                 Settings::defaults,
+                MemoryBudget.unlimited(),
                 new ManualClock(0)),
             9,
             new ProduceRequestData()
@@ -159,6 +162,7 @@ class ProduceFaultTest {
                   new AskedVerifier(),
                   NoSchemas.INSTANCE,
                   Settings::defaults,
+                  MemoryBudget.unlimited(),
                   racing),
               9,
               new ProduceRequestData()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
@@ -65,6 +66,7 @@ class ProduceSchemasTest {
           verifier,
           registry,
           Settings::defaults,
+          MemoryBudget.unlimited(),
           new ManualClock(SystemClock.INSTANCE.nowMs()));
 
   ProduceSchemasTest() {

@@ -6,6 +6,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.server.Reply;
@@ -61,6 +62,7 @@ class TransactionalProduceTest {
           verifier,
           NoSchemas.INSTANCE,
           Settings::defaults,
+          MemoryBudget.unlimited(),
           new ManualClock(SystemClock.INSTANCE.nowMs()));
 
   @ParameterizedTest

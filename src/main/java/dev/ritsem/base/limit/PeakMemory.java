@@ -1,0 +1,89 @@
+package dev.ritsem.base.limit;
+
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges the memory budget with the large buffers of one operation on batches. An {@link
+ * OperationLimit} bounds each of them, but not how many threads have one at once. Buffers of an
+ * ordinary size cost nothing and are never refused. For one thread at a time; does not block.
+ */
+public final class PeakMemory implements AutoCloseable {
+  /** The largest buffer that is not charged. */
+  public static final int ORDINARY_BYTES_MAX = 2 << 20;
+
+  /** The kinds of buffers. An operation has one of each at a time. */
+  public enum Buffer {
+    /** Batches as they are stored. */
+    STORED,
+    /** What a codec inflates at once. */
+    INFLATED,
+    /** A batch that is compressed again. */
+    REWRITTEN
+  }
+
+  /** Other operations hold too much at the moment. This one should end, and be tried again. */
+  public static final class NoMemoryNow extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private NoMemoryNow() {
+      super("The broker has no memory for another large batch at the moment", null, false, false);
+    }
+  }
+
+  private final @Nullable SharedBudget<String> budget;
+  private final String account;
+
+  /** The largest buffer of each kind. Null, like the claim, until a large one is held. */
+  private @Nullable Map<Buffer, Long> largest;
+
+  private SharedBudget<String>.@Nullable Claim claim;
+
+  /**
+   * @param budget the {@linkplain MemoryBudget#transients transient holdings}; null to charge
+   *     nothing
+   */
+  public PeakMemory(@Nullable SharedBudget<String> budget, String account) {
+    this.budget = budget;
+    this.account = account;
+  }
+
+  /** For an operation whose batches are small, or charged otherwise. */
+  public static PeakMemory uncharged() {
+    return new PeakMemory(null, MemoryBudget.NODE);
+  }
+
+  /**
+   * To be called before a buffer is allocated.
+   *
+   * @throws NoMemoryNow if {@link SharedBudget#tryPin} refuses; then nothing is held any more
+   */
+  public void hold(Buffer kind, long bytes) {
+    if (bytes <= ORDINARY_BYTES_MAX || budget == null) {
+      return;
+    }
+    Map<Buffer, Long> wanted = largest == null ? new EnumMap<>(Buffer.class) : largest;
+    if (bytes > wanted.getOrDefault(kind, 0L)) {
+      wanted.put(kind, bytes);
+      // Asks anew for the sum: many must not begin small and then grow together, and an operation
+      // must not be refused for what it holds itself.
+      close();
+      claim = budget.tryPin(account, wanted.values().stream().mapToLong(Long::longValue).sum());
+      if (claim == null) {
+        throw new NoMemoryNow();
+      }
+      largest = wanted;
+    }
+  }
+
+  /** Releases all buffers. It can be used again afterwards. */
+  @Override
+  public void close() {
+    if (claim != null) {
+      claim.release();
+      claim = null;
+      largest = null;
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.ritsem.broker.server.handler.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.server.handler.AskedVerifier;
+import dev.ritsem.broker.server.handler.ClosableConnection;
+import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.LedPartition;
+import dev.ritsem.broker.server.handler.LedPartitions;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Test;
+import org.xerial.snappy.Snappy;
+
+/** Batches that need large buffers, while another user holds the memory. */
+class LargeProduceTest {
+  private static final int LARGE_BYTES = 3 << 20;
+
+  private final LedPartitions partitions = new LedPartitions();
+  private final LedPartition partition = partitions.add(new TopicId(1, 1), "orders", 0);
+  private final MemoryBudget memory = new MemoryBudget(20 << 20);
+  private final SharedBudget<String>.Claim others = memory.transients().pin("mallory", 20 << 20);
+  private final ProduceHandler handler =
+      new ProduceHandler(
+          new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+          (broker, api, sent, highest) -> new CompletableFuture<>(),
+          new AskedVerifier(),
+          NoSchemas.INSTANCE,
+          Settings::defaults,
+          memory,
+          new ManualClock(0));
+
+  @Test
+  void aBatchThatGrowsLargeIsRetriedAndKeepsItsPlace() {
+    partition.configure(
+        LogConfig.of(
+            Map.of("compression.type", "uncompressed", "max.message.bytes", "8000000"),
+            Settings.defaults()));
+
+    assertThat(produce(batch(Compression.ZSTD, 0, 900_000))).isEqualTo(ErrorCode.NONE);
+    assertThat(produce(batch(Compression.ZSTD, 1, LARGE_BYTES)))
+        .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    // After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka would store records twice.
+    assertThat(produce(batch(Compression.ZSTD, 2, 1))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+
+    others.release();
+    assertThat(produce(batch(Compression.ZSTD, 1, LARGE_BYTES))).isEqualTo(ErrorCode.NONE);
+    assertThat(produce(batch(Compression.ZSTD, 2, 1))).isEqualTo(ErrorCode.NONE);
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void onlyLargeBlocksOfSnappyNeedMemory() throws IOException {
+    assertThat(produce(batch(Compression.SNAPPY, 0, LARGE_BYTES))).isEqualTo(ErrorCode.NONE);
+    assertThat(produce(asOneBlock(1))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+
+    others.release();
+    assertThat(produce(asOneBlock(1))).isEqualTo(ErrorCode.NONE);
+  }
+
+  private static ByteBuffer asOneBlock(int sequence) throws IOException {
+    ByteBuffer plain = batch(Compression.NONE, sequence, LARGE_BYTES);
+    int header = RecordBatch.HEADER_BYTES;
+    byte[] block = Snappy.compress(Arrays.copyOfRange(plain.array(), header, plain.limit()));
+    ByteBuffer batch = ByteBuffer.allocate(header + block.length);
+    batch.put(plain.array(), 0, header).put(block).flip();
+    batch.putInt(RecordBatch.LENGTH_AT, batch.limit() - RecordBatch.LOG_OVERHEAD_BYTES);
+    batch.putShort(RecordBatch.ATTRIBUTES_AT, (short) Compression.SNAPPY.id());
+    RecordBatch.at(batch, 0).writeCrc();
+    return batch;
+  }
+
+  private static ByteBuffer batch(Compression codec, int sequence, int valueBytes) {
+    try (BatchBuilder batch = new BatchBuilder(codec)) {
+      batch.producer(7, (short) 0, sequence);
+      batch.append(-1, null, ByteBuffer.allocate(valueBytes), List.of());
+      return batch.build();
+    }
+  }
+
+  private ErrorCode produce(ByteBuffer batch) {
+    TopicProduceData topic =
+        new TopicProduceData()
+            .setName("orders")
+            .setPartitionData(
+                List.of(
+                    new PartitionProduceData().setRecords(MemoryRecords.readableRecords(batch))));
+    ProduceResponseData response =
+        HandlerCalls.call(
+            handler,
+            9,
+            new ProduceRequestData()
+                .setAcks((short) 1)
+                .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator())),
+            ProduceResponseData.class,
+            new ClosableConnection());
+    return ErrorCode.of(
+        response.responses().iterator().next().partitionResponses().get(0).errorCode());
+  }
+}

@@ -2,6 +2,7 @@ package dev.ritsem.wire.transport;
 
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.OperationLimit;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoops {
   private static final int LOOPS_MAX = 64;
 
+  /** What the work on ordinary batches may take without being charged. */
+  private static final int BATCH_BYTES_OF_A_LOOP = 8 << 20;
+
   /** How many loops a node has. */
   public static final Setting<Integer> NUM_NETWORK_THREADS =
       Setting.ofInt("num.network.threads", 0)
@@ -36,7 +40,7 @@ public final class EventLoops {
           .unit("threads")
           .documentation(
               "Number of event loop threads, which own the sockets and logs and process requests"
-                  + " to completion. 0: one thread per two cores.")
+                  + " to completion. 0: one thread per two cores, but at most one per 64 MB of heap.")
           .build();
 
   private static final int PAGE_BYTES = 8_192;
@@ -88,8 +92,15 @@ public final class EventLoops {
    *     behind it, and the kernel's share of the work and the compiler want cores too
    */
   public static EventLoops of(int count) {
-    int byCores = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    return new EventLoops(Math.min(LOOPS_MAX, count == 0 ? byCores : count), "ritsem-loop", false);
+    int usual =
+        usualCount(
+            Runtime.getRuntime().availableProcessors(), OperationLimit.ORDINARY_BATCHES.bytes());
+    return new EventLoops(Math.min(LOOPS_MAX, count == 0 ? usual : count), "ritsem-loop", false);
+  }
+
+  /** No more than can work on batches at once within so many bytes. */
+  static int usualCount(int cores, long bytes) {
+    return (int) Math.max(1, Math.min(cores / 2, bytes / BATCH_BYTES_OF_A_LOOP));
   }
 
   /** Loops for clients. Their threads do not keep the JVM alive. */

@@ -23,6 +23,13 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class EventLoopsTest {
+  @Test
+  void aSmallHeapHasFewLoopsHoweverManyTheCoresAre() {
+    assertThat(EventLoops.usualCount(128, 32 << 20)).isEqualTo(4);
+    assertThat(EventLoops.usualCount(16, 128 << 20)).isEqualTo(8);
+    assertThat(EventLoops.usualCount(1, 1)).isOne();
+  }
+
   /** Otherwise the port of a node that was killed stays open as long as the process. */
   @Test
   void socketsAreClosedAlthoughTheLoopIsBusyWhenItHasToEnd() throws Exception {

@@ -87,7 +87,7 @@ public final class ConditionalBatch {
     try (RecordIterator records = RecordIterator.bounded(batch, readBytesMax)) {
       while (records.hasNext()) {
         LogRecord record = records.next();
-        long recordBytes = records.isCut() ? readBytesMax + 1 : record.bytesInMemory();
+        long recordBytes = records.isCut() ? readBytesMax + 1L : record.bytesInMemory();
         bytes += recordBytes;
         if (recordBytes > RECORD_BYTES_MAX
             || Math.max(bytes, batch.sizeInBytes()) > BATCH_BYTES_MAX) {

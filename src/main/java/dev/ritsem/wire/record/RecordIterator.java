@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,11 +148,18 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
 
   @Override
   public LogRecord next() {
+    return next(length -> {});
+  }
+
+  /**
+   * @param beforeReading gets the record's size, unless the record exceeds the bound
+   */
+  public LogRecord next(IntConsumer beforeReading) {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
     try {
-      LogRecord record = readRecord();
+      LogRecord record = readRecord(beforeReading);
       index++;
       if (index == count && !records.atEnd()) {
         throw new MalformedRecordsException("the batch has trailing bytes after its last record");
@@ -184,7 +192,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     }
   }
 
-  private LogRecord readRecord() {
+  private LogRecord readRecord(IntConsumer beforeReading) {
     isCut = false;
     int length = records.readVarint();
     long end = records.consumed() + length;
@@ -196,6 +204,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     if (length > recordBytesMax) {
       return skipRecord(offset, timestamp, end);
     }
+    beforeReading.accept(length);
     ByteBuffer key = readBytes(partMax());
     ByteBuffer value = readBytes(valueBytesMax);
     int headerCount = records.readVarint();

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
@@ -47,7 +48,13 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   public static ReadRecords of(
       ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
     ReadRecords read =
-        of(BatchIterator.over(batches), ReadRecords::withShortValues, offset, aborted, bytesMax);
+        of(
+            BatchIterator.over(batches),
+            ReadRecords::withShortValues,
+            offset,
+            aborted,
+            bytesMax,
+            held -> {});
     return new ReadRecords(
         read.records.stream().map(ReadRecords::withShortHeaderKeys).toList(),
         read.next,
@@ -62,10 +69,22 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
   /**
    * The same for a broker that acts on the records: see {@link IntactBatches}, and {@link
    * RecordIterator#bounded} for what is cut.
+   *
+   * @param beforeReading gets the size of the records so far and the next one
    */
   public static ReadRecords ofIntact(
-      ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
-    return of(IntactBatches.in(batches), RecordIterator::bounded, offset, aborted, bytesMax);
+      ByteBuffer batches,
+      long offset,
+      List<AbortedTransaction> aborted,
+      int bytesMax,
+      LongConsumer beforeReading) {
+    return of(
+        IntactBatches.in(batches),
+        RecordIterator::bounded,
+        offset,
+        aborted,
+        bytesMax,
+        beforeReading);
   }
 
   private static RecordIterator withShortValues(RecordBatch batch) {
@@ -79,7 +98,8 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
       Function<RecordBatch, RecordIterator> open,
       long offset,
       List<AbortedTransaction> aborted,
-      int bytesMax) {
+      int bytesMax,
+      LongConsumer beforeReading) {
     AbortedTransactions transactions = new AbortedTransactions(aborted);
     List<ReadRecord> found = new ArrayList<>();
     long next = offset;
@@ -91,7 +111,8 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
             if (bytes >= bytesMax) {
               return new ReadRecords(found, next, false);
             }
-            LogRecord record = records.next();
+            long held = bytes;
+            LogRecord record = records.next(length -> beforeReading.accept(held + length));
             if (record.offset() >= next) {
               found.add(new ReadRecord(record, !records.isCut()));
               // What was cut off was inflated all the same.

@@ -68,7 +68,9 @@ class ReadRecordsTest {
       builder.append(0, null, null, List.of(half, half, half));
       builder.append(0, null, null, List.of(half, half));
 
-      assertThat(ReadRecords.ofIntact(builder.build(), 0, List.of(), Integer.MAX_VALUE).records())
+      assertThat(
+              ReadRecords.ofIntact(builder.build(), 0, List.of(), Integer.MAX_VALUE, held -> {})
+                  .records())
           .map(ReadRecords.ReadRecord::isWhole)
           .containsExactly(false, true);
     }
@@ -82,7 +84,7 @@ class ReadRecordsTest {
             0, null, ByteBuffer.allocate(RecordIterator.BOUNDED_BYTES_MAX + 1), List.of());
       }
 
-      assertThat(ReadRecords.ofIntact(builder.build(), 0, List.of(), 1_000_000).next())
+      assertThat(ReadRecords.ofIntact(builder.build(), 0, List.of(), 1_000_000, held -> {}).next())
           .isEqualTo(1);
     }
   }

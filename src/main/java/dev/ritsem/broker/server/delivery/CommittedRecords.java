@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -123,8 +124,8 @@ final class CommittedRecords {
    * Reads committed records from an offset on; none at the end.
    *
    * @param mayHold decides on the size of the response, whose first batch may exceed the maximum,
-   *     and then on that of its decompressed records. If it refuses, the result fails with
-   *     THROTTLING_QUOTA_EXCEEDED
+   *     and then on that of its records, of large ones before they are decompressed. If it refuses,
+   *     the result fails with THROTTLING_QUOTA_EXCEEDED
    */
   CompletionStage<Fetched> fetch(long offset, int maxBytes, LongPredicate mayHold) {
     FetchRequestData request =
@@ -193,7 +194,12 @@ final class CommittedRecords {
   private Fetched fetched(FetchedBatches fetched, long offset, LongPredicate mayHold) {
     check(fetched.errorCode());
     ReadRecords read =
-        ReadRecords.ofIntact(fetched.batches(), offset, fetched.aborted(), INFLATED_BYTES_MAX);
+        ReadRecords.ofIntact(
+            fetched.batches(),
+            offset,
+            fetched.aborted(),
+            INFLATED_BYTES_MAX,
+            bytes -> holdIfLarge(bytes, mayHold));
     List<LogRecord> records = new ArrayList<>();
     for (ReadRecords.ReadRecord one : read.records()) {
       if (one.isWhole()) {
@@ -209,6 +215,14 @@ final class CommittedRecords {
       throw waitsForMemory();
     }
     return new Fetched(records, read.next());
+  }
+
+  /** Asks in whole steps, so that few records change what is held. */
+  private void holdIfLarge(long bytes, LongPredicate mayHold) {
+    long step = PeakMemory.ORDINARY_BYTES_MAX;
+    if (bytes > step && !mayHold.test((bytes + step - 1) / step * step)) {
+      throw waitsForMemory();
+    }
   }
 
   /** Deletes the records below an offset. */

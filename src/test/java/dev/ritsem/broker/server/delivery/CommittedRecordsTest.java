@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
@@ -19,6 +20,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordHeader;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -141,6 +144,25 @@ class CommittedRecordsTest {
     assertThat(first.records()).extracting(LogRecord::offset).containsExactly(0L, 1L, 2L);
     assertThat(rest.records()).extracting(LogRecord::offset).containsExactly(3L, 4L);
     assertThat(rest.next()).isEqualTo(5);
+  }
+
+  @Test
+  void aLargeRecordIsNotInflatedWithoutMemory() {
+    BatchBuilder batch = new BatchBuilder(Compression.ZSTD);
+    batch.append(0, null, ByteBuffer.allocate(12 << 20), List.of());
+    ByteBuffer bytes = batch.build();
+    CommittedRecords records = records(offset -> response(bytes.duplicate()));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    CompletionStage<CommittedRecords.Fetched> read =
+        records.fetch(0, 1_000, size -> size < 1 << 20);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(12 << 20);
+    assertThat(read)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("waits for memory");
   }
 
   /**

@@ -8,7 +8,11 @@ import dev.ritsem.base.limit.MemoryUse;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The memory of one entity. It belongs to the last client that made the entity grow. */
+/**
+ * The memory of one entity. It belongs to the last client that made the entity grow. The largest
+ * admitted growth is charged at once, until the next {@link #resize}, so that entities on other
+ * threads do not get the same room while it is built.
+ */
 final class EntityMemory {
   /** What the runtime holds for an entity, with its timers. */
   private static final int RUNTIME_BYTES = 600;
@@ -18,6 +22,8 @@ final class EntityMemory {
   private final long fixedBytes;
   private final MemoryBudget.Charge charge;
   private String owner = MemoryBudget.NODE;
+  private long machineBytes;
+  private long promisedBytes;
 
   EntityMemory(MemoryBudget budget, MemoryUse use, String entityId) {
     this.budget = budget;
@@ -34,11 +40,7 @@ final class EntityMemory {
    * @throws WireException COORDINATOR_NOT_AVAILABLE
    */
   void require(String account, long bytes, boolean exists) {
-    Optional<MemoryBudget.Refusal> refusal =
-        ask(
-            account,
-            payer ->
-                exists ? budget.admitGrowth(payer, use, bytes) : budget.admit(payer, use, bytes));
+    Optional<MemoryBudget.Refusal> refusal = promise(account, bytes, exists);
     if (refusal.isPresent()) {
       throw new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE, refusal.get().message());
     }
@@ -46,7 +48,21 @@ final class EntityMemory {
 
   /** Whether the entity may grow. */
   boolean admits(String account, long bytes) {
-    return ask(account, payer -> budget.admitGrowth(payer, use, bytes)).isEmpty();
+    return promise(account, bytes, /* exists= */ true).isEmpty();
+  }
+
+  private Optional<MemoryBudget.Refusal> promise(String account, long bytes, boolean exists) {
+    long more = Math.max(0, bytes - promisedBytes);
+    Optional<MemoryBudget.Refusal> refusal =
+        ask(
+            account,
+            payer ->
+                exists ? budget.admitGrowth(payer, use, more) : budget.admit(payer, use, more));
+    if (refusal.isEmpty()) {
+      promisedBytes += more;
+      charge.resize(fixedBytes + machineBytes + promisedBytes);
+    }
+    return refusal;
   }
 
   /** The same for a small step: see {@link MemoryBudget#admitInUse}. */
@@ -77,7 +93,9 @@ final class EntityMemory {
   }
 
   /** The state machine takes so much now. */
-  void resize(long machineBytes) {
+  void resize(long bytes) {
+    machineBytes = bytes;
+    promisedBytes = 0;
     charge.resize(fixedBytes + machineBytes);
   }
 

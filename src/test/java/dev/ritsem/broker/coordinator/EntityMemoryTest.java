@@ -48,6 +48,19 @@ class EntityMemoryTest {
   }
 
   @Test
+  void twoEntitiesThatGrowAtOnceDoNotGetTheSameRoom() {
+    EntityMemory other = new EntityMemory(budget, MemoryUse.GROUPS, "h");
+    long most = budget.accountLimit() / 4 * 3;
+
+    assertThat(entity.admits("mallory", most)).isTrue();
+    assertThat(entity.admits("mallory", most)).as("asked again").isTrue();
+    assertThat(other.admits("mallory", most)).isFalse();
+
+    entity.resize(STEP);
+    assertThat(other.admits("mallory", most)).as("the first has not used it").isTrue();
+  }
+
+  @Test
   void manySmallUsersStayWithinTheBudget() {
     for (int i = 0; i < 100; i++) {
       EntityMemory one = new EntityMemory(budget, MemoryUse.GROUPS, "g");

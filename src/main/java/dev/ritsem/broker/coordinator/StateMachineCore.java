@@ -451,8 +451,8 @@ final class StateMachineCore<
 
     @Override
     public void requireMemory(long more) {
-      if (client != null && more > 0) {
-        memory.require(client.account(), more, exists);
+      if (more > 0) {
+        memory.require(account(), more, exists);
         isAdmitted = true;
         allowedBytes += more;
       }
@@ -480,7 +480,7 @@ final class StateMachineCore<
 
     private void add(long ofProducer, short epoch, @Nullable VerificationGuard verified, E event) {
       if (savepoint == null) {
-        if (!isAdmitted) {
+        if (!isAdmitted && client != null) {
           requireMemory(machine.heapBytes());
         }
         bytesBefore = machine.heapBytes();

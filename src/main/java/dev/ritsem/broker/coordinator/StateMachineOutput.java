@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public interface StateMachineOutput<E> {
   /**
    * Checks that the client may add about so many bytes to the entity. Must be called before the
-   * first change. The first event of an empty entity is checked without this call.
+   * first change. The first event of an empty entity is checked without this call. Without a
+   * client, the entity's last one pays, and the state machine must catch the refusal.
    *
    * @throws dev.ritsem.base.WireException COORDINATOR_NOT_AVAILABLE, after which clients back off,
    *     if the memory budget has no room

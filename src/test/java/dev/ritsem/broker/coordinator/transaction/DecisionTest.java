@@ -252,6 +252,25 @@ class DecisionTest {
   }
 
   @Test
+  void aWaitingRequestNeedsMemoryAlsoIfATimerCompletesTheTransaction() {
+    id.opened();
+    id.commit(FIRST);
+    id.driver.holdAppends();
+    id.markersWritten();
+    id.driver.refuseNext(LATER);
+    id.driver.releaseAppends();
+    id.driver.advanceMs(TransactionMarkers.RETRY_MS - 1);
+    Answer<AddPartitionsResult> next = id.add(SECOND, t(1, 2, 3, 4, 5));
+    assertThat(next.isOpen()).isTrue();
+    id.driver.memory().heapIsNearlyFull(true);
+
+    id.driver.advanceMs(1);
+
+    assertThat(next.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    assertThat(id.state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+  }
+
+  @Test
   void markersWithoutAResponseAreSentAgain() {
     id.begun();
     id.add(FIRST, t(0, 1));

@@ -47,6 +47,9 @@ final class ClassicState {
 
   private long topicBytes;
 
+  /** The most that the topics of {@link #logged} take once {@link #restore} has read them. */
+  private long loggedTopicBytes;
+
   ClassicState(String groupId) {
     this.groupId = groupId;
   }
@@ -179,13 +182,22 @@ final class ClassicState {
   void log(@Nullable Assignments newest) {
     logged = newest;
     loggedBytes = HeapSize.of(newest);
+    loggedTopicBytes =
+        newest == null
+            ? 0
+            : newest.metadata().members().stream()
+                .mapToLong(member -> ConsumerProtocol.topicBytes(member.subscription()))
+                .sum();
   }
 
-  /** Topics count from the join on: a timer may start the generation, and cannot be refused. */
+  /**
+   * Topics count from the join on, and for as long as they are logged: a timer may start the
+   * generation and a load may bring them back, and neither can be refused.
+   */
   long heapBytes() {
     return groupMembers.heapBytes()
         + loggedBytes
-        + Math.max(topicBytes, groupMembers.topicBytes())
+        + Math.max(Math.max(topicBytes, loggedTopicBytes), groupMembers.topicBytes())
         + HeapSize.of(protocolType)
         + HeapSize.of(protocolName);
   }

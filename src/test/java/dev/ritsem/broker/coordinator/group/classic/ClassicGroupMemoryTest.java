@@ -13,9 +13,12 @@ import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.coordinator.group.classic.LeaveGroup.Leaver;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -46,6 +49,28 @@ class ClassicGroupMemoryTest {
     Bytes subscription = subscription(List.of("t", "t".repeat(250), "\u20ac"));
 
     assertThat(ConsumerProtocol.topics(List.of(subscription))).containsExactly("t");
+  }
+
+  /** The members may have joined again with fewer topics, without completing that generation. */
+  @Test
+  void loggedTopicsAreChargedBeforeALoadReadsThem() {
+    ByteBuffer topics = ByteBuffer.allocate(100_000).putShort((short) 0).putInt(10_000);
+    for (int i = 10_000; i < 20_000; i++) {
+      topics.putShort((short) 5).put(String.valueOf(i).getBytes(StandardCharsets.UTF_8));
+    }
+    Bytes subscription = Bytes.copyOf(topics.putInt(-1).flip());
+    ClassicGroupEvent.Member member =
+        new ClassicGroupEvent.Member("m", null, "", "", 1, 1, subscription, Bytes.EMPTY);
+    ClassicState state = new ClassicState("g");
+    state.log(
+        Assignments.of(
+            new ClassicGroupEvent.ClassicGroupMetadata(
+                "g", "consumer", 1, "range", "m", 0, List.of(member))));
+    long charged = state.heapBytes();
+
+    state.restore();
+
+    assertThat(state.heapBytes()).isLessThan(2 * charged);
   }
 
   @Test

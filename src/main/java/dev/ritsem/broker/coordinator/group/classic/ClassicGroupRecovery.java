@@ -140,15 +140,7 @@ final class ClassicGroupRecovery {
     Map<String, Bytes> assignments = new HashMap<>();
     List<ClassicMember> members = new ArrayList<>();
     for (GroupMigration.Member member : migration.members()) {
-      members.add(
-          new ClassicMember(
-              member.memberId(),
-              member.instanceId(),
-              member.clientId(),
-              member.clientHost(),
-              member.rebalanceTimeoutMs(),
-              member.sessionTimeoutMs(),
-              member.protocols()));
+      members.add(ClassicMember.migrated(member));
       assignments.put(member.memberId(), member.assignment());
     }
     group.become(

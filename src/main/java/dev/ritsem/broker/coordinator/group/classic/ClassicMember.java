@@ -78,6 +78,18 @@ final class ClassicMember {
             : List.of(new ClassicProtocol(protocolName, member.subscription())));
   }
 
+  /** Takes over a member from the consumer protocol. */
+  static ClassicMember migrated(GroupMigration.Member member) {
+    return new ClassicMember(
+        member.memberId(),
+        member.instanceId(),
+        member.clientId(),
+        member.clientHost(),
+        member.rebalanceTimeoutMs(),
+        member.sessionTimeoutMs(),
+        member.protocols());
+  }
+
   String memberId() {
     return memberId;
   }

@@ -102,6 +102,11 @@ public final class ConsumerProtocol {
     return count * TOPIC_BYTES + Math.min(bytes.length(), count * TopicNames.LENGTH_MAX);
   }
 
+  /** The most that the texts of a subscription take in the heap, with impossible names. */
+  public static long textBytes(Bytes bytes) {
+    return (long) topicCount(bytes) * TOPIC_BYTES + (long) Character.BYTES * bytes.length();
+  }
+
   /** How many topics the bytes name if they are a subscription, without reading them. */
   private static int topicCount(Bytes bytes) {
     ByteBuffer in = bytes.asBuffer();

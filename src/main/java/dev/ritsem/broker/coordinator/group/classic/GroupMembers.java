@@ -280,6 +280,10 @@ final class GroupMembers {
     return growth <= 0 || metadataBytes + growth <= METADATA_BYTES_MAX;
   }
 
+  boolean isWithinLimit() {
+    return metadataBytes <= METADATA_BYTES_MAX;
+  }
+
   private static long bytes(List<ClassicProtocol> protocols) {
     return protocols.stream()
         .mapToLong(protocol -> (long) protocol.name().length() + protocol.metadata().length())

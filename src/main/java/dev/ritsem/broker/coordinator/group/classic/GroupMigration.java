@@ -19,6 +19,23 @@ public record GroupMigration(
     members = List.copyOf(members);
   }
 
+  /** Whether the metadata of the members is within the limit of a classic group. */
+  public boolean fitsClassicGroup() {
+    return counted().isWithinLimit();
+  }
+
+  /** About what the members take in the heap in a classic group, with the topics that it reads. */
+  public long classicHeapBytes() {
+    GroupMembers counted = counted();
+    return counted.heapBytes() + counted.topicBytes();
+  }
+
+  private GroupMembers counted() {
+    GroupMembers counted = new GroupMembers();
+    members.forEach(member -> counted.add(ClassicMember.migrated(member)));
+    return counted;
+  }
+
   /**
    * A member of the group.
    *

@@ -97,7 +97,9 @@ final class ClassicMembers {
     if (subscriptionChanged) {
       core.raiseEpoch(nowMs, output);
     }
-    if (holder != null && !holder.isClassic() && change.mayDowngrade(core.state().members())) {
+    if (holder != null
+        && !holder.isClassic()
+        && change.mayDowngrade(core.state().members(), output)) {
       // the last member of the consumer protocol was static and rejoined with the classic one
       List<Member> members = core.state().members();
       String protocol = ProtocolChange.protocol(members);
@@ -146,7 +148,7 @@ final class ClassicMembers {
 
   void sync(SyncGroup sync, StateMachineOutput<GroupEvent> output) {
     Member member = require(sync.memberId(), sync.instanceId(), sync.generation());
-    ClassicMemberMetadata metadata = classic(member);
+    ClassicMemberMetadata metadata = member.requireClassic();
     String protocol = metadata.supportedProtocols().get(0).name();
     if (sync.protocolType() != null && !sync.protocolType().equals(ConsumerProtocol.TYPE)) {
       throw new WireException(
@@ -232,20 +234,12 @@ final class ClassicMembers {
     return member;
   }
 
-  private static ClassicMemberMetadata classic(Member member) {
-    ClassicMemberMetadata classic = member.classic();
-    if (classic == null) {
-      throw new IllegalStateException(member.id() + " does not use the classic protocol");
-    }
-    return classic;
-  }
-
   /** Whether all classic members support one of these protocols. */
   private boolean isSupported(List<ClassicProtocol> protocols) {
     Set<String> common = names(protocols);
     for (Member other : core.state().members()) {
       if (other.isClassic()) {
-        common.retainAll(names(classic(other).supportedProtocols()));
+        common.retainAll(names(other.requireClassic().supportedProtocols()));
       }
     }
     return !common.isEmpty();

@@ -76,6 +76,15 @@ public record Member(
     return metadata == null ? null : metadata.classic();
   }
 
+  /** The same; only called for classic members. */
+  ClassicMemberMetadata requireClassic() {
+    ClassicMemberMetadata classic = classic();
+    if (classic == null) {
+      throw new IllegalStateException(id + " does not use the classic protocol");
+    }
+    return classic;
+  }
+
   @Override
   public boolean isClassic() {
     return classic() != null;

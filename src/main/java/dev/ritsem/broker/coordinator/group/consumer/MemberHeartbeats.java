@@ -54,7 +54,7 @@ final class MemberHeartbeats {
             : heartbeat.memberId();
     boolean upgrades = !core.state().isPresent();
     if (heartbeat.joins()) {
-      checkJoin(heartbeat, memberId);
+      checkJoin(heartbeat, memberId, output);
     } else {
       checkMember(heartbeat);
     }
@@ -192,9 +192,10 @@ final class MemberHeartbeats {
   }
 
   /** Checks a member that joins or rejoins. */
-  private void checkJoin(ConsumerHeartbeat heartbeat, String memberId) {
+  private void checkJoin(
+      ConsumerHeartbeat heartbeat, String memberId, StateMachineOutput<GroupEvent> output) {
     if (!core.state().isPresent()) {
-      change.checkRoom();
+      change.checkRoom(output);
     }
     core.checkRoom(memberId, heartbeat.instanceId(), settings.maxSize());
   }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All records of a migration are in one batch, so that the group never exists in both protocols.
  */
 final class ProtocolChange {
+  /** A partition in a member's target and current assignment, with its owner. */
+  private static final long PARTITION_BYTES = 250;
+
   private final GroupCore core;
   private final ConsumerGroupSettings settings;
   private final int classicMaxSize;
@@ -65,9 +69,9 @@ final class ProtocolChange {
    * Checks whether a member of the consumer protocol can join a group that does not use it yet.
    *
    * @throws WireException GROUP_ID_NOT_FOUND if its classic members cannot be migrated,
-   *     GROUP_MAX_SIZE_REACHED
+   *     GROUP_MAX_SIZE_REACHED, COORDINATOR_NOT_AVAILABLE without memory
    */
-  void checkRoom() {
+  void checkRoom(StateMachineOutput<GroupEvent> output) {
     if (!classic.isPresent() || !classic.hasMembers()) {
       return;
     }
@@ -79,6 +83,7 @@ final class ProtocolChange {
     } else if (members.members().size() > settings.maxSize()) {
       throw cannotUpgrade("the group size exceeds the consumer group maximum size");
     }
+    output.requireMemory(upgradeBytes(members));
     read(members);
     if (members.members().size() >= settings.maxSize()) {
       throw new WireException(
@@ -86,6 +91,21 @@ final class ProtocolChange {
           "The consumer group has reached its maximum capacity of %s members."
               .formatted(settings.maxSize()));
     }
+  }
+
+  /** About what an upgrade builds while the classic group still exists, without reading it. */
+  private static long upgradeBytes(GroupMigration members) {
+    long texts = 0;
+    long partitions = 0;
+    for (GroupMigration.Member member : members.members()) {
+      texts +=
+          member.protocols().stream()
+              .mapToLong(protocol -> ConsumerProtocol.textBytes(protocol.metadata()))
+              .max()
+              .orElse(0);
+      partitions += member.assignment().length() / Integer.BYTES;
+    }
+    return texts + PARTITION_BYTES * Math.min(partitions, ConsumerProtocol.PARTITIONS_MAX);
   }
 
   /** Upgrades the classic group, if there is one, or removes it if it has no members. */
@@ -115,18 +135,33 @@ final class ProtocolChange {
     Set<String> ids = gone.stream().map(Member::id).collect(Collectors.toSet());
     List<Member> left =
         core.state().members().stream().filter(member -> !ids.contains(member.id())).toList();
-    if (gone.isEmpty() || left.isEmpty() || !mayDowngrade(left)) {
+    if (gone.isEmpty() || left.isEmpty() || !mayDowngrade(left, output)) {
       core.removeMembers(gone, nowMs, output);
     } else {
       downgrade(left, true, nowMs, output);
     }
   }
 
-  /** Whether the remaining members can form a classic group. */
-  boolean mayDowngrade(List<Member> left) {
-    return settings.migrationPolicy().allowsDowngrade()
-        && left.size() <= classicMaxSize
-        && left.stream().allMatch(Member::isClassic);
+  /**
+   * Whether the remaining members can form a classic group. That may read other subscriptions than
+   * this group has, so it needs memory. Otherwise they go on as they are.
+   */
+  boolean mayDowngrade(List<Member> left, StateMachineOutput<GroupEvent> output) {
+    if (!settings.migrationPolicy().allowsDowngrade()
+        || left.size() > classicMaxSize
+        || !left.stream().allMatch(Member::isClassic)) {
+      return false;
+    }
+    GroupMigration unassigned = migration(left, member -> Bytes.EMPTY);
+    return unassigned.fitsClassicGroup() && output.hasMemory(unassigned.classicHeapBytes());
+  }
+
+  private GroupMigration migration(List<Member> left, Function<Member, Bytes> assignments) {
+    return new GroupMigration(
+        core.state().epoch(),
+        ConsumerProtocol.TYPE,
+        protocol(left),
+        left.stream().map(member -> departure(member, assignments.apply(member))).toList());
   }
 
   /**
@@ -137,12 +172,8 @@ final class ProtocolChange {
    */
   void downgrade(
       List<Member> left, boolean rebalance, long nowMs, StateMachineOutput<GroupEvent> output) {
-    List<GroupMigration.Member> members = new ArrayList<>();
-    for (Member member : left) {
-      members.add(departure(member));
-    }
     GroupMigration migration =
-        new GroupMigration(core.state().epoch(), ConsumerProtocol.TYPE, protocol(left), members);
+        migration(left, member -> write(member.requireClassic(), member.target()));
     remove(output);
     classic.takeOver(migration, rebalance, nowMs, output);
   }
@@ -264,12 +295,9 @@ final class ProtocolChange {
     return cannotUpgrade("the embedded consumer protocol is malformed");
   }
 
-  private GroupMigration.Member departure(Member member) {
+  private static GroupMigration.Member departure(Member member, Bytes assignment) {
     ConsumerGroupMemberMetadata metadata = member.requireMetadata();
-    ClassicMemberMetadata protocols = member.classic();
-    if (protocols == null) {
-      throw new IllegalStateException(member.id() + " does not use the classic protocol");
-    }
+    ClassicMemberMetadata protocols = member.requireClassic();
     return new GroupMigration.Member(
         member.id(),
         metadata.instanceId(),
@@ -278,7 +306,7 @@ final class ProtocolChange {
         metadata.rebalanceTimeoutMs(),
         protocols.sessionTimeoutMs(),
         protocols.supportedProtocols(),
-        write(protocols, member.target()));
+        assignment);
   }
 
   /** Writes an assignment for a classic member, in the version that it supports. */

@@ -32,6 +32,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Members of the classic protocol in a group of the consumer protocol, and the way there and back.
@@ -182,6 +184,85 @@ class ClassicMembersTest {
     assertThat(back.protocol()).isEqualTo(joined.protocolName()).isEqualTo("range");
     assertThat(group.classic.rebalanced).as("one of them has to learn that it leads").isTrue();
     assertThat(partitionsOf(back.members().get(0).assignment())).containsExactly(0, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leaves", "expires", "returns as a classic member"})
+  void aGroupIsNotDowngradedWithoutMemoryForTheTopicsOfAnotherProtocol(String lastMember) {
+    group.topic("one", 2);
+    group.tell(ConsumerGroupDriver.Heartbeat.join("new", "one").as("instance"));
+    joinWithSecondProtocol(14, subscriptionToMany(160_000));
+
+    switch (lastMember) {
+      case "leaves" -> group.tell(ConsumerGroupDriver.Heartbeat.of("new", -1)).response();
+      case "expires" -> group.log.advanceMs(60_000);
+      default ->
+          assertThat(join("", "instance", 1, "sticky", "one").response().error())
+              .isEqualTo(ErrorCode.NONE);
+    }
+
+    assertThat(group.classic.taken == null).as("not downgraded").isTrue();
+    assertThat(group.describe().group().members().stream().allMatch(Member::isClassic)).isTrue();
+  }
+
+  @Test
+  void aGroupWithTooMuchMetadataIsDowngradedOnlyOnceItHasLess() {
+    group.join("new", "one");
+    joinWithSecondProtocol(17, Bytes.wrap(new byte[1_000_000]));
+
+    group.tell(ConsumerGroupDriver.Heartbeat.of("new", -1)).response();
+    assertThat(group.classic.taken == null).as("not downgraded").isTrue();
+
+    List<Leaver> one = List.of(new Leaver("", "0", null));
+    group.log.tell(new LeaveGroup(ConsumerGroupDriver.GROUP, one, new Answer<>()));
+    assertThat(Objects.requireNonNull(group.classic.taken).members().size()).isEqualTo(16);
+  }
+
+  @Test
+  void anUpgradeAsksForMemoryBeforeItReadsTheSubscriptions() {
+    List<ClassicProtocol> large =
+        List.of(new ClassicProtocol("range", subscriptionToMany(160_000)));
+    List<GroupMigration.Member> members = new ArrayList<>();
+    for (int i = 0; i < 14; i++) {
+      members.add(new GroupMigration.Member("m" + i, null, "", "", 1, 1, large, Bytes.EMPTY));
+    }
+    members.add(member("malformed", Bytes.wrap(new byte[1])));
+    group.classic.members = new GroupMigration(5, "consumer", "range", members);
+
+    assertThat(group.tell(ConsumerGroupDriver.Heartbeat.join("new", "one")).refusal())
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
+  private void joinWithSecondProtocol(int members, Bytes metadata) {
+    for (int i = 0; i < members; i++) {
+      Answer<JoinGroupResult> answer = new Answer<>();
+      group.log.tell(
+          new JoinGroup(
+              ConsumerGroupDriver.GROUP,
+              "",
+              String.valueOf(i),
+              "client",
+              "/127.0.0.1",
+              1_800_000,
+              1_800_000,
+              "consumer",
+              List.of(
+                  new ClassicProtocol("range", subscription(0, "one")),
+                  new ClassicProtocol("sticky", metadata)),
+              true,
+              true,
+              null,
+              answer));
+      assertThat(answer.response().error()).isEqualTo(ErrorCode.NONE);
+    }
+  }
+
+  private static Bytes subscriptionToMany(int topics) {
+    ByteBuffer out = ByteBuffer.allocate(1 << 20).putShort((short) 0).putInt(topics);
+    for (int i = 0; i < topics; i++) {
+      text(out, Integer.toString(i, Character.MAX_RADIX));
+    }
+    return Bytes.copyOf(out.putInt(-1).flip());
   }
 
   @Test

@@ -1,6 +1,6 @@
 package dev.ritsem.broker.coordinator;
 
-import java.util.HashMap;
+import dev.ritsem.base.limit.Shrinking;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -11,8 +11,8 @@ import java.util.TreeSet;
  * The sets are trees, because hash tables never shrink.
  */
 final class AwaitedTransactions {
-  private final Map<Long, Set<String>> byProducer = new HashMap<>();
-  private final Map<String, Set<Long>> byEntity = new HashMap<>();
+  private final Map<Long, Set<String>> byProducer = Shrinking.map();
+  private final Map<String, Set<Long>> byEntity = Shrinking.map();
 
   /** The entity has events in the producer's open transaction. */
   void add(long producerId, String entityId) {

@@ -1,7 +1,7 @@
 package dev.ritsem.broker.coordinator;
 
+import dev.ritsem.base.limit.Shrinking;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ final class EntityDeadlines {
       Comparator.comparingLong(Deadline::atMs).thenComparing(Deadline::entityId);
 
   /** One for each entity. */
-  private final Map<String, Deadline> byEntity = new HashMap<>();
+  private final Map<String, Deadline> byEntity = Shrinking.map();
 
   /** The same. */
   private final TreeSet<Deadline> inOrder = new TreeSet<>(EARLIEST_FIRST);

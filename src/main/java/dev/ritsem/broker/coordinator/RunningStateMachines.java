@@ -3,11 +3,11 @@ package dev.ritsem.broker.coordinator;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.ClientNames;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.AppendQueue.Item;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
 import dev.ritsem.broker.metadata.image.ClusterImage;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +35,7 @@ final class RunningStateMachines<
   private final CoordinatorParts<E, Q, M> shared;
   private final StateMachineFactory<M> factory;
   private final WriteQueue writes;
-  private final Map<String, StateMachineCore<E, Q, M>> running = new HashMap<>();
+  private final Map<String, StateMachineCore<E, Q, M>> running = Shrinking.map();
   private final EntityDeadlines deadlines = new EntityDeadlines();
   private final AwaitedTransactions openTransactions = new AwaitedTransactions();
 

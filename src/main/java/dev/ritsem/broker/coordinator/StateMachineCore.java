@@ -5,11 +5,11 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.role.VerificationGuard;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -61,7 +61,7 @@ final class StateMachineCore<
   private final StateMachineTimers timers = new StateMachineTimers();
 
   /** Unsettled writes, oldest first; their events are already replayed. */
-  private final Deque<Open> open = new ArrayDeque<>();
+  private final Deque<Open> open = Shrinking.deque();
 
   private final EntityMemory memory;
   private M machine;

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.coordinator;
 
+import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,12 +14,7 @@ final class StateMachineTimers {
   /** The deadline of no timer. */
   static final long NEVER = Long.MAX_VALUE;
 
-  private static final int SHRINK_FACTOR = 8;
-
-  private Map<String, Deadline> deadlines = new HashMap<>();
-
-  /** The most timers that the map has had. */
-  private int peak;
+  private final Map<String, Deadline> deadlines = Shrinking.map();
 
   /** Lower bound of all deadlines; may be too early after a timer was postponed or cancelled. */
   private long boundMs = NEVER;
@@ -36,7 +31,6 @@ final class StateMachineTimers {
     // The map keeps its first copy of the name, which may be long.
     deadlines.put(timer, new Deadline(known == null ? timer : known.timer(), atMs, scheduled++));
     boundMs = Math.min(boundMs, atMs);
-    peak = Math.max(peak, deadlines.size());
   }
 
   boolean isSet(String timer) {
@@ -45,16 +39,10 @@ final class StateMachineTimers {
 
   void cancel(String timer) {
     deadlines.remove(timer);
-    // The table of a hash map never shrinks, and its entity is charged only for what it has now.
-    if (peak > SHRINK_FACTOR * (deadlines.size() + SHRINK_FACTOR)) {
-      deadlines = new HashMap<>(deadlines);
-      peak = deadlines.size();
-    }
   }
 
   void clear() {
-    deadlines = new HashMap<>();
-    peak = 0;
+    deadlines.clear();
     boundMs = NEVER;
   }
 

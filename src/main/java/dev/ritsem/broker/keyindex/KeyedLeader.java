@@ -3,6 +3,7 @@ package dev.ritsem.broker.keyindex;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.replication.extension.PendingAppend;
@@ -14,7 +15,6 @@ import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.RecordBatch;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -59,7 +59,7 @@ final class KeyedLeader {
   /** The largest size of this map, whose table never shrinks. */
   private int cachedPeak;
 
-  private final Deque<Queued> queue = new ArrayDeque<>();
+  private final Deque<Queued> queue = Shrinking.deque();
   private int queuedRecords;
 
   /** While there is one, nothing is appended or evicted, so its result stays true. */

@@ -1,14 +1,15 @@
 package dev.ritsem.broker.log.producer;
 
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The open transactions of a log, for any thread. Updated when a transaction begins or ends, not
  * for each batch.
  */
 public final class OpenTransactions {
-  private final Map<Long, Short> epochs = new ConcurrentHashMap<>();
+  /** Not a hash map, whose table would never shrink. */
+  private final Map<Long, Short> epochs = new ConcurrentSkipListMap<>();
 
   /** Whether a producer has an open transaction whose newest batch has this epoch. */
   public boolean has(long producerId, short producerEpoch) {

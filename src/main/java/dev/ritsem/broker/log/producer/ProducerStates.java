@@ -3,6 +3,7 @@ package dev.ritsem.broker.log.producer;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.index.TransactionIndex;
 import dev.ritsem.wire.record.ControlRecordType;
@@ -10,15 +11,12 @@ import dev.ritsem.wire.record.EndTransactionMarker;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,10 +61,10 @@ public final class ProducerStates {
   private static final int REPLAYED_ENDED_MAX = 1_000;
 
   private final TopicPartition partition;
-  private Map<Long, ProducerState> producers = new HashMap<>();
+  private final Map<Long, ProducerState> producers = Shrinking.map();
 
   /** The producers of which the log has only markers, the oldest first. */
-  private final Set<Long> withoutRecords = new LinkedHashSet<>();
+  private final Set<Long> withoutRecords = Shrinking.linkedSet();
 
   /** Producer ids of the open transactions, by first offset. */
   private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
@@ -75,7 +73,7 @@ public final class ProducerStates {
   private final OpenTransactions open = new OpenTransactions();
 
   /** Transactions whose marker is appended but not yet below the high watermark. */
-  private final Deque<Ended> endedAboveHighWatermark = new ArrayDeque<>();
+  private final Deque<Ended> endedAboveHighWatermark = Shrinking.deque();
 
   /** The leader's own, and no function of the log. */
   private final UnknownProducerSequences unknownProducers = new UnknownProducerSequences();
@@ -332,9 +330,10 @@ public final class ProducerStates {
   }
 
   private void forgetWithoutRecords(int kept) {
-    for (Iterator<Long> oldest = withoutRecords.iterator(); withoutRecords.size() > kept; ) {
-      producers.remove(oldest.next());
-      oldest.remove();
+    while (withoutRecords.size() > kept) {
+      Long oldest = withoutRecords.iterator().next();
+      producers.remove(oldest);
+      withoutRecords.remove(oldest);
     }
   }
 
@@ -460,10 +459,6 @@ public final class ProducerStates {
         .values()
         .removeIf(producer -> !producer.hasOpenTransaction() && isIdle.test(producer));
     withoutRecords.retainAll(producers.keySet());
-    if (producers.size() < before / 2) {
-      // A map never gives up its table.
-      producers = new HashMap<>(producers);
-    }
     return before - producers.size();
   }
 

@@ -1,7 +1,7 @@
 package dev.ritsem.broker.log.producer;
 
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.wire.record.RecordBatch;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -19,7 +19,7 @@ final class UnknownProducerSequences {
   private record FirstSequence(short epoch, int sequence) {}
 
   /** The earliest refused sequence, by producer id. */
-  private final Map<Long, FirstSequence> refused = new HashMap<>();
+  private final Map<Long, FirstSequence> refused = Shrinking.map();
 
   /** Whether a producer that the log does not know may begin with this batch. */
   boolean accepts(RecordBatch batch) {

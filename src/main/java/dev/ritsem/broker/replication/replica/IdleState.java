@@ -4,13 +4,13 @@ import akka.actor.typed.ActorRef;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.role.VerificationGuards;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public final class IdleState {
   private volatile @Nullable IdleRole duty;
 
   // Guarded by this.
-  private final List<LogOwnerCommand> waiting = new ArrayList<>(0);
+  private final List<LogOwnerCommand> waiting = Shrinking.list();
 
   /** How many of {@link #waiting} were sent to the last owner. */
   private int returned;

@@ -2,9 +2,11 @@ package dev.ritsem.broker.replication.replica;
 
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.broker.replication.Partition;
+import java.util.Comparator;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -13,16 +15,22 @@ import java.util.function.BooleanSupplier;
  * waiting fetch request costs the owner's event loop nothing.
  *
  * <p>No wake-up is lost: a waiter is first added to the set and then reads the state; the owner
- * first publishes the state and then reads the set. All four are volatile accesses, so in every
- * interleaving at least one side sees the other.
+ * first publishes the state and then reads the set. Adding is atomic, and the state and the count
+ * that is read before the set are volatile, so in every interleaving at least one side sees the
+ * other.
  */
 final class ProgressWaiters {
   /** How many may wait at one partition; see {@link Partition#awaitProgress}. */
   static final int MAX_WAITERS = 10_000;
 
-  private final Set<Registration> registrations = ConcurrentHashMap.newKeySet(1);
+  private static final Comparator<Registration> OLDEST_FIRST =
+      Comparator.comparingLong(registration -> registration.number);
+
+  /** Not a hash set, whose table would never shrink. */
+  private final Set<Registration> registrations = new ConcurrentSkipListSet<>(OLDEST_FIRST);
+
   private final AtomicInteger count = new AtomicInteger();
-  private final AtomicInteger lastNumber = new AtomicInteger();
+  private final AtomicLong lastNumber = new AtomicLong();
 
   /**
    * Registers a listener; runs it at once if there is news already.
@@ -57,12 +65,14 @@ final class ProgressWaiters {
 
   /** Runs all listeners: the replica changed its role, or went away. */
   void fireAll() {
-    registrations.forEach(Registration::fire);
+    if (!isEmpty()) {
+      registrations.forEach(Registration::fire);
+    }
   }
 
-  /** Distinguished by identity. Hashed by number, so that equal runs notify in the same order. */
+  /** Ordered by number, so that equal runs notify in the same order. */
   private final class Registration implements Waiter {
-    private final int number = lastNumber.incrementAndGet();
+    private final long number = lastNumber.incrementAndGet();
     private final BooleanSupplier hasNews;
     private final Runnable listener;
 
@@ -74,16 +84,6 @@ final class ProgressWaiters {
     @Override
     public void cancel() {
       take();
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return this == other;
-    }
-
-    @Override
-    public int hashCode() {
-      return number;
     }
 
     void fireIfNews() {

@@ -3,9 +3,9 @@ package dev.ritsem.broker.replication.role;
 import static dev.ritsem.wire.record.RecordBatch.isSequenceBefore;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -21,7 +21,7 @@ public final class RefusedBatches {
   /** One batch is remembered for each of so many producers; the oldest is forgotten first. */
   static final int PRODUCERS_MAX = 10_000;
 
-  private final Map<Long, Refused> newest = new LinkedHashMap<>();
+  private final Map<Long, Refused> newest = Shrinking.linkedMap();
   private volatile int size;
 
   /** The newest refusal of a producer's epoch. */

@@ -4,9 +4,9 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.wire.record.RecordBatch;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public final class VerificationGuards {
   private final Limiter<String> places = new Limiter<>();
 
   /** By producer id. */
-  private final Map<Long, Map<Key, VerificationGuard>> guards = new HashMap<>();
+  private final Map<Long, Map<Key, VerificationGuard>> guards = Shrinking.map();
 
   private volatile int count;
 
@@ -83,7 +83,7 @@ public final class VerificationGuards {
                 .formatted(GUARDS_MAX));
       }
       VerificationGuard guard = new VerificationGuard(baseSequence, adds);
-      guards.computeIfAbsent(producerId, first -> new HashMap<>()).put(key, guard);
+      guards.computeIfAbsent(producerId, first -> Shrinking.map()).put(key, guard);
       count++;
       return guard;
     }

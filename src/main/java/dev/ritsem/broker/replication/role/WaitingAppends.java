@@ -1,7 +1,8 @@
 package dev.ritsem.broker.replication.role;
 
-import java.util.ArrayDeque;
+import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 
@@ -17,7 +18,7 @@ final class WaitingAppends<T> {
   static final long NO_DEADLINE = Long.MAX_VALUE;
 
   private final int countMax;
-  private final ArrayDeque<Entry<T>> entries = new ArrayDeque<>();
+  private final Deque<Entry<T>> entries = Shrinking.deque();
 
   /** No entry's deadline is earlier. Exact after {@link #expired}; releases leave it as it is. */
   private long nextDeadlineMs = NO_DEADLINE;

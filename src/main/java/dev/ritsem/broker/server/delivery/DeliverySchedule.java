@@ -1,6 +1,6 @@
 package dev.ritsem.broker.server.delivery;
 
-import java.util.ArrayDeque;
+import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -20,7 +20,7 @@ final class DeliverySchedule {
   private final int waitingMax;
   private final int lateMax;
   private final TreeSet<WaitingRecord> waiting = new TreeSet<>();
-  private final Deque<WaitingRecord> late = new ArrayDeque<>();
+  private final Deque<WaitingRecord> late = Shrinking.deque();
   private DeliveredRecords state;
 
   /** The next offset to read. */

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.server.share;
 
+import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * first records of queues are ready or acquired.
  */
 final class KeyOrder {
-  private final Map<Integer, Waiting> byKey = new HashMap<>();
+  private final Map<Integer, Waiting> byKey = Shrinking.map();
   private final NavigableMap<Long, Waiting> unfinished = new TreeMap<>();
 
   /** Records that may be acquired. */
@@ -63,7 +63,7 @@ final class KeyOrder {
     Waiting queue =
         hash == null
             ? new Waiting(null, new ArrayDeque<>(1))
-            : byKey.computeIfAbsent(hash, first -> new Waiting(hash, new ArrayDeque<>(2)));
+            : byKey.computeIfAbsent(hash, first -> new Waiting(hash, Shrinking.deque()));
     queue.offsets().add(record.offset());
     unfinished.put(record.offset(), queue);
     if (queue.offsets().size() == 1) {

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The responses to acknowledgements that wait until their change is stored. Not thread-safe. */
 final class WaitingResponses {
-  private final List<Waiting> waiting = new ArrayList<>();
+  private final List<Waiting> waiting = Shrinking.list();
 
   private record Waiting(long write, CompletableFuture<ErrorCode> response) {}
 

@@ -1,10 +1,9 @@
 package dev.ritsem.broker.tier.metadata;
 
+import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +35,9 @@ final class PartitionSegments {
   private static final int DELETED_MAX = 64;
 
   /** The segments that are not deleted, in the order in which their copies began. */
-  private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> segments = new LinkedHashMap<>();
+  private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> segments = Shrinking.linkedMap();
 
-  private final Map<Integer, EpochSegments> epochs = new HashMap<>();
+  private final Map<Integer, EpochSegments> epochs = Shrinking.map();
 
   /** The last deleted segments, whose first records may be repeated. */
   private final Set<Uuid> deleted = new LinkedHashSet<>();
@@ -191,7 +190,7 @@ final class PartitionSegments {
 
   /** The segments with records of one leader epoch. */
   private static final class EpochSegments {
-    private final Set<RemoteLogSegmentId> all = new LinkedHashSet<>();
+    private final Set<RemoteLogSegmentId> all = Shrinking.linkedSet();
 
     /** What reads find, by the offset at which this epoch begins in the segment. */
     private final NavigableMap<Long, RemoteLogSegmentId> readable = new TreeMap<>();

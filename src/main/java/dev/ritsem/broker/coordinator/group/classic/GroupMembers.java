@@ -2,12 +2,12 @@ package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.wire.record.FieldWriter;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,11 +48,11 @@ final class GroupMembers {
   private static final int PROTOCOL_BYTES = 150;
 
   private final Map<String, ClassicMember> members = new LinkedHashMap<>();
-  private final Map<String, String> memberIdsByInstance = new HashMap<>();
+  private final Map<String, String> memberIdsByInstance = Shrinking.map();
   private final Set<String> pending = new LinkedHashSet<>();
 
   /** Number of members that support each protocol; without zeros. */
-  private final Map<String, Integer> supportedProtocols = new HashMap<>();
+  private final Map<String, Integer> supportedProtocols = Shrinking.map();
 
   /** Total metadata of the members for all their protocols, with their ids and hosts. */
   private long metadataBytes;

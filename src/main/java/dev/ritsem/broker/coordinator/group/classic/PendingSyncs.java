@@ -1,14 +1,14 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /** The members of this generation that have not sent SyncGroup yet. */
 final class PendingSyncs {
-  private final Set<String> memberIds = new LinkedHashSet<>();
+  private final Set<String> memberIds = Shrinking.linkedSet();
 
   void expect(ClassicMember member) {
     memberIds.add(member.memberId());

@@ -1,10 +1,10 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol.Subscription;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,13 +38,13 @@ final class RevocationWait {
   private final ClassicState group;
 
   /** Ids of members that revoke nothing and whose assignment is held. */
-  private final Set<String> held = new HashSet<>();
+  private final Set<String> held = Shrinking.set();
 
   /** Ids of members that have to revoke partitions. */
-  private final Set<String> revoking = new HashSet<>();
+  private final Set<String> revoking = Shrinking.set();
 
   /** The members that have not sent SyncGroup yet. */
-  private final Set<String> missing = new HashSet<>();
+  private final Set<String> missing = Shrinking.set();
 
   RevocationWait(ClassicState group) {
     this.group = group;

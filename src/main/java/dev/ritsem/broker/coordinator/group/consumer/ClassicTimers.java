@@ -1,9 +1,9 @@
 package dev.ritsem.broker.coordinator.group.consumer;
 
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.modern.MemberTimers;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
-import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -17,7 +17,7 @@ final class ClassicTimers {
   private final MemberTimers sessions;
 
   /** Members with a running join timeout, which another notification does not restart. */
-  private final Set<String> toJoin = new HashSet<>();
+  private final Set<String> toJoin = Shrinking.set();
 
   ClassicTimers(MemberTimers sessions) {
     this.sessions = sessions;

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.coordinator.group.consumer;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * the coordinator moves, members report all their partitions again.
  */
 final class ConfirmedPartitions {
-  private final Map<String, HeldPartitions> ofMembers = new HashMap<>();
+  private final Map<String, HeldPartitions> ofMembers = Shrinking.map();
 
   /** A member reports its partitions. */
   OwnedPartitionsReport report(

@@ -1,7 +1,7 @@
 package dev.ritsem.broker.coordinator.group.consumer;
 
 import dev.ritsem.base.TopicId;
-import java.util.HashMap;
+import dev.ritsem.base.limit.Shrinking;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * rollback.
  */
 final class PartitionOwners {
-  private final Map<TopicId, Map<Integer, String>> owners = new HashMap<>();
+  private final Map<TopicId, Map<Integer, String>> owners = Shrinking.map();
 
   /** The partition's owner; null if it is free. */
   @Nullable String of(TopicId topic, int partition) {
@@ -37,7 +37,7 @@ final class PartitionOwners {
   private void claim(String memberId, HeldPartitions held) {
     held.forEach(
         (topic, partition) ->
-            owners.computeIfAbsent(topic, id -> new HashMap<>()).put(partition, memberId));
+            owners.computeIfAbsent(topic, id -> Shrinking.map()).put(partition, memberId));
   }
 
   private void release(String memberId, HeldPartitions held) {

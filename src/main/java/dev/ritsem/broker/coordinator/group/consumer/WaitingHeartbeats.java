@@ -1,11 +1,10 @@
 package dev.ritsem.broker.coordinator.group.consumer;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -37,10 +36,10 @@ final class WaitingHeartbeats {
   static final String TIMER = ConsumerGroup.TIMERS + "wait:";
 
   private final Map<String, ResponseCallback<ConsumerHeartbeatResult>> replies =
-      new LinkedHashMap<>();
+      Shrinking.linkedMap();
 
   /** The heartbeat interval in each member's last response. */
-  private final Map<String, Integer> sentIntervalsMs = new HashMap<>();
+  private final Map<String, Integer> sentIntervalsMs = Shrinking.map();
 
   /** The member received an interval. */
   void intervalSent(String memberId, int intervalMs) {

@@ -1,12 +1,12 @@
 package dev.ritsem.broker.coordinator.group.modern;
 
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.type.GroupContext;
 import dev.ritsem.broker.coordinator.group.type.GroupType;
 import dev.ritsem.broker.coordinator.group.type.MemberIntervals;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -28,7 +28,7 @@ public final class MemberTimers {
   private final IntSupplier heartbeatIntervalMs;
 
   /** Members that have to report what they own before any of it can be revoked. */
-  private final Set<String> behind = new HashSet<>();
+  private final Set<String> behind = Shrinking.set();
 
   /**
    * @param sessionTimeoutMs current value for this group

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.offset;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.offset.OffsetsState.Entry;
 import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
@@ -8,7 +9,6 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.type.CommitValidator;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.function.Predicate;
@@ -33,7 +33,7 @@ public final class OffsetExpiry {
 
   private final GroupOffsets offsets;
   private final OffsetSettings settings;
-  private final Deque<Entry> ofDeletedTopics = new ArrayDeque<>();
+  private final Deque<Entry> ofDeletedTopics = Shrinking.deque();
   private @Nullable TopicsImage topics;
   private boolean hasMembers;
 

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.ShareGroupStatePartitionMetadata;
@@ -40,7 +41,7 @@ final class SharePartitionStates {
   private final ShareGroupCore core;
 
   /** Attempts of this coordinator by initializing topic; the time of the newest. */
-  private final Map<TopicId, Long> attempts = new HashMap<>();
+  private final Map<TopicId, Long> attempts = Shrinking.map();
 
   SharePartitionStates(ShareGroupCore core) {
     this.core = core;

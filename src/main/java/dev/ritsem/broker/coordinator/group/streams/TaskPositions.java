@@ -1,8 +1,8 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.base.limit.HashedCopy;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +21,7 @@ public final class TaskPositions {
 
   private static final int POSITION_BYTES = 130;
 
-  private final Map<String, Positions> byMember = new HashMap<>();
+  private final Map<String, Positions> byMember = Shrinking.map();
 
   private long heapBytes;
 

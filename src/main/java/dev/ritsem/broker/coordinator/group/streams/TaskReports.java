@@ -1,8 +1,8 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * check, and two members may process one task for a short time.
  */
 final class TaskReports {
-  private final Map<String, AssignedTasks> confirmed = new HashMap<>();
+  private final Map<String, AssignedTasks> confirmed = Shrinking.map();
 
   /** The last assignment of each member that came with a new epoch. */
-  private final Map<String, StreamsGroupCurrentMemberAssignment> firstOfEpoch = new HashMap<>();
+  private final Map<String, StreamsGroupCurrentMemberAssignment> firstOfEpoch = Shrinking.map();
 
   /**
    * A member's report in one heartbeat.

@@ -3,10 +3,10 @@ package dev.ritsem.broker.server.handler.record;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -152,7 +152,7 @@ final class FetchSession {
 
   static Map<FetchedPartition.Key, FetchedPartition> partitionsOf(
       FetchRequestData request, boolean usesTopicIds) {
-    Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
+    Map<FetchedPartition.Key, FetchedPartition> partitions = Shrinking.linkedMap();
     addAll(partitions, request, usesTopicIds);
     return partitions;
   }

@@ -36,6 +36,8 @@ final class LogAppender {
   /** The base offset of a segment that has got nothing but markers; -1 if none is known. */
   private long markersOnlyBase = -1;
 
+  private boolean isReplicating;
+
   LogAppender(
       Log log,
       SegmentChain chain,
@@ -68,6 +70,7 @@ final class LogAppender {
           log.published().logStartOffset(),
           true);
     }
+    isReplicating = false;
     append(buffer, endOffset - 1, batches.maxTimestamp(), /* hasGaps= */ false);
     return new LogAppend(
         firstOffset,
@@ -77,11 +80,23 @@ final class LogAppender {
         false);
   }
 
-  /** Markers are never refused, so they must not be a way to fill the memory with segments. */
+  /**
+   * Markers and replicated records are never refused, so they must not be a way to fill the memory
+   * with segments.
+   */
   private boolean mayOverfill(ByteBuffer batches, long lastOffset) {
+    if (log.footprint().defersRollOfReplica()
+        && !RollRule.isFull(chain.active(), batches.remaining(), lastOffset)) {
+      return true;
+    }
     return log.footprint().isEarlyToRoll()
         && chain.active().fits(batches.remaining(), lastOffset)
         && areMarkers(batches);
+  }
+
+  /** Whether the last append was a follower's. */
+  boolean isReplicating() {
+    return isReplicating;
   }
 
   /** Whether the active segment is empty, or is known to have nothing but markers. */
@@ -126,6 +141,7 @@ final class LogAppender {
       return new LogAppend(
           logEndOffset, logEndOffset - 1, LogAppend.NO_LOG_APPEND_TIME, logStartOffset, false);
     }
+    isReplicating = true;
     append(checked.buffer(), checked.lastOffset(), checked.maxTimestamp(), checked.hasGaps());
     return new LogAppend(
         checked.firstOffset(),

@@ -14,6 +14,9 @@ public final class LogFootprint {
   private static final int FEW_SEGMENTS = 8;
   private static final int LARGE_SEGMENT_BYTES = 64 << 20;
 
+  /** A compacted segment, one that waits for compaction, and the active one. */
+  private static final int WORKING_SEGMENTS = 3;
+
   private final Log log;
   private final SegmentChain chain;
   private final ProducerStates producers;
@@ -27,6 +30,9 @@ public final class LogFootprint {
 
   /** The writer's own. */
   private boolean isMemoryShort;
+
+  /** The {@link #localSegments} when memory became short. The writer's own. */
+  private int segmentsAtShortage;
 
   LogFootprint(
       Log log,
@@ -91,7 +97,11 @@ public final class LogFootprint {
 
   /** How many segments take memory, with deleted and remote ones. For the writer's thread. */
   public int segmentsInMemory() {
-    return chain.list().size() + chain.deleted().size() + log.published().remote().segmentCount();
+    return localSegments() + log.published().remote().segmentCount();
+  }
+
+  private int localSegments() {
+    return chain.list().size() + chain.deleted().size();
   }
 
   /**
@@ -115,6 +125,20 @@ public final class LogFootprint {
     return isEarlyToRoll() && appender.activeLacksRecords();
   }
 
+  /**
+   * Whether a follower keeps its small active segment although the settings would close it. Its
+   * segments end at other offsets than the leader's, so nobody has admitted them. While memory is
+   * short, it only replaces those that are gone, which keeps retention and compaction going.
+   */
+  boolean defersRollOfReplica() {
+    return isMemoryShort
+        && appender.isReplicating()
+        && isEarlyToRoll()
+        && localSegments()
+            >= Math.max(segmentsAtShortage, WORKING_SEGMENTS)
+                + chain.sizeInBytes() / LARGE_SEGMENT_BYTES;
+  }
+
   boolean isEarlyToRoll() {
     return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES
         && (isMemoryShort || segmentsInMemory() > FEW_SEGMENTS);
@@ -122,6 +146,9 @@ public final class LogFootprint {
 
   /** While memory is short, any number of segments counts as many. For the writer's thread. */
   public void memoryIsShort(boolean isShort) {
+    if (isShort && !isMemoryShort) {
+      segmentsAtShortage = localSegments();
+    }
     isMemoryShort = isShort;
   }
 

@@ -33,7 +33,8 @@ final class LogRetention {
   int apply() throws IOException {
     long nowMs = clock.nowMs();
     LogConfig config = log.config();
-    boolean mayRoll = !log.footprint().wouldRollOnlyMarkers();
+    boolean mayRoll =
+        !log.footprint().wouldRollOnlyMarkers() && !log.footprint().defersRollOfReplica();
     boolean allExpired = mayRoll && rules(nowMs).hasAllExpired(chain.active());
     if (allExpired || (mayRoll && RollRule.byAge(chain.active(), config, nowMs))) {
       log.roll();

@@ -26,10 +26,14 @@ public final class RollRule {
       return !active.fits(bytes, lastOffset);
     }
     return active.sizeInBytes() > config.segmentBytes() - bytes
-        || !active.fits(bytes, lastOffset)
+        || isFull(active, bytes, lastOffset)
         || mayIndexBeFull(active, config)
-        || active.transactionIndex().appended() >= ABORTED_MAX
         || ageMs(active, newestMs, nowMs) > ageMaxMs(active, config);
+  }
+
+  /** Whether an append needs a new segment whatever the topic's settings are. */
+  public static boolean isFull(Segment active, int bytes, long lastOffset) {
+    return !active.fits(bytes, lastOffset) || active.transactionIndex().appended() >= ABORTED_MAX;
   }
 
   /**

@@ -63,11 +63,12 @@ final class SegmentChain {
   /** Sets who is told about suspicion and damage in these and all later segments. */
   void reportHealthTo(Runnable listener) {
     healthListener = listener;
-    setSegments(segments);
+    segments.forEach(segment -> segment.reportTo(listener));
   }
 
-  private void setSegments(List<Segment> changed) {
-    changed.forEach(segment -> segment.reportTo(healthListener));
+  /** Takes a list in which one segment is new. */
+  private void setSegments(List<Segment> changed, Segment added) {
+    added.reportTo(healthListener);
     segments = List.copyOf(changed);
   }
 
@@ -162,7 +163,7 @@ final class SegmentChain {
     List<Segment> withNext = new ArrayList<>(segments);
     withNext.add(next);
     old.health().seal();
-    setSegments(withNext);
+    setSegments(withNext, next);
     activeFile = nextFile;
     closedBytes += old.sizeInBytes();
     old.unloadIndexes();
@@ -224,7 +225,7 @@ final class SegmentChain {
     kept.file().cutAt(position, reopened.file());
     List<Segment> left = new ArrayList<>(segments.subList(0, index));
     left.add(reopened);
-    setSegments(left);
+    setSegments(left, reopened);
     DiskFile reopenedFile = reopened.openForAppends();
     activeFile = reopenedFile;
     closedBytes = countClosedBytes();
@@ -263,7 +264,7 @@ final class SegmentChain {
     remove(segments, aside, config, nowMs);
     Segment only = Segment.create(disk, directory, offset, nowMs);
     activeFile = only.openForAppends();
-    setSegments(List.of(only));
+    setSegments(List.of(only), only);
     closedBytes = 0;
   }
 
@@ -290,7 +291,7 @@ final class SegmentChain {
     changed.add(cleaned);
     changed.addAll(segments.subList(at + sources.size(), segments.size()));
     cleaned.health().seal();
-    setSegments(changed);
+    setSegments(changed, cleaned);
     closedBytes = countClosedBytes();
     writeIndexChecksums();
   }

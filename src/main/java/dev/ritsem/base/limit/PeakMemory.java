@@ -20,7 +20,9 @@ public final class PeakMemory implements AutoCloseable {
     /** What a codec inflates at once. */
     INFLATED,
     /** A batch that is compressed again. */
-    REWRITTEN
+    REWRITTEN,
+    /** A record as text and as JSON. */
+    SHOWN
   }
 
   /** Other operations hold too much at the moment. This one should end, and be tried again. */

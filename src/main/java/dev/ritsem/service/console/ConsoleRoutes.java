@@ -1,6 +1,7 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -48,6 +49,7 @@ public final class ConsoleRoutes {
       Supplier<String> clusterId,
       ClusterMonitor monitor,
       RecordBrowser records,
+      MemoryBudget memory,
       Supplier<List<RecordedChange>> changes,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
@@ -57,7 +59,7 @@ public final class ConsoleRoutes {
     HealthPage health = new HealthPage(readings);
     TopicViews topics = new TopicViews(readings);
     GroupViews groups = new GroupViews(readings);
-    RecordStream.Searches searches = new RecordStream.Searches();
+    RecordStream.Searches searches = new RecordStream.Searches(memory);
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),

@@ -59,6 +59,7 @@ public final class ConsoleService implements Service {
                     node.nodeId(),
                     IdleThreads.of("ritsem-console-search", THREADS),
                     node.clock()),
+                node.memory(),
                 node::history,
                 node::schemasOf,
                 node.clock(),

@@ -4,6 +4,8 @@ import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
@@ -68,6 +70,11 @@ final class RecordStream {
     private final SharedBudget<String> running =
         new SharedBudget<>(SEARCHES_MAX, SEARCHES_OF_USER_MAX);
     private final Limiter<String> steps = new Limiter<>();
+    private final MemoryBudget budget;
+
+    Searches(MemoryBudget budget) {
+      this.budget = budget;
+    }
   }
 
   private RecordStream(
@@ -206,14 +213,17 @@ final class RecordStream {
       return;
     }
     long begin = clock.nanoTime();
+    PeakMemory memory = new PeakMemory(searches.budget.transients(), owner);
     Callbacks.onComplete(
-        search.thenCompose(RecordPager::next),
+        search.thenCompose(pager -> pager.next(memory)),
         (page, failure) -> {
           searches.steps.release(owner, 1);
-          if (failure != null) {
-            fail(failure);
-          } else {
-            advance(page, Duration.ofNanos(clock.nanoTime() - begin));
+          try (memory) {
+            if (failure != null) {
+              fail(failure);
+            } else {
+              advance(page, Duration.ofNanos(clock.nanoTime() - begin));
+            }
           }
         });
   }

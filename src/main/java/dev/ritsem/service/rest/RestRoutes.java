@@ -53,7 +53,8 @@ final class RestRoutes {
     this.lagTurns = new UserTurns(threads);
     this.cluster = new ClusterRoutes(node);
     this.lags = new LagRoutes(cluster, node.newMonitor(threads));
-    this.reader = new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata());
+    this.reader =
+        new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata(), node.memory());
     this.follow =
         new FollowRoutes(
             topics,

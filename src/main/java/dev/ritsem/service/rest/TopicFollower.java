@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.browse.FoundRecord;
 import dev.ritsem.client.internal.browse.RecordFilter;
@@ -177,17 +178,18 @@ final class TopicFollower {
     TopicPartition partition = open.iterator().next();
     long offset = position.offsets().getOrDefault(partition.partition(), 0L);
     return reader
-        .inTurn(client.account(), () -> readEvents(partition, offset))
+        .inTurn(client.account(), memory -> readEvents(partition, offset, memory))
         .exceptionallyCompose(this::pauseIfRetriable);
   }
 
-  private CompletionStage<byte[]> readEvents(TopicPartition partition, long offset) {
+  private CompletionStage<byte[]> readEvents(
+      TopicPartition partition, long offset, PeakMemory memory) {
     if (left.isDone()) {
       // The step has waited for its turn, and no longer counts among the user's streams.
       return CompletableFuture.completedFuture(NONE);
     }
     return reader
-        .read(partition, offset, STEP_BYTES)
+        .read(partition, offset, STEP_BYTES, memory)
         .thenComposeAsync(
             read ->
                 decode(partition, read).thenApply(found -> events(partition, offset, read, found)),

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.routing;
 
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.protocol.WireRecords;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -67,13 +68,24 @@ public record FetchedBatches(
         .orElseGet(() -> refused(Errors.THROTTLING_QUOTA_EXCEEDED.code()));
   }
 
-  /** The same for a service, with MESSAGE_TOO_LARGE for more than a sixteenth of the heap. */
-  public static FetchedBatches onlyIfSmall(FetchResponseData response) {
-    if (sizeOf(response) <= BYTES_MAX) {
-      return only(response);
+  /**
+   * The same for a service, with MESSAGE_TOO_LARGE for more than a sixteenth of the heap.
+   *
+   * @throws PeakMemory.NoMemoryNow if the copy has to wait
+   */
+  public static FetchedBatches onlyIfSmall(FetchResponseData response, PeakMemory memory) {
+    long bytes = sizeOf(response);
+    if (bytes > BYTES_MAX) {
+      WireRecords.releaseAll(response);
+      return refused(Errors.MESSAGE_TOO_LARGE.code());
     }
-    WireRecords.releaseAll(response);
-    return refused(Errors.MESSAGE_TOO_LARGE.code());
+    try {
+      memory.hold(PeakMemory.Buffer.STORED, bytes);
+    } catch (PeakMemory.NoMemoryNow e) {
+      WireRecords.releaseAll(response);
+      throw e;
+    }
+    return only(response);
   }
 
   /** The bytes that a copy of a response's records takes. */

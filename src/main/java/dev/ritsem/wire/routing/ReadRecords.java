@@ -1,8 +1,10 @@
 package dev.ritsem.wire.routing;
 
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.IntactBatches;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
@@ -30,6 +32,20 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
 
   private static final long WHOLE_BATCH_BYTES_MAX = OperationLimit.SHOWN_BATCH.bytes();
 
+  /** The largest record that Kafka's producer sends by default. */
+  private static final int ORDINARY_RECORD_BYTES_MAX = 1 << 20;
+
+  /** No more is read of one record, with its headers. */
+  private static final long SHOWN_BYTES_MAX = Math.max(6 << 20, WHOLE_BATCH_BYTES_MAX);
+
+  /** A record, its text and its JSON take so many times its size. */
+  private static final int SHOWN_FACTOR = 5;
+
+  /** Learns what reading will hold: the records so far, a codec's block and the next record. */
+  private interface NextBuffers {
+    void announce(long heldBytes, long blockBytes, int recordBytes);
+  }
+
   /**
    * A record.
    *
@@ -44,9 +60,14 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
    * @param offset of the first record that is wanted
    * @param aborted the aborted transactions among the batches
    * @param bytesMax ends with the record that reaches this size
+   * @throws PeakMemory.NoMemoryNow for the first batch; a later one ends the result instead
    */
   public static ReadRecords of(
-      ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
+      ByteBuffer batches,
+      long offset,
+      List<AbortedTransaction> aborted,
+      int bytesMax,
+      PeakMemory memory) {
     ReadRecords read =
         of(
             BatchIterator.over(batches),
@@ -54,11 +75,21 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
             offset,
             aborted,
             bytesMax,
-            held -> {});
+            (held, block, record) -> {
+              memory.hold(PeakMemory.Buffer.INFLATED, block);
+              holdToShow(memory, record);
+            });
     return new ReadRecords(
         read.records.stream().map(ReadRecords::withShortHeaderKeys).toList(),
         read.next,
         read.isComplete);
+  }
+
+  /** Charges what a record takes until it is JSON, unless it has an ordinary size. */
+  public static void holdToShow(PeakMemory memory, int recordBytes) {
+    if (recordBytes > ORDINARY_RECORD_BYTES_MAX) {
+      memory.hold(PeakMemory.Buffer.SHOWN, SHOWN_FACTOR * Math.min(recordBytes, SHOWN_BYTES_MAX));
+    }
   }
 
   private static ReadRecord withShortHeaderKeys(ReadRecord one) {
@@ -70,7 +101,8 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
    * The same for a broker that acts on the records: see {@link IntactBatches}, and {@link
    * RecordIterator#bounded} for what is cut.
    *
-   * @param beforeReading gets the size of the records so far and the next one
+   * @param beforeReading gets the size of the records so far, the next one and a large block of
+   *     Snappy
    */
   public static ReadRecords ofIntact(
       ByteBuffer batches,
@@ -84,7 +116,9 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
         offset,
         aborted,
         bytesMax,
-        beforeReading);
+        (held, block, record) ->
+            beforeReading.accept(
+                held + record + (block > PeakMemory.ORDINARY_BYTES_MAX ? block : 0)));
   }
 
   private static RecordIterator withShortValues(RecordBatch batch) {
@@ -99,20 +133,23 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
       long offset,
       List<AbortedTransaction> aborted,
       int bytesMax,
-      LongConsumer beforeReading) {
+      NextBuffers buffers) {
     AbortedTransactions transactions = new AbortedTransactions(aborted);
     List<ReadRecord> found = new ArrayList<>();
     long next = offset;
     long bytes = 0;
     for (RecordBatch batch : batches) {
       if (!transactions.leaveOut(batch)) {
+        long block = Compression.inflatedAtOnce(batch);
+        boolean followsRecords = !found.isEmpty();
         try (RecordIterator records = open.apply(batch)) {
           while (records.hasNext()) {
             if (bytes >= bytesMax) {
               return new ReadRecords(found, next, false);
             }
             long held = bytes;
-            LogRecord record = records.next(length -> beforeReading.accept(held + length));
+            buffers.announce(held, block, 0);
+            LogRecord record = records.next(length -> buffers.announce(held, block, length));
             if (record.offset() >= next) {
               found.add(new ReadRecord(record, !records.isCut()));
               // What was cut off was inflated all the same.
@@ -122,6 +159,11 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
               next = record.offset() + 1;
             }
           }
+        } catch (PeakMemory.NoMemoryNow e) {
+          if (followsRecords) {
+            return new ReadRecords(found, next, false);
+          }
+          throw e;
         }
       }
       next = Math.max(next, batch.nextOffset());

@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Backoff;
@@ -108,6 +109,7 @@ class ConsoleLoadTest {
                 () -> "c",
                 new ClusterMonitor(new ClusterReader(brokers, NODE, Runnable::run), clock),
                 new RecordBrowser(brokers, NODE, Runnable::run, clock),
+                MemoryBudget.unlimited(),
                 List::of,
                 user -> null,
                 clock,

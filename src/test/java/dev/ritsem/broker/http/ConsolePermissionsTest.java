@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -86,6 +87,7 @@ class ConsolePermissionsTest {
                   () -> "c",
                   new ClusterMonitor(reader, new ManualClock(0)),
                   new RecordBrowser(brokers, new BrokerId(1), Runnable::run, new ManualClock(0)),
+                  MemoryBudget.unlimited(),
                   ConsolePermissionsTest::changes,
                   user -> null,
                   new ManualClock(0),

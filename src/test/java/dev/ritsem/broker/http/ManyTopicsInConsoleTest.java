@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
@@ -48,6 +49,7 @@ class ManyTopicsInConsoleTest {
           new ClusterMonitor(
               new ClusterReader(brokers, new BrokerId(1), Runnable::run), new ManualClock(0)),
           new RecordBrowser(brokers, new BrokerId(1), Runnable::run, new ManualClock(0)),
+          MemoryBudget.unlimited(),
           List::of,
           user -> null,
           new ManualClock(0),

@@ -175,6 +175,7 @@ class ConsoleFailuresTest {
                 new ClusterMonitor(
                     new ClusterReader(cluster, new BrokerId(node), threads), SystemClock.INSTANCE),
                 new RecordBrowser(cluster, new BrokerId(node), threads, SystemClock.INSTANCE),
+                MemoryBudget.unlimited(),
                 List::of,
                 user -> null,
                 SystemClock.INSTANCE,

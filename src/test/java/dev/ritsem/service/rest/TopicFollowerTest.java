@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -23,8 +24,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -39,6 +43,8 @@ class TopicFollowerTest {
   private static final long LIMIT_S = 60;
 
   private final ActorTestKit kit = ActorTestKit.create();
+  private final MemoryBudget memory = new MemoryBudget(20 << 20);
+  private SimpleRecord record = new SimpleRecord("needle".getBytes(UTF_8));
   private final BrokerClient brokers =
       (broker, api, request, version) -> CompletableFuture.completedFuture(oneRecord());
 
@@ -50,27 +56,57 @@ class TopicFollowerTest {
   @Test
   void recordsAreFilteredInATurnOfTheUser() throws Exception {
     CompletableFuture<Runnable> turn = new CompletableFuture<>();
-    TopicReader reader = reader();
-    SchemaDecoder schemas =
-        SchemaDecoder.of(
-            new RemoteRegistry(brokers, BROKER), Duration.ZERO, 1_000, new ManualClock(0));
-    CompletableFuture<byte[]> last =
-        new TopicFollower(
-                new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, false, 1),
-                new TopicFollower.Client("ada", () -> true, bytes -> 0, turn::complete),
-                reader,
-                new NewRecords(reader, kit.system()),
-                StreamPosition.parse("0:0"),
-                kit.system())
-            .events()
-            .runWith(Sink.last(), kit.system())
-            .toCompletableFuture();
+    CompletableFuture<byte[]> last = follow(/* cloudEvents= */ false, turn::complete);
 
     Runnable filtering = turn.get(LIMIT_S, TimeUnit.SECONDS);
     assertThat(last).isNotDone();
     filtering.run();
 
     assertThat(new String(last.get(LIMIT_S, TimeUnit.SECONDS), UTF_8)).contains("needle");
+  }
+
+  @Test
+  void aLargeRecordIsChargedWhileItWaitsForItsTurn() throws Exception {
+    record = new SimpleRecord("needle".repeat(250_000).getBytes(UTF_8));
+    CompletableFuture<Runnable> turn = new CompletableFuture<>();
+    CompletableFuture<byte[]> last = follow(/* cloudEvents= */ false, turn::complete);
+
+    Runnable filtering = turn.get(LIMIT_S, TimeUnit.SECONDS);
+    assertThat(memory.used()).isGreaterThan(7_500_000);
+    filtering.run();
+
+    assertThat(last.get(LIMIT_S, TimeUnit.SECONDS)).hasSizeGreaterThan(1_500_000);
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aLargeBatchIsNotCopiedWithoutMemory() {
+    record = new SimpleRecord(new byte[3_000_000]);
+    assertThat(memory.transients().tryPin("mallory", 20 << 20)).isNotNull();
+    TopicReader reader = reader();
+
+    // No record is wanted, so only the copy takes memory.
+    assertThat(reader.inTurn("ada", peak -> reader.read(new TopicPartition(TOPIC, 0), 0, 0, peak)))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(RetriableException.class);
+  }
+
+  private CompletableFuture<byte[]> follow(boolean cloudEvents, Executor turns) {
+    TopicReader reader = reader();
+    SchemaDecoder schemas =
+        SchemaDecoder.of(
+            new RemoteRegistry(brokers, BROKER), Duration.ZERO, 1_000, new ManualClock(0));
+    return new TopicFollower(
+            new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, 1),
+            new TopicFollower.Client("ada", () -> true, bytes -> 0, turns),
+            reader,
+            new NewRecords(reader, kit.system()),
+            StreamPosition.parse("0:0"),
+            kit.system())
+        .events()
+        .runWith(Sink.last(), kit.system())
+        .toCompletableFuture();
   }
 
   private TopicReader reader() {
@@ -81,11 +117,10 @@ class TopicFollowerTest {
         ClusterImage.EMPTY.apply(
             new TopicCreated(
                 new TopicImage(TOPIC, new TopicId(1, 2), List.of(partition), Map.of()))));
-    return new TopicReader(brokers, BROKER, Runnable::run, new ImageMetadata(images));
+    return new TopicReader(brokers, BROKER, Runnable::run, new ImageMetadata(images), memory);
   }
 
-  private static FetchResponseData oneRecord() {
-    SimpleRecord record = new SimpleRecord("needle".getBytes(UTF_8));
+  private FetchResponseData oneRecord() {
     PartitionData partition =
         new PartitionData().setRecords(MemoryRecords.withRecords(Compression.NONE, record));
     return new FetchResponseData()

@@ -2,15 +2,22 @@ package dev.ritsem.wire.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.testing.SnappyBlocks;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ControlRecordType;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -29,18 +36,51 @@ class ReadRecordsTest {
 
     ReadRecords read =
         ReadRecords.of(
-            batches, 0, List.of(new AbortedTransaction().setProducerId(7).setFirstOffset(0)), 1000);
+            batches,
+            0,
+            List.of(new AbortedTransaction().setProducerId(7).setFirstOffset(0)),
+            1000,
+            PeakMemory.uncharged());
 
     assertThat(values(read)).containsExactly("committed", "committed, too");
     assertThat(read.next()).isEqualTo(5);
   }
 
   @Test
+  void largeBlocksOfSnappyAreAnnounced() throws IOException {
+    ByteBuffer batch =
+        SnappyBlocks.asOneBlock(
+            batch(0, Collections.nCopies(30, "x".repeat(100_000)).toArray(String[]::new)));
+    List<Long> announced = new ArrayList<>();
+
+    ReadRecords.ofIntact(batch, 0, List.of(), 1, announced::add);
+
+    assertThat(announced.get(0)).isGreaterThan(3_000_000);
+    assertThatThrownBy(() -> ReadRecords.of(batch, 0, List.of(), 1, withoutRoom()))
+        .isInstanceOf(PeakMemory.NoMemoryNow.class);
+  }
+
+  @Test
+  void ordinaryBatchesBeforeALargeRecordNeedNoMemory() {
+    ByteBuffer batches = joined(batch(0, "x".repeat(1_000_000)), batch(1, "x".repeat(1_500_000)));
+
+    assertThat(ReadRecords.of(batches, 0, List.of(), 5_000_000, withoutRoom()).next()).isEqualTo(1);
+    assertThatThrownBy(() -> ReadRecords.of(batches, 1, List.of(), 5_000_000, withoutRoom()))
+        .isInstanceOf(PeakMemory.NoMemoryNow.class);
+  }
+
+  private static PeakMemory withoutRoom() {
+    SharedBudget<String> budget = new SharedBudget<>(1_000);
+    assertThat(budget.tryPin("mallory", 1_000)).isNotNull();
+    return new PeakMemory(budget, "ada");
+  }
+
+  @Test
   void aBatchCanBeReadInParts() {
     ByteBuffer batch = batch(10, "a", "b", "c");
 
-    ReadRecords first = ReadRecords.of(batch, 11, List.of(), 1);
-    ReadRecords second = ReadRecords.of(batch, first.next(), List.of(), 1);
+    ReadRecords first = ReadRecords.of(batch, 11, List.of(), 1, PeakMemory.uncharged());
+    ReadRecords second = ReadRecords.of(batch, first.next(), List.of(), 1, PeakMemory.uncharged());
 
     assertThat(values(first)).containsExactly("b");
     assertThat(first.isComplete()).isFalse();
@@ -54,7 +94,8 @@ class ReadRecordsTest {
       builder.append(0, null, ByteBuffer.allocate(5_000_000), List.of());
       builder.append(0, null, UTF_8.encode("small"), List.of());
 
-      ReadRecords read = ReadRecords.of(builder.build(), 0, List.of(), 10_000_000);
+      ReadRecords read =
+          ReadRecords.of(builder.build(), 0, List.of(), 10_000_000, PeakMemory.uncharged());
 
       assertThat(read.records()).map(ReadRecords.ReadRecord::isWhole).containsExactly(false, true);
     }
@@ -134,7 +175,9 @@ class ReadRecordsTest {
         builder.append(0, null, null, List.of(new RecordHeader("k".repeat(60_000), null)));
       }
 
-      assertThat(ReadRecords.of(builder.build(), 0, List.of(), 50_000).next()).isEqualTo(1);
+      assertThat(
+              ReadRecords.of(builder.build(), 0, List.of(), 50_000, PeakMemory.uncharged()).next())
+          .isEqualTo(1);
     }
   }
 }

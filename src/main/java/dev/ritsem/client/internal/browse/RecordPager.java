@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.browse;
 
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
@@ -141,15 +142,19 @@ public final class RecordPager {
     this.sign = query.backward() ? -1 : 1;
   }
 
-  /** Searches about one more megabyte, and returns the page as it is then. */
-  public CompletionStage<RecordPage> next() {
+  /**
+   * Searches about one more megabyte, and returns the page as it is then.
+   *
+   * @param memory for large batches; a refusal is retried like a missing leader
+   */
+  public CompletionStage<RecordPage> next(PeakMemory memory) {
     CompletionStage<Void> step =
         lanes.isEmpty()
             ? start()
             : nextLane()
                 .map(
                     lane ->
-                        read(lane)
+                        read(lane, memory)
                             .exceptionallyCompose(
                                 failure -> recover(lane, CompletionCause.of(failure))))
                 .orElseGet(RecordPager::finished);
@@ -216,19 +221,20 @@ public final class RecordPager {
   }
 
   /** Only a {@code read_committed} fetch lists aborted transactions, so it is tried first. */
-  private CompletionStage<Void> read(Lane lane) {
+  private CompletionStage<Void> read(Lane lane, PeakMemory memory) {
     long from = query.backward() ? Math.max(lane.start, lane.position - lane.span) : lane.position;
-    return fetch(lane, from, IsolationLevel.READ_COMMITTED)
+    return fetch(lane, from, IsolationLevel.READ_COMMITTED, memory)
         .thenCompose(
             stable ->
                 stable.batches().hasRemaining()
                         || stable.lastStableOffset() >= stable.highWatermark()
-                    ? scan(lane, from, stable, true)
-                    : fetch(lane, from, IsolationLevel.READ_UNCOMMITTED)
-                        .thenCompose(pending -> scan(lane, from, pending, false)));
+                    ? scan(lane, from, stable, true, memory)
+                    : fetch(lane, from, IsolationLevel.READ_UNCOMMITTED, memory)
+                        .thenCompose(pending -> scan(lane, from, pending, false, memory)));
   }
 
-  private CompletionStage<FetchedBatches> fetch(Lane lane, long from, IsolationLevel isolation) {
+  private CompletionStage<FetchedBatches> fetch(
+      Lane lane, long from, IsolationLevel isolation, PeakMemory memory) {
     int leader = state.leaderOf(lane.partition);
     return leader == ClusterState.NONE
         ? CompletableFuture.failedFuture(new LeaderNotAvailableException("it has no leader"))
@@ -237,11 +243,12 @@ public final class RecordPager {
             new RecordFetch.Source(topic.name(), topic.id(), lane.partition.partition(), leader),
             from,
             FETCH_BYTES,
-            isolation);
+            isolation,
+            memory);
   }
 
   private CompletionStage<Void> scan(
-      Lane lane, long from, FetchedBatches fetched, boolean isStable) {
+      Lane lane, long from, FetchedBatches fetched, boolean isStable, PeakMemory memory) {
     long reached = from;
     for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       reached = batch.nextOffset();
@@ -256,7 +263,9 @@ public final class RecordPager {
     }
     long to = query.backward() ? lane.position : Math.min(reached, lane.end);
     Supplier<WindowScan> scan =
-        () -> new WindowScan(query, lane.partition, schemas, from, to).scan(fetched, isStable);
+        () ->
+            new WindowScan(query, lane.partition, schemas, from, to)
+                .scan(fetched, isStable, memory);
     WindowScan first = scan.get();
     if (schemas != null && !first.missingSchemas().isEmpty()) {
       return schemas
@@ -328,7 +337,7 @@ public final class RecordPager {
                 return finished();
               });
     }
-    return cause instanceof RetriableException
+    return cause instanceof RetriableException || cause instanceof PeakMemory.NoMemoryNow
         ? retry(lane, cause)
         : CompletableFuture.failedFuture(cause);
   }

@@ -3,6 +3,7 @@ package dev.ritsem.client.internal.browse;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.browse.RecordWriter.Content;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
@@ -186,7 +187,8 @@ public final class RecordResender {
             ApiKeys.FETCH,
             RecordFetch.request(source, place.offset(), FETCH_BYTES, IsolationLevel.READ_COMMITTED),
             FetchResponseData.class)
-        .thenApply(response -> FetchedBatches.onlyIfSmall(response).orThrow());
+        .thenApply(
+            response -> FetchedBatches.onlyIfSmall(response, PeakMemory.uncharged()).orThrow());
   }
 
   private static LogRecord find(FetchedBatches fetched, RecordPlace place) {

@@ -3,6 +3,8 @@ package dev.ritsem.client.internal.browse;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
 import dev.ritsem.wire.routing.BrokerClient;
@@ -17,11 +19,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Reads committed records from the leaders. Thread-safe; does not block. */
@@ -43,26 +46,39 @@ public final class TopicReader {
   private final Executor threads;
   private final ClusterReader reader;
   private final LocalMetadata metadata;
+  private final MemoryBudget budget;
 
   /**
    * @param threads process the responses
    */
   public TopicReader(
-      BrokerClient brokers, BrokerId self, Executor threads, LocalMetadata metadata) {
+      BrokerClient brokers,
+      BrokerId self,
+      Executor threads,
+      LocalMetadata metadata,
+      MemoryBudget budget) {
     this.reader = new ClusterReader(brokers, self, threads);
     this.metadata = metadata;
     this.threads = threads;
+    this.budget = budget;
   }
 
   /**
    * Runs work that holds what it has read, once the user has few enough of those. The caller has
    * one at a time for each consumer or stream, whose number is limited.
+   *
+   * @param work gets the memory for its reads, which is held until it ends
    */
-  public <T> CompletionStage<T> inTurn(String user, Supplier<CompletionStage<T>> work) {
+  public <T> CompletionStage<T> inTurn(String user, Function<PeakMemory, CompletionStage<T>> work) {
+    PeakMemory memory = new PeakMemory(budget.transients(), user);
     return reads
         .acquireWhenFree(user, READS_OF_USER_MAX, threads)
-        .thenCompose(acquired -> work.get())
-        .whenComplete((done, failure) -> reads.release(user, 1));
+        .thenCompose(acquired -> work.apply(memory))
+        .whenComplete(
+            (done, failure) -> {
+              memory.close();
+              reads.release(user, 1);
+            });
   }
 
   /**
@@ -70,9 +86,11 @@ public final class TopicReader {
    * goes on with those that are left.
    *
    * @param bytesMax ends with the record that reaches this size
-   * @return fails with a retriable exception if there is no leader now
+   * @return fails with a retriable exception if there is no leader now, or no memory for a large
+   *     batch
    */
-  public CompletionStage<ReadRecords> read(TopicPartition partition, long offset, int bytesMax) {
+  public CompletionStage<ReadRecords> read(
+      TopicPartition partition, long offset, int bytesMax, PeakMemory memory) {
     TopicLeaders topic = topic(partition.topic());
     BrokerId leader = topic.leader(partition.partition());
     if (leader == null) {
@@ -83,9 +101,11 @@ public final class TopicReader {
             new RecordFetch.Source(topic.name(), topic.id(), partition.partition(), leader.value()),
             offset,
             FETCH_BYTES_MAX,
-            IsolationLevel.READ_COMMITTED)
+            IsolationLevel.READ_COMMITTED,
+            memory)
         .thenApply(
-            fetched -> ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax))
+            fetched ->
+                ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax, memory))
         .handle(
             (read, failure) ->
                 failure == null
@@ -96,6 +116,9 @@ public final class TopicReader {
 
   private CompletionStage<ReadRecords> afterFailure(
       TopicPartition partition, long offset, Throwable cause) {
+    if (cause instanceof PeakMemory.NoMemoryNow) {
+      return CompletableFuture.failedFuture(new ReplicaNotAvailableException(cause.getMessage()));
+    }
     if (!(cause instanceof OffsetOutOfRangeException)) {
       return CompletableFuture.failedFuture(cause);
     }

@@ -1,14 +1,17 @@
 package dev.ritsem.client.internal.browse;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.browse.RecordPage.TransactionOutcome;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.FetchedBatches;
+import dev.ritsem.wire.routing.ReadRecords;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -66,7 +69,7 @@ final class WindowScan {
   /**
    * @param isStable whether the batches were fetched with {@code read_committed}
    */
-  WindowScan scan(FetchedBatches fetched, boolean isStable) {
+  WindowScan scan(FetchedBatches fetched, boolean isStable, PeakMemory memory) {
     AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
     for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       if (batch.baseOffset() >= to) {
@@ -78,16 +81,17 @@ final class WindowScan {
               ? TransactionOutcome.ABORTED
               : isStable ? TransactionOutcome.COMMITTED : TransactionOutcome.PENDING;
       if (!batch.isControl()) {
-        scan(batch, batch.isTransactional() ? outcome : null);
+        scan(batch, batch.isTransactional() ? outcome : null, memory);
       }
     }
     return this;
   }
 
-  private void scan(RecordBatch batch, @Nullable TransactionOutcome outcome) {
+  private void scan(RecordBatch batch, @Nullable TransactionOutcome outcome, PeakMemory memory) {
+    memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
     try (RecordIterator records = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
       while (records.hasNext()) {
-        LogRecord record = records.next();
+        LogRecord record = records.next(length -> ReadRecords.holdToShow(memory, length));
         if (record.offset() >= to) {
           return;
         }

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.routing.FetchedBatches;
 import dev.ritsem.wire.routing.RecordRequests;
 import java.util.concurrent.CompletionStage;
@@ -28,13 +29,24 @@ public final class RecordFetch {
    */
   public static CompletionStage<FetchedBatches> read(
       ClusterReader reader, Source source, long offset, int maxBytes, IsolationLevel isolation) {
+    return read(reader, source, offset, maxBytes, isolation, PeakMemory.uncharged());
+  }
+
+  /** The same with a charge for a large copy. May fail with {@link PeakMemory.NoMemoryNow}. */
+  public static CompletionStage<FetchedBatches> read(
+      ClusterReader reader,
+      Source source,
+      long offset,
+      int maxBytes,
+      IsolationLevel isolation,
+      PeakMemory memory) {
     return reader
         .ask(
             source.leader(),
             ApiKeys.FETCH,
             request(source, offset, maxBytes, isolation),
             FetchResponseData.class)
-        .thenApply(response -> FetchedBatches.onlyIfSmall(response).orThrow());
+        .thenApply(response -> FetchedBatches.onlyIfSmall(response, memory).orThrow());
   }
 
   /** The request, whose response {@link FetchedBatches#only} reads. */

@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest.consume;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
@@ -27,7 +28,7 @@ final class RecordPoll {
   }
 
   /** Returns the next offset of each partition that it has read. */
-  CompletionStage<Map<TopicPartition, Long>> run() {
+  CompletionStage<Map<TopicPartition, Long>> run(PeakMemory memory) {
     return reader
         .offsets(positions.keySet(), TopicReader.END)
         .thenCompose(
@@ -35,22 +36,24 @@ final class RecordPoll {
                 read(
                     positions.entrySet().stream()
                         .filter(one -> ends.getOrDefault(one.getKey(), 0L) > one.getValue())
-                        .toList()))
+                        .toList(),
+                    memory))
         .thenApply(done -> reached);
   }
 
-  private CompletionStage<Void> read(List<Map.Entry<TopicPartition, Long>> starts) {
+  private CompletionStage<Void> read(
+      List<Map.Entry<TopicPartition, Long>> starts, PeakMemory memory) {
     if (starts.isEmpty() || records.isFull()) {
       return CompletableFuture.completedFuture(null);
     }
     TopicPartition partition = starts.get(0).getKey();
     return reader
-        .read(partition, starts.get(0).getValue(), Math.max(1, records.room()))
+        .read(partition, starts.get(0).getValue(), Math.max(1, records.room()), memory)
         .thenCompose(read -> records.prepare(read).thenApply(prepared -> add(partition, read)))
         .thenCompose(
             hasRoom ->
                 hasRoom
-                    ? readMore(starts.subList(1, starts.size()))
+                    ? readMore(starts.subList(1, starts.size()), memory)
                     : CompletableFuture.completedFuture(null));
   }
 
@@ -67,9 +70,10 @@ final class RecordPoll {
   }
 
   /** A partition that fails does not hold back the records of the others. */
-  private CompletionStage<Void> readMore(List<Map.Entry<TopicPartition, Long>> starts) {
+  private CompletionStage<Void> readMore(
+      List<Map.Entry<TopicPartition, Long>> starts, PeakMemory memory) {
     return CompletableFuture.completedFuture(starts)
-        .thenCompose(this::read)
+        .thenCompose(rest -> read(rest, memory))
         .exceptionallyCompose(
             failure ->
                 records.isEmpty()

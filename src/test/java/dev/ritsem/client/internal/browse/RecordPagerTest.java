@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.testing.Seeds;
@@ -48,6 +50,8 @@ class RecordPagerTest {
       List.of(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
   private final ClusterReader reader =
       new ClusterReader(this::respond, new BrokerId(1), Runnable::run);
+  private final SharedBudget<String> budget = new SharedBudget<>(1_000);
+  private final PeakMemory memory = new PeakMemory(budget, "ada");
   private int recordsPerFetch = 100;
   private int size = 10;
   private int unavailable = -1;
@@ -85,6 +89,20 @@ class RecordPagerTest {
   }
 
   @Test
+  void onlyLargeRecordsNeedMemory() {
+    append(0, 0, 0, "x".repeat(1_000_000));
+    append(1, 0, 1, "x".repeat(1_500_000));
+    SharedBudget<String>.Claim others = budget.pin("mallory", 1_000);
+
+    RecordPage page = read(false, List.of());
+    assertThat(page.rows()).hasSize(1);
+    assertThat(page.missing()).singleElement().asString().contains("orders-1", "no memory");
+
+    others.release();
+    assertThat(read(false, page.newer()).rows()).hasSize(1);
+  }
+
+  @Test
   void partitionsAreMergedByTimestampWithoutReadingTheWholeTopic() {
     fill(3_000);
     size = 4;
@@ -107,10 +125,10 @@ class RecordPagerTest {
     size = 100;
     for (boolean backward : List.of(true, false)) {
       RecordPager pager = pager(backward, List.of());
-      RecordPage page = pager.next().toCompletableFuture().join();
+      RecordPage page = pager.next(memory).toCompletableFuture().join();
       while (!page.done()) {
         long before = page.searched();
-        page = pager.next().toCompletableFuture().join();
+        page = pager.next(memory).toCompletableFuture().join();
         assertThat(page.searched() - before).isLessThan(10);
       }
       assertThat(page.rows())
@@ -161,7 +179,7 @@ class RecordPagerTest {
     for (boolean backward : List.of(true, false)) {
       logStart = 0;
       RecordPager pager = pager(backward, List.of());
-      assertThat(pager.next().toCompletableFuture().join().total()).isEqualTo(6);
+      assertThat(pager.next(memory).toCompletableFuture().join().total()).isEqualTo(6);
       logStart = 1;
       assertThat(values(finish(pager))).containsExactlyInAnyOrder("3", "4", "5");
     }
@@ -225,8 +243,8 @@ class RecordPagerTest {
         Runnable::run);
   }
 
-  private static RecordPage finish(RecordPager pager) {
-    return Stream.generate(() -> pager.next().toCompletableFuture().join())
+  private RecordPage finish(RecordPager pager) {
+    return Stream.generate(() -> pager.next(memory).toCompletableFuture().join())
         .limit(STEPS_MAX)
         .filter(RecordPage::done)
         .findFirst()

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.browse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.routing.FetchedBatches;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,10 @@ class WindowScanTest {
 
     WindowScan scan =
         new WindowScan(query, new TopicPartition("orders", 0), null, 0, 6)
-            .scan(new FetchedBatches((short) 0, false, batch.buffer(), 6, 6, List.of()), true);
+            .scan(
+                new FetchedBatches((short) 0, false, batch.buffer(), 6, 6, List.of()),
+                true,
+                PeakMemory.uncharged());
 
     assertThat(scan.earlyEnd()).hasValue(4);
   }

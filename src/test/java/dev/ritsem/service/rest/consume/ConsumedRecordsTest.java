@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.registryclient.RegistryReply;
@@ -38,7 +39,11 @@ class ConsumedRecordsTest {
     SimpleRecord seven = new SimpleRecord(new byte[] {0, 0, 0, 0, 1, 2, 14});
     ReadRecords read =
         ReadRecords.of(
-            MemoryRecords.withRecords(Compression.NONE, seven).buffer(), 0, List.of(), 10_000);
+            MemoryRecords.withRecords(Compression.NONE, seven).buffer(),
+            0,
+            List.of(),
+            10_000,
+            PeakMemory.uncharged());
 
     records.prepare(read).toCompletableFuture().join();
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -61,7 +63,9 @@ class RecordPollTest {
                     TOPIC, new TopicId(1, 2), List.of(partition, partition), Map.of()))));
     BrokerClient brokers =
         (broker, api, request, version) -> CompletableFuture.completedFuture(respond(api, request));
-    reader = new TopicReader(brokers, BROKER, Runnable::run, new ImageMetadata(images));
+    reader =
+        new TopicReader(
+            brokers, BROKER, Runnable::run, new ImageMetadata(images), MemoryBudget.unlimited());
   }
 
   @Test
@@ -82,7 +86,7 @@ class RecordPollTest {
     Map<TopicPartition, Long> starts = new LinkedHashMap<>();
     PARTITIONS.forEach(partition -> starts.put(partition, 0L));
     return new RecordPoll(reader, starts, new ConsumedRecords(EmbeddedFormat.BINARY, null, 10_000))
-        .run()
+        .run(PeakMemory.uncharged())
         .toCompletableFuture()
         .join();
   }

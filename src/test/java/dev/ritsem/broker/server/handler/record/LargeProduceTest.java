@@ -16,12 +16,11 @@ import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.SnappyBlocks;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
-import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +31,6 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollec
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
-import org.xerial.snappy.Snappy;
 
 /** Batches that need large buffers, while another user holds the memory. */
 class LargeProduceTest {
@@ -81,15 +79,7 @@ class LargeProduceTest {
   }
 
   private static ByteBuffer asOneBlock(int sequence) throws IOException {
-    ByteBuffer plain = batch(Compression.NONE, sequence, LARGE_BYTES);
-    int header = RecordBatch.HEADER_BYTES;
-    byte[] block = Snappy.compress(Arrays.copyOfRange(plain.array(), header, plain.limit()));
-    ByteBuffer batch = ByteBuffer.allocate(header + block.length);
-    batch.put(plain.array(), 0, header).put(block).flip();
-    batch.putInt(RecordBatch.LENGTH_AT, batch.limit() - RecordBatch.LOG_OVERHEAD_BYTES);
-    batch.putShort(RecordBatch.ATTRIBUTES_AT, (short) Compression.SNAPPY.id());
-    RecordBatch.at(batch, 0).writeCrc();
-    return batch;
+    return SnappyBlocks.asOneBlock(batch(Compression.NONE, sequence, LARGE_BYTES));
   }
 
   private static ByteBuffer batch(Compression codec, int sequence, int valueBytes) {

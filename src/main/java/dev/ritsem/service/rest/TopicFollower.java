@@ -280,6 +280,12 @@ final class TopicFollower {
 
   private void write(ByteArrayBuilder events, ReadRecord one, FoundRecord found) {
     if (topic.events()) {
+      if (CloudEvents.hasUnreadableAttribute(one.record())) {
+        warn(
+            events,
+            "the record at offset %s of %s-%s has attributes that are not text; they are left out"
+                .formatted(found.offset(), found.topic(), found.partition()));
+      }
       byte[] event = CloudEvents.json(one.record());
       if (event != null) {
         begin(events);

@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -63,6 +65,24 @@ class TopicFollowerTest {
     filtering.run();
 
     assertThat(new String(last.get(LIMIT_S, TimeUnit.SECONDS), UTF_8)).contains("needle");
+  }
+
+  @Test
+  void anEventThatLacksAnAttributeFollowsAWarning() throws Exception {
+    assertThat(eventWithSubject("a\1b")).contains("subject").doesNotContain("warning");
+    assertThat(eventWithSubject("\1".repeat(3_000)))
+        .containsSubsequence("event: warning", "offset 0 of orders-0", "specversion")
+        .doesNotContain("subject");
+  }
+
+  private String eventWithSubject(String subject) throws Exception {
+    Header[] headers = {
+      new RecordHeader("ce_specversion", "1.0".getBytes(UTF_8)),
+      new RecordHeader("ce_subject", subject.getBytes(UTF_8))
+    };
+    record = new SimpleRecord(0, null, "needle".getBytes(UTF_8), headers);
+    return new String(
+        follow(/* cloudEvents= */ true, Runnable::run).get(LIMIT_S, TimeUnit.SECONDS), UTF_8);
   }
 
   @Test

@@ -182,6 +182,17 @@ public final class CloudEvents {
     return headers.containsKey(IN_RECORD + "specversion") ? json(headers, type, value) : null;
   }
 
+  /** Whether a record has an attribute as a header that {@link #json} cannot show as text. */
+  public static boolean hasUnreadableAttribute(LogRecord record) {
+    return record.headers().stream()
+        .filter(header -> isAttribute(header.key().toLowerCase(Locale.ROOT)))
+        .anyMatch(header -> header.value() != null && text(header.value()) == null);
+  }
+
+  private static boolean isAttribute(String header) {
+    return header.startsWith(IN_RECORD) || header.equals(CONTENT_TYPE);
+  }
+
   private static byte[] json(Map<String, String> headers, String type, @Nullable ByteBuffer value) {
     ByteArrayBuilder event = new ByteArrayBuilder();
     try (JsonGenerator json = RecordText.generator(event)) {

@@ -32,6 +32,8 @@ public enum OperationLimit {
    * value about four times, which is a sixth of the heap.
    */
   DECODED_VALUE(192),
+  /** The pages that reads by key build at once. */
+  KEY_PAGES(8),
   /** An index of a remote segment. */
   REMOTE_INDEX(16),
   /** The objects of a forwarded request, while it is decoded. */

@@ -5,6 +5,7 @@ import dev.ritsem.wire.calls.KeyCondition;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.BatchRejected;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordError;
@@ -55,7 +56,8 @@ public final class ConditionalBatch {
    * Reads the conditions. A transaction marker has none: a client can add any partition to its
    * transaction, and the coordinator must be able to end it.
    *
-   * @param heldBytesMax the most that the heap allows for a stored batch or a decompressed record
+   * @param heldBytesMax the most that the heap allows for a stored batch, a block of Snappy or a
+   *     decompressed record
    * @param isErasable whether erasure may compress a part of the batch again. Its producer may have
    *     compressed it far better, so only the size without compression bounds the result
    * @throws BatchRejected if a record could not be checked, or not be read by its key
@@ -80,6 +82,11 @@ public final class ConditionalBatch {
           ErrorCode.INVALID_RECORD,
           "A topic with %s=true does not support transactions"
               .formatted(KeySequences.TOPIC_CONFIG));
+    }
+    if (Compression.inflatedAtOnce(batch) > heldBytesMax) {
+      throw tooLarge(
+          "%s bytes for a block of Snappy and its records together, unless the node gets more heap"
+              .formatted(heldBytesMax));
     }
     List<RecordError> errors = new ArrayList<>();
     long bytes = 0;

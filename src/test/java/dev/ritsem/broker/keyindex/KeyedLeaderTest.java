@@ -33,12 +33,14 @@ import dev.ritsem.broker.replication.role.Leaders;
 import dev.ritsem.broker.replication.role.RecordingOwner;
 import dev.ritsem.broker.replication.role.RefusedBatches;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.SnappyBlocks;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.RecordIterator;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -321,6 +323,20 @@ class KeyedLeaderTest {
     assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
   }
 
+  @Test
+  void aBlockOfSnappyMustFitTheHeapLikeARecord() throws IOException {
+    useSmallestHeap();
+    add(SnappyBlocks.asOneBlock(megabytes(new BatchBuilder(Compression.NONE), "a", 3)));
+    add(SnappyBlocks.asOneBlock(megabytes(new BatchBuilder(Compression.NONE), "b", 1)));
+    add(megabytes(new BatchBuilder(Compression.SNAPPY), "c", 3));
+    settle();
+    replicate();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(answers.next().isStored()).as("in small blocks").isTrue();
+  }
+
   /** Erasure compresses the rest of a batch again, perhaps far worse than its producer. */
   @Test
   void aBatchThatErasureCouldEnlargeCountsWithoutCompression() {
@@ -338,8 +354,12 @@ class KeyedLeaderTest {
   }
 
   private static ByteBuffer compressedMegabytes(String key, int records) {
+    return megabytes(new BatchBuilder(Compression.GZIP), key, records);
+  }
+
+  private static ByteBuffer megabytes(BatchBuilder builder, String key, int records) {
     return KeyedBatches.of(
-        new BatchBuilder(Compression.GZIP),
+        builder,
         0,
         IntStream.rangeClosed(1, records)
             .mapToObj(sequence -> new Numbered(key, sequence, "x".repeat(1 << 20)))

@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.keyindex.ReadKeyHandler;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
@@ -23,8 +24,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Producing, fetching and deleting records. */
 public final class RecordFeature implements Feature {
-  /** Each can hold a decompressed batch and an encoded page on the heap. */
-  private static final int KEY_READERS = 4;
+  /** One can hold a batch, a decompressed record and an encoded page on the heap. */
+  private static final int KEY_READER_BYTES = 16 << 20;
 
   private static final int KEY_READS_WAITING_MAX = 1_000;
 
@@ -48,10 +49,15 @@ public final class RecordFeature implements Feature {
 
   /** A bounded pool, so that reads by key cannot starve the threads that flush logs. */
   static Executor dedicatedKeyReaders(NodeContext node) {
-    ExecutorService pool =
-        IdleThreads.of("ritsem-key-reads", KEY_READERS, KEY_READS_WAITING_MAX, 0);
+    int threads = keyReaderCount(OperationLimit.KEY_PAGES.bytes());
+    ExecutorService pool = IdleThreads.of("ritsem-key-reads", threads, KEY_READS_WAITING_MAX, 0);
     node.shutdown().onEnd(pool::shutdown);
     return pool;
+  }
+
+  /** Two to four, as many as fit into so many bytes. */
+  static int keyReaderCount(long bytes) {
+    return (int) Math.max(2, Math.min(4, bytes / KEY_READER_BYTES));
   }
 
   @Override

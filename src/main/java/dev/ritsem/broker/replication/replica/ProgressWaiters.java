@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Listeners that wait for one partition's progress, like Kafka's fetch purgatory. Any thread
@@ -58,15 +59,27 @@ final class ProgressWaiters {
 
   /** Runs the listeners whose condition holds. */
   void fireNews() {
-    if (!isEmpty()) {
-      registrations.forEach(Registration::fireIfNews);
-    }
+    forEachSoFar(Registration::fireIfNews);
   }
 
   /** Runs all listeners: the replica changed its role, or went away. */
   void fireAll() {
-    if (!isEmpty()) {
-      registrations.forEach(Registration::fire);
+    forEachSoFar(Registration::fire);
+  }
+
+  /**
+   * Leaves out those that register meanwhile, as a listener may; they read the state themselves.
+   */
+  private void forEachSoFar(Consumer<Registration> action) {
+    if (isEmpty()) {
+      return;
+    }
+    long last = lastNumber.get();
+    for (Registration registration : registrations) {
+      if (registration.number > last) {
+        return;
+      }
+      action.accept(registration);
     }
   }
 

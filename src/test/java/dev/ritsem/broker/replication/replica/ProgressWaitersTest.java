@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.ArraySlots;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -62,6 +63,36 @@ class ProgressWaitersTest {
     register(0, true, fired::incrementAndGet);
     waiters.fireAll();
     assertThat(fired).hasValue(2);
+  }
+
+  @Test
+  void waitersThatRegisterAgainAtOnceWaitForTheNextChange() {
+    waitAgainAndAgain();
+    waitAgainAndAgain();
+    waiters.fireAll();
+    assertThat(fired).hasValue(2);
+  }
+
+  private void waitAgainAndAgain() {
+    if (fired.get() < 100) {
+      register(
+          0,
+          false,
+          () -> {
+            fired.incrementAndGet();
+            waitAgainAndAgain();
+          });
+    }
+  }
+
+  @Test
+  void waitersThatHaveGoneLeaveNoLargeTable() throws Exception {
+    for (int i = 0; i < ProgressWaiters.MAX_WAITERS; i++) {
+      register(0, false, () -> {});
+    }
+    waiters.fireAll();
+    assertThat(waiters.isEmpty()).isTrue();
+    assertThat(ArraySlots.of(waiters)).isLessThan(100);
   }
 
   @Test

@@ -1,12 +1,14 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokerLiveness;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
@@ -18,11 +20,11 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import dev.ritsem.node.internal.memory.ReplicaRoom;
-import dev.ritsem.node.internal.memory.SnapshotRoom;
+import dev.ritsem.node.internal.memory.MetadataRoom;
 import dev.ritsem.simulation.PressureSimulationTest.Mechanism;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -51,14 +53,19 @@ final class MetadataGrower {
     this.reached = reached;
   }
 
-  int replicasMax(Machine machine) {
-    return machine.id().equals(full) ? 0 : Integer.MAX_VALUE;
+  NodeRoom room(Machine machine) {
+    return machine.id().equals(full)
+        ? new NodeRoom(NodeRoom.UNLIMITED.bytes(), 0)
+        : NodeRoom.UNLIMITED;
   }
 
   /** For one controller. */
   GrowthLimit limit(BrokerLiveness liveness, Settings settings) {
-    return new WatchedReplicaRoom(new ReplicaRoom(liveness::replicasMax))
-        .and(watched(new SnapshotRoom(settings, SNAPSHOT_BYTES_MAX)));
+    return new WatchedReplicaRoom(new MetadataRoom(liveness::roomOf, settings))
+        .and(
+            watched(
+                new MetadataRoom(
+                    any -> Optional.of(NodeRoom.UNLIMITED), settings, SNAPSHOT_BYTES_MAX)));
   }
 
   void start(Cluster cluster) {
@@ -109,7 +116,7 @@ final class MetadataGrower {
   }
 
   /** No config takes the metadata beyond the limit, and none is refused that fits. */
-  private GrowthLimit watched(SnapshotRoom room) {
+  private GrowthLimit watched(MetadataRoom room) {
     return (image, request, events) -> {
       boolean isConfig = request instanceof AlterTopicConfigs;
       try {
@@ -134,10 +141,10 @@ final class MetadataGrower {
 
   /** A controller that has had the report of a registration does not forget it. */
   private final class WatchedReplicaRoom implements GrowthLimit {
-    private final ReplicaRoom room;
+    private final MetadataRoom room;
     private long refusedBrokerEpoch = -1;
 
-    WatchedReplicaRoom(ReplicaRoom room) {
+    WatchedReplicaRoom(MetadataRoom room) {
       this.room = room;
     }
 
@@ -148,8 +155,10 @@ final class MetadataGrower {
       try {
         room.check(image, request, events);
       } catch (WireException refusal) {
-        reached.add(Mechanism.PARTITION_REFUSED);
-        refusedBrokerEpoch = broker == null ? -1 : broker.epoch();
+        if (refusal.error() == ErrorCode.POLICY_VIOLATION) {
+          reached.add(Mechanism.PARTITION_REFUSED);
+          refusedBrokerEpoch = broker == null ? -1 : broker.epoch();
+        }
         throw refusal;
       }
       if (broker != null

@@ -256,7 +256,7 @@ class PressureSimulationTest {
 
     @Override
     BrokerCondition condition(Machine machine) {
-      return new BrokerCondition(0, 0, false, Set.of(), grower.replicasMax(machine));
+      return new BrokerCondition(0, 0, false, Set.of(), grower.room(machine));
     }
   }
 

@@ -10,6 +10,7 @@ import dev.ritsem.broker.liveness.ProgressProbe;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
@@ -191,7 +192,7 @@ class ShortageSimulationTest {
                 shortage == Shortage.PROGRESS ? STALL_MS : 0,
                 !replicas.fullDirectories().isEmpty(),
                 unreachable(),
-                Integer.MAX_VALUE));
+                NodeRoom.UNLIMITED));
         BrokerRegistration own =
             BrokersImage.of(process.control().images().current()).find(machine.id());
         if (own != null) {

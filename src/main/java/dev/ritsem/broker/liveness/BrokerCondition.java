@@ -1,6 +1,7 @@
 package dev.ritsem.broker.liveness;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import java.util.Set;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Set;
  * @param diskDelayMs how long its slowest disk takes to write and flush a block
  * @param isFull whether a log directory refuses records
  * @param unreachable brokers that it fails to connect to
- * @param replicasMax how many replicas it has memory for, including those that it has
+ * @param room its memory for metadata and replicas
  * @param steadyMs for how long it has reported the same symptoms, see {@link SymptomHistory}
  */
 public record BrokerCondition(
@@ -19,10 +20,10 @@ public record BrokerCondition(
     int diskDelayMs,
     boolean isFull,
     Set<BrokerId> unreachable,
-    int replicasMax,
+    NodeRoom room,
     int steadyMs) {
   public static final BrokerCondition WELL =
-      new BrokerCondition(0, 0, false, Set.of(), Integer.MAX_VALUE);
+      new BrokerCondition(0, 0, false, Set.of(), NodeRoom.UNLIMITED);
 
   /** A broker that misses more is itself cut off. */
   static final int UNREACHABLE_MAX = 32;
@@ -33,16 +34,12 @@ public record BrokerCondition(
 
   /** A measurement, without its history. */
   public BrokerCondition(
-      int loopDelayMs,
-      int diskDelayMs,
-      boolean isFull,
-      Set<BrokerId> unreachable,
-      int replicasMax) {
-    this(loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax, 0);
+      int loopDelayMs, int diskDelayMs, boolean isFull, Set<BrokerId> unreachable, NodeRoom room) {
+    this(loopDelayMs, diskDelayMs, isFull, unreachable, room, 0);
   }
 
   BrokerCondition steadyFor(int ms) {
-    return new BrokerCondition(loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax, ms);
+    return new BrokerCondition(loopDelayMs, diskDelayMs, isFull, unreachable, room, ms);
   }
 
   int delayMs() {

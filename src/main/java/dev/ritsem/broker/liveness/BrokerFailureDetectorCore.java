@@ -3,12 +3,14 @@ package dev.ritsem.broker.liveness;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -101,9 +103,8 @@ final class BrokerFailureDetectorCore {
       alive = Set.copyOf(alive);
     }
 
-    int replicasMax(BrokerId broker) {
-      Progress newest = progress.get(broker);
-      return newest == null ? Integer.MAX_VALUE : newest.replicasMax();
+    Optional<NodeRoom> roomOf(BrokerId broker) {
+      return Optional.ofNullable(progress.get(broker)).map(Progress::room);
     }
   }
 
@@ -113,10 +114,10 @@ final class BrokerFailureDetectorCore {
    * @param version of the broker's metadata
    * @param newestVersion of the controller's metadata
    * @param caughtUpAt the last time at which it had the controller's version; null if never
-   * @param replicasMax see {@link BrokerCondition}
+   * @param room see {@link BrokerCondition}
    */
   record Progress(
-      long version, long newestVersion, long at, @Nullable Long caughtUpAt, int replicasMax) {
+      long version, long newestVersion, long at, @Nullable Long caughtUpAt, NodeRoom room) {
     private static Progress after(
         @Nullable Progress before, SessionHeartbeat heartbeat, long newestVersion, long now) {
       long version = heartbeat.imageVersion();
@@ -126,8 +127,7 @@ final class BrokerFailureDetectorCore {
       } else if (before != null && version >= before.newestVersion) {
         caughtUpAt = before.at;
       }
-      return new Progress(
-          version, newestVersion, now, caughtUpAt, heartbeat.condition().replicasMax());
+      return new Progress(version, newestVersion, now, caughtUpAt, heartbeat.condition().room());
     }
   }
 

@@ -18,6 +18,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.broker.BrokerLiveness;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.controller.ChangeVoters;
 import dev.ritsem.broker.metadata.controller.CommitListener;
 import dev.ritsem.broker.metadata.controller.ControllerActor;
@@ -37,6 +38,7 @@ import dev.ritsem.broker.supervision.SupervisionTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -211,8 +213,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     }
 
     @Override
-    public int replicasMax(BrokerId broker) {
-      return newest.replicasMax(broker);
+    public Optional<NodeRoom> roomOf(BrokerId broker) {
+      return newest.roomOf(broker);
     }
 
     List<ObserverStatus> observers(Clock clock) {

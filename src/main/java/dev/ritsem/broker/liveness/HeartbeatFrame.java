@@ -2,6 +2,7 @@ package dev.ritsem.broker.liveness;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *  welcome    type i8 = 18
  *  heartbeat  type i8 = 1 | broker id i32 | broker epoch i64 | member uid i64 | number i64 | image version i64
  *             | flags i8 (1 ready, 2 wants shutdown, 4 confirms, 8 full) | token
- *             | loop delay i32 | disk delay i32 | replicas max i32 | steady ms i32
+ *             | loop delay i32 | disk delay i32 | room i64 | room for replicas i64 | steady ms i32
  *             | count i8 | unreachable broker ids i32
  *  response   type i8 = 16 | number i64 | voter id i32 | controller epoch i32 | image version i64 | fenced i8
  *             and, with type 17, the controller's part: error i16 | flags i8 (1 fenced, 2 should shut down)
@@ -131,7 +132,8 @@ public final class HeartbeatFrame {
     putToken(to, token == null ? new HeartbeatReplyToken(0, 0) : token);
     to.putInt(condition.loopDelayMs())
         .putInt(condition.diskDelayMs())
-        .putInt(condition.replicasMax())
+        .putLong(condition.room().bytes())
+        .putLong(condition.room().replicaBytes())
         .putInt(condition.steadyMs());
     to.put((byte) condition.unreachable().size());
     condition.unreachable().stream().sorted().forEach(broker -> to.putInt(broker.value()));
@@ -175,14 +177,13 @@ public final class HeartbeatFrame {
   private static BrokerCondition condition(ByteBuffer frame, boolean isFull) {
     int loopDelayMs = frame.getInt();
     int diskDelayMs = frame.getInt();
-    int replicasMax = frame.getInt();
+    NodeRoom room = new NodeRoom(frame.getLong(), frame.getLong());
     int steadyMs = frame.getInt();
     Set<BrokerId> unreachable = new HashSet<>();
     for (int left = frame.get(); left > 0; left--) {
       unreachable.add(new BrokerId(frame.getInt()));
     }
-    return new BrokerCondition(
-        loopDelayMs, diskDelayMs, isFull, unreachable, replicasMax, steadyMs);
+    return new BrokerCondition(loopDelayMs, diskDelayMs, isFull, unreachable, room, steadyMs);
   }
 
   /** Writes a voter's response with its length. */

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Fence;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Verdict;
 import dev.ritsem.broker.liveness.ClusterTimings.Profile;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,13 +69,13 @@ class BrokerFailureDetectorCoreTest {
 
   @Test
   void knowsTheRoomOfTheBrokersThatHaveReportedIt() {
-    BrokerCondition condition = new BrokerCondition(0, 0, false, Set.of(), 12);
+    BrokerCondition condition = new BrokerCondition(0, 0, false, Set.of(), new NodeRoom(12, 7));
     watch.received(
         new SessionHeartbeat(broker(2), epoch(image, 2), 102, 1, 0, true, false, condition, null),
         now);
 
-    assertThat(watch.brokers(now).replicasMax(broker(2))).isEqualTo(12);
-    assertThat(watch.brokers(now).replicasMax(broker(3))).isEqualTo(Integer.MAX_VALUE);
+    assertThat(watch.brokers(now).roomOf(broker(2))).contains(new NodeRoom(12, 7));
+    assertThat(watch.brokers(now).roomOf(broker(3))).isEmpty();
   }
 
   @Test

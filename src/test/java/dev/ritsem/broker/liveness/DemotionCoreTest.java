@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.liveness.ClusterTimings.Profile;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import java.util.HashMap;
@@ -17,10 +18,12 @@ import org.junit.jupiter.api.Test;
 /** Three brokers, of which 0 leads a partition. The controller carries out what the core asks. */
 class DemotionCoreTest {
   private static final int STEP_MS = 250;
-  private static final BrokerCondition STALLED = new BrokerCondition(0, 5_000, false, Set.of(), 0);
-  private static final BrokerCondition FULL = new BrokerCondition(0, 0, true, Set.of(), 0);
+  private static final BrokerCondition STALLED =
+      new BrokerCondition(0, 5_000, false, Set.of(), NodeRoom.UNLIMITED);
+  private static final BrokerCondition FULL =
+      new BrokerCondition(0, 0, true, Set.of(), NodeRoom.UNLIMITED);
   private static final BrokerCondition MISSES_0 =
-      new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)), 0);
+      new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)), NodeRoom.UNLIMITED);
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
   private final Map<Integer, BrokerCondition> conditions = new HashMap<>();
@@ -135,7 +138,7 @@ class DemotionCoreTest {
   void aShortPeakAmongSlowBrokersIsNoStall() {
     conditions.putAll(Map.of(0, STALLED, 1, STALLED, 2, STALLED));
     run(20);
-    conditions.put(0, new BrokerCondition(0, 60_000, false, Set.of(), 0));
+    conditions.put(0, new BrokerCondition(0, 60_000, false, Set.of(), NodeRoom.UNLIMITED));
     run(2);
 
     assertThat(demoted()).isEmpty();

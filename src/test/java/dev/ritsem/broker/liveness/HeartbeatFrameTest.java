@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.liveness.HeartbeatFrame.Greeting;
 import dev.ritsem.broker.liveness.HeartbeatFrame.MalformedException;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -100,7 +101,7 @@ class HeartbeatFrameTest {
         14,
         flag,
         !flag,
-        new BrokerCondition(15, 16, flag, Set.of(broker(1), broker(7)), 17, 18),
+        new BrokerCondition(15, 16, flag, Set.of(broker(1), broker(7)), new NodeRoom(-17, 19), 18),
         token);
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.metadata.broker;
 
 import dev.ritsem.base.BrokerId;
+import java.util.Optional;
 
 /**
  * The liveness of brokers according to Akka Cluster. It prevents a second broker from registering
@@ -11,8 +12,8 @@ public interface BrokerLiveness {
   /** Whether this incarnation of a broker is reachable. */
   boolean isAlive(BrokerRegistration registered);
 
-  /** How many replicas a broker has memory for, by its newest heartbeat; any number without one. */
-  default int replicasMax(BrokerId broker) {
-    return Integer.MAX_VALUE;
+  /** The room in a broker's newest heartbeat; empty before the first one. */
+  default Optional<NodeRoom> roomOf(BrokerId broker) {
+    return Optional.of(NodeRoom.UNLIMITED);
   }
 }

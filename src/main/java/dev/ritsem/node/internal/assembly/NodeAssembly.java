@@ -363,7 +363,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     List<BoundEndpoint> endpoints = boundEndpoints(sockets, server);
     LocalBroker localBroker = localBroker(nodeId, endpoints.get(0), dispatcher, loops);
     brokers.serve(localBroker);
-    control.takeBrokers(clusterId, server, replicas, metadataMemory::replicasMax);
+    control.takeBrokers(clusterId, server, replicas, metadataMemory::room);
     server.metrics().forEach(metrics::add);
     effective.onChange(() -> context.blockingIo().execute(() -> limitConnections(server)));
     Map<String, CompletableFuture<Void>> authorizerReady =

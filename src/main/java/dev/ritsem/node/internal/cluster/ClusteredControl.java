@@ -35,6 +35,7 @@ import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.broker.Endpoint;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.broker.RegisteredLogDir;
 import dev.ritsem.broker.metadata.config.EffectiveSettings;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -72,8 +73,7 @@ import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.internal.NodeIdentity;
 import dev.ritsem.node.internal.StartObserver;
-import dev.ritsem.node.internal.memory.ReplicaRoom;
-import dev.ritsem.node.internal.memory.SnapshotRoom;
+import dev.ritsem.node.internal.memory.MetadataRoom;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
@@ -90,8 +90,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -361,8 +361,7 @@ public final class ClusteredControl implements NodeControl {
                     new MutationQuotas(parts.settings(), parts.clock()),
                     parts.sources())
                 .withPolicies(parts.policies())
-                .within(
-                    new ReplicaRoom(liveness::replicasMax).and(new SnapshotRoom(parts.settings()))),
+                .within(new MetadataRoom(liveness::roomOf, parts.settings())),
         timings,
         VoterPolicy.of(parts.settings()),
         members,
@@ -478,7 +477,7 @@ public final class ClusteredControl implements NodeControl {
 
   @Override
   public void takeBrokers(
-      String clusterId, SocketServer server, Replicas replicas, IntSupplier replicasMax) {
+      String clusterId, SocketServer server, Replicas replicas, Supplier<NodeRoom> room) {
     condition =
         new ConditionWatch(
             new ConditionWatch.Parts(
@@ -488,7 +487,7 @@ public final class ClusteredControl implements NodeControl {
                 parts.disk(),
                 parts.directories().paths(),
                 replicas,
-                replicasMax,
+                room,
                 Objects.requireNonNull(links)::unreachable,
                 parts.images(),
                 otherBrokers,

@@ -7,6 +7,7 @@ import dev.ritsem.broker.liveness.BrokerCondition;
 import dev.ritsem.broker.liveness.ProgressProbe;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.wire.routing.BrokerClient;
@@ -23,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -56,7 +56,7 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
       Disk disk,
       List<Path> directories,
       Replicas replicas,
-      IntSupplier replicasMax,
+      Supplier<NodeRoom> room,
       Supplier<Set<BrokerId>> failingLinks,
       ImagePublisher images,
       BrokerClient brokers,
@@ -136,7 +136,7 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
         diskDelayMs,
         !parts.replicas().fullDirectories().isEmpty(),
         unreachable(),
-        parts.replicasMax().getAsInt());
+        parts.room().get());
   }
 
   private void releaseClients() {

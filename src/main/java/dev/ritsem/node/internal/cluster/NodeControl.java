@@ -6,6 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.metadata.broker.Endpoint;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
@@ -16,8 +17,8 @@ import dev.ritsem.wire.routing.BrokerClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * A node's connection to the controller and to other brokers, for a single node or in a cluster.
@@ -57,10 +58,10 @@ public interface NodeControl {
   /**
    * Accepts connections of other brokers: followers, and clients of a voter's heartbeats.
    *
-   * @param replicasMax how many replicas this node has memory for, which it tells the controller
+   * @param room for metadata and replicas on this node, which it tells the controller
    */
   void takeBrokers(
-      String clusterId, SocketServer server, Replicas replicas, IntSupplier replicasMax);
+      String clusterId, SocketServer server, Replicas replicas, Supplier<NodeRoom> room);
 
   /**
    * Registers the node as a fenced broker.

@@ -17,6 +17,7 @@ import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.RegisterBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.UnfenceBroker;
 import dev.ritsem.broker.metadata.broker.Endpoint;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.broker.RegisteredLogDir;
 import dev.ritsem.broker.metadata.config.EffectiveSettings;
 import dev.ritsem.broker.metadata.controller.CommitListener;
@@ -39,15 +40,15 @@ import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.node.internal.NodeIdentity;
-import dev.ritsem.node.internal.memory.SnapshotRoom;
+import dev.ritsem.node.internal.memory.MetadataRoom;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.NetworkException;
 
 /** The {@link NodeControl} of a single node, which runs the controller and is the only voter. */
@@ -104,7 +105,8 @@ public final class StandaloneControl implements NodeControl {
                 new MutationQuotas(settings, sources.clock()),
                 sources)
             .withPolicies(policies)
-            .within(new SnapshotRoom(settings));
+            // This node admits every request itself.
+            .within(new MetadataRoom(self -> Optional.of(NodeRoom.UNLIMITED), settings));
     this.system = system;
     this.actor =
         SupervisionTree.of(system)
@@ -178,7 +180,7 @@ public final class StandaloneControl implements NodeControl {
 
   @Override
   public void takeBrokers(
-      String clusterId, SocketServer server, Replicas replicas, IntSupplier replicasMax) {
+      String clusterId, SocketServer server, Replicas replicas, Supplier<NodeRoom> room) {
     // A single node has no other brokers.
   }
 

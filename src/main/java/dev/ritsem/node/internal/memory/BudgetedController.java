@@ -11,9 +11,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A controller that refuses metadata for which this node has no memory. Every node holds all
- * metadata, so the one that receives a request stands for the others. Their replicas differ: see
- * {@link ReplicaRoom}.
+ * A controller that refuses metadata for which this node has no memory. {@link MetadataRoom} does
+ * so for the others.
  */
 public record BudgetedController(Controller controller, MetadataMemory memory)
     implements Controller {

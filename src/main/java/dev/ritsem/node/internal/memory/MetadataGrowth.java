@@ -72,11 +72,6 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
     return NONE;
   }
 
-  /** About what it adds to a snapshot: one of the copies. */
-  long encodedBytes() {
-    return bytes / (MetadataMemory.IMAGES + MetadataMemory.ENCODED_IMAGES);
-  }
-
   private static boolean setsAny(List<ConfigOperation> operations) {
     return operations.stream().anyMatch(one -> one.type() != OperationType.DELETE);
   }
@@ -86,7 +81,8 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
   }
 
   private static long withCopies(Object added) {
-    return (MetadataMemory.IMAGES + MetadataMemory.ENCODED_IMAGES) * HeapSize.of(added);
+    long bytes = HeapSize.of(added);
+    return new ImageSize(bytes, bytes).withCopies();
   }
 
   private static MetadataGrowth of(ConfigAlteration change, ClusterImage image) {

@@ -3,12 +3,11 @@ package dev.ritsem.node.internal.memory;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
-import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -25,21 +24,12 @@ import java.util.function.Supplier;
  *
  * <p>An idle replica takes little, but any consumer can wake it. So new partitions are admitted
  * only if this node could hold all of its replicas active, and other state must leave room for
- * them. The other brokers tell the controller their {@link #replicasMax}. Thread-safe.
+ * them. Every node also tells the controller its {@link #room}. Thread-safe.
  */
 public final class MetadataMemory {
   private static final String ADMINISTRATION = "(administration)";
-  private static final long ACTIVE_REPLICA_BYTES = 20_000;
+  static final long ACTIVE_REPLICA_BYTES = 20_000;
   private static final long IDLE_REPLICA_BYTES = 3_000;
-
-  /** The controller, which may move to this node, has an image of its own. */
-  static final int IMAGES = 2;
-
-  /** The copies of the encoded image while a snapshot is saved or loaded. */
-  static final int ENCODED_IMAGES = 3;
-
-  /** What users may fill of the quorum's 63 MB for a snapshot. Without one, its log only grows. */
-  private static final long ENCODED_BYTES_MAX = 48L << 20;
 
   /** They take over a minute, after which the controller has dropped a request. */
   private static final int MEASUREMENTS_UNTIL_DROPPED = 14;
@@ -49,11 +39,10 @@ public final class MetadataMemory {
   private final Replicas replicas;
   private final Supplier<Settings> settings;
 
-  /** Read for each heartbeat, so without the lock. */
-  private volatile Measured measured = new Measured(-1, 0, 0, 0);
-
   /** Guarded by this, like all below. */
   private final MemoryBudget.Charge charge;
+
+  private Measured measured = new Measured(-1, 0, 0);
 
   /** What waking replicas would take beyond the room that is charged or reserved for them. */
   private long ifAllWakeBytes;
@@ -63,12 +52,6 @@ public final class MetadataMemory {
 
   /** Of requests that have ended since the last measurement began. */
   private long unmeasuredBytes;
-
-  /** What the requests without a response add to a snapshot. */
-  private long pendingEncodedBytes;
-
-  /** The same for those that have ended since the last measurement began. */
-  private long unmeasuredEncodedBytes;
 
   /** Requests that have timed out, the oldest first. The controller may still decide them. */
   private final Deque<Unanswered> unanswered = new ArrayDeque<>();
@@ -84,14 +67,10 @@ public final class MetadataMemory {
    * @param mostReplicas of one fenced broker. The controller may have no report of it, so this node
    *     stands for it
    */
-  private record Measured(long version, long bytes, long encodedBytes, long mostReplicas) {
+  private record Measured(long version, long bytes, long mostReplicas) {
     static Measured of(ClusterImage image) {
-      long encodedBytes = MetadataSubjects.FORMAT.sizeOf(image);
       return new Measured(
-          image.version(),
-          IMAGES * HeapSize.of(image) + ENCODED_IMAGES * encodedBytes,
-          encodedBytes,
-          mostReplicasOfFenced(image));
+          image.version(), ImageSize.of(image).withCopies(), mostReplicasOfFenced(image));
     }
   }
 
@@ -125,7 +104,6 @@ public final class MetadataMemory {
     }
     long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
     synchronized (this) {
-      checkSnapshotFits(growth);
       long ifAllWake = growth.replicas() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
       admit(growth, bytes + pendingBytes + unmeasuredBytes + ifAllWake)
           .ifPresent(
@@ -133,25 +111,9 @@ public final class MetadataMemory {
                 throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
               });
       pendingBytes += bytes;
-      pendingEncodedBytes += growth.encodedBytes();
     }
     return new Reservation(
-        () -> ended(growth, bytes, images.current().version() != before.version()),
-        () -> timedOut(growth, bytes));
-  }
-
-  private synchronized void checkSnapshotFits(MetadataGrowth growth) {
-    if (!growth.isAdministration()
-        && measured.encodedBytes()
-                + pendingEncodedBytes
-                + unmeasuredEncodedBytes
-                + growth.encodedBytes()
-            > ENCODED_BYTES_MAX) {
-      throw new WireException(
-          ErrorCode.POLICY_VIOLATION,
-          "The cluster's metadata would exceed the limit of %s MB. Delete topics or configs first."
-              .formatted(ENCODED_BYTES_MAX >> 20));
-    }
+        () -> ended(bytes, images.current().version() != before.version()), () -> timedOut(bytes));
   }
 
   /** Internal topics have the most room, because everybody's groups and transactions need them. */
@@ -165,37 +127,27 @@ public final class MetadataMemory {
   }
 
   /**
-   * How many active replicas this node can hold in all, beside its other state. Unlike {@link
-   * #reserve}, this includes the room that large accounts have to leave free, so that none of them
-   * can use it up without creating partitions.
+   * What this node has for metadata and replicas. Unlike {@link #reserve}, this includes the room
+   * that large accounts have to leave free, so that none of them can use it up with other state.
    */
-  public int replicasMax() {
-    long room = budget.roomFor(MemoryUse.METADATA) - measured.bytes();
-    long bytes = Math.max(0, Math.min(room, budget.accountLimit()));
-    return (int) Math.min(Integer.MAX_VALUE, bytes / ACTIVE_REPLICA_BYTES);
+  public NodeRoom room() {
+    return new NodeRoom(budget.roomFor(MemoryUse.METADATA), budget.accountLimit());
   }
 
   private static long mostReplicasOfFenced(ClusterImage image) {
     return BrokersImage.of(image).byId().values().stream()
         .filter(BrokerRegistration::fenced)
-        .mapToLong(broker -> ReplicaRoom.replicasOn(broker.id(), image))
+        .mapToLong(broker -> MetadataRoom.replicasOn(broker.id(), image))
         .max()
         .orElse(0);
   }
 
-  private synchronized void ended(MetadataGrowth growth, long bytes, boolean mayHaveAdded) {
-    awaitMeasurement(growth);
+  private synchronized void ended(long bytes, boolean mayHaveAdded) {
     pendingBytes -= bytes;
     unmeasuredBytes += mayHaveAdded ? bytes : 0;
   }
 
-  private synchronized void awaitMeasurement(MetadataGrowth growth) {
-    pendingEncodedBytes -= growth.encodedBytes();
-    unmeasuredEncodedBytes += growth.encodedBytes();
-  }
-
-  private synchronized void timedOut(MetadataGrowth growth, long bytes) {
-    awaitMeasurement(growth);
+  private synchronized void timedOut(long bytes) {
     boolean joins = !unanswered.isEmpty() && unanswered.getLast().measurement() == measurements;
     long earlier = joins ? unanswered.removeLast().bytes() : 0;
     unanswered.add(new Unanswered(measurements, earlier + bytes));
@@ -204,11 +156,9 @@ public final class MetadataMemory {
   /** Updates the charge. Takes some 40 ms for 10,000 topics. One call at a time. */
   void measure() {
     long covered;
-    long coveredEncoded;
     Measured last;
     synchronized (this) {
       covered = unmeasuredBytes;
-      coveredEncoded = unmeasuredEncodedBytes;
       last = measured;
     }
     ClusterImage image = images.current();
@@ -225,7 +175,6 @@ public final class MetadataMemory {
       ifAllWakeBytes =
           Math.max(ifAllActive, now.mostReplicas() * ACTIVE_REPLICA_BYTES) - ofReplicas - reserved;
       unmeasuredBytes -= covered;
-      unmeasuredEncodedBytes -= coveredEncoded;
       measurements++;
       while (!unanswered.isEmpty()
           && measurements - unanswered.element().measurement() >= MEASUREMENTS_UNTIL_DROPPED) {

@@ -132,25 +132,6 @@ class MetadataMemoryTest {
     assertThat(budget.admit("heavy", MemoryUse.PRODUCERS, 1_000)).isPresent();
   }
 
-  @Test
-  void usersCannotGrowTheMetadataBeyondWhatFitsIntoASnapshot() {
-    MetadataMemory ofLargeHeap =
-        new MetadataMemory(
-            MemoryBudget.unlimited(), images, new ReplicasInMemory(List.of()), Settings::defaults);
-    String value = "x".repeat(1 << 20);
-    for (int i = 0; i < 47; i++) {
-      cluster.apply(new GroupConfigsChanged("g" + i, Map.of("a", value), Set.of()));
-    }
-    images.publish(cluster.image);
-    ofLargeHeap.measure();
-
-    assertThat(ofLargeHeap.reserve(creationOf("a", 10_000))).isNotNull();
-    ofLargeHeap.measure(); // does not see the pending request
-    assertThatThrownBy(() -> ofLargeHeap.reserve(creationOf("b", 10_000)))
-        .hasMessageContaining("48 MB");
-    assertThat(ofLargeHeap.reserve(creationOf(SystemTopics.CONSUMER_OFFSETS, 5))).isNotNull();
-  }
-
   private static CreateTopics creationOf(String topic, int partitions) {
     return new CreateTopics(
         List.of(new NewTopic(topic, partitions, 1, List.of(), Map.of())), false);

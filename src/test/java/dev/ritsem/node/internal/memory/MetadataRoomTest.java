@@ -3,11 +3,17 @@ package dev.ritsem.node.internal.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.ControllerCore;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
@@ -17,17 +23,21 @@ import dev.ritsem.broker.metadata.topic.NewReassignment;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.ReplicaAssignment;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterReassignments;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.testing.ReplicasInMemory;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class ReplicaRoomTest {
+class MetadataRoomTest {
   private static final int CROWDED = 1;
   private static final int OTHER = 2;
+  private static final String LIST = "many.members";
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
 
@@ -38,13 +48,13 @@ class ReplicaRoomTest {
       new MetadataMemory(
           budget, new ImagePublisher(), new ReplicasInMemory(List.of()), Settings::defaults);
   private final ControllerCore core =
-      cluster.core.within(
-          new ReplicaRoom(id -> id.value() == CROWDED ? memory.replicasMax() : Integer.MAX_VALUE));
+      cluster.core.within(new MetadataRoom(this::reportOf, Settings.defaults()));
+  private boolean hasReported = true;
 
   @Test
   void aBrokerGetsOnlyTheReplicasThatFitBesideItsOtherState() {
     budget.charge("mallory", MemoryUse.PRODUCERS).resize(budget.accountLimit());
-    commit(creationOn(CROWDED, "a", 31));
+    commit(creationOn(CROWDED, "a", 29)); // the metadata takes the room of two more
 
     assertRefused(creationOn(CROWDED, "b", 2));
     commit(creationOn(CROWDED, "b", 1));
@@ -76,14 +86,77 @@ class ReplicaRoomTest {
   @Test
   void aFullBrokerRefusesOnlyItsOwnNewPartitionsOfUsers() {
     commit(creationOn(CROWDED, "a", 10));
-    budget.charge("mallory", MemoryUse.PRODUCERS).resize(budget.limit());
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(3_000_000);
     assertRefused(creationOn(CROWDED, "b", 1));
 
     commit(creationOn(OTHER, "b", 1));
+    budget.charge("trudy", MemoryUse.PRODUCERS).resize(budget.limit());
     commit(creationOn(CROWDED, SystemTopics.CONSUMER_OFFSETS, 1));
     commit(secondPartitionOn(CROWDED, SystemTopics.CONSUMER_OFFSETS));
     NewReassignment move = new NewReassignment(new TopicPartition("b", 0), List.of(CROWDED));
     commit(new AlterReassignments(List.of(move), false));
+  }
+
+  @Test
+  void metadataLeavesTheFullestNodeWithinItsBudget() {
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(budget.accountLimit());
+    commit(creationOn(CROWDED, "a", 20));
+
+    assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> commit(longConfigOf("t" + i))))
+        .hasMessageContaining("Node 1 has no memory for more topics and configs");
+
+    assertThat(budget.used() + 20 * 20_000 + ImageSize.of(cluster.image).withCopies())
+        .isBetween(budget.limit() * 8 / 10, budget.limit() * 9 / 10);
+  }
+
+  @Test
+  void withoutAnyRoomConfigsShrinkAndRetentionsChange() {
+    commit(longConfigOf("a"));
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(budget.limit());
+
+    assertRefused(change(ConfigOperation.set(LIST, listOf(3_000))));
+    commit(change(ConfigOperation.set(LIST, listOf(100))));
+    commit(change(ConfigOperation.set("retention.ms", "1000")));
+    commit(change(ConfigOperation.delete(LIST)));
+  }
+
+  @Test
+  void littleIsAdmittedUntilEachUnfencedNodeHasReported() {
+    hasReported = false;
+    commit(creationOn(CROWDED, "a", 60));
+
+    assertThatThrownBy(() -> commit(creationOn(CROWDED, "b", 60)))
+        .isInstanceOfSatisfying(
+            WireException.class,
+            refusal -> assertThat(refusal.error()).isEqualTo(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
+    commit(creationOn(CROWDED, SystemTopics.CONSUMER_OFFSETS, 60));
+
+    cluster.fence(CROWDED);
+    commit(creationOn(OTHER, "b", 200));
+  }
+
+  private Optional<NodeRoom> reportOf(BrokerId node) {
+    return node.value() == CROWDED
+        ? Optional.of(memory.room()).filter(room -> hasReported)
+        : Optional.of(NodeRoom.UNLIMITED);
+  }
+
+  private static CreateTopics longConfigOf(String topic) {
+    List<ReplicaAssignment> elsewhere = List.of(new ReplicaAssignment(0, List.of(OTHER)));
+    Map<String, String> configs = Map.of(LIST, listOf(1_500));
+    return new CreateTopics(
+        List.of(
+            new NewTopic(topic, NewTopic.USE_DEFAULT, NewTopic.USE_DEFAULT, elsewhere, configs)),
+        false);
+  }
+
+  private static String listOf(int entries) {
+    return IntStream.range(0, entries).mapToObj(i -> i + ":1").collect(Collectors.joining(","));
+  }
+
+  private static AlterTopicConfigs change(ConfigOperation operation) {
+    return new AlterTopicConfigs(
+        List.of(ConfigAlteration.incremental("a", List.of(operation))), false);
   }
 
   private void assertRefused(ControllerRequest<?> request) {

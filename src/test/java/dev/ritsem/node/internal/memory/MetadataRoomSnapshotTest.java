@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.metadata.MetadataSubjects;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.broker.metadata.config.ConfigEvent.GroupConfigsChanged;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.ControllerCore;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
@@ -16,14 +18,17 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class SnapshotRoomTest {
+class MetadataRoomSnapshotTest {
   private static final long BYTES_MAX = 20_000;
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
   private final ControllerCore core =
-      cluster.core.within(new SnapshotRoom(Settings.defaults(), BYTES_MAX));
+      cluster.core.within(
+          new MetadataRoom(any -> Optional.of(NodeRoom.UNLIMITED), Settings.defaults(), BYTES_MAX));
 
   @Test
   void theControllerRefusesWhatNoSnapshotCouldHold() {
@@ -41,6 +46,24 @@ class SnapshotRoomTest {
     commit(setting("retention.ms", "1000"));
     assertThatThrownBy(() -> commit(setting("min.insync.replicas", "1")))
         .hasMessageContaining("would exceed");
+  }
+
+  @Test
+  void usersMayFill48Megabytes() {
+    String value = "x".repeat(1 << 20);
+    for (int i = 0; i < 47; i++) {
+      cluster.apply(new GroupConfigsChanged("g" + i, Map.of("a", value), Set.of()));
+    }
+    cluster.commit(newController().decide(cluster.image, creationOf("a", 1)));
+    cluster.apply(new GroupConfigsChanged("last", Map.of("a", value), Set.of()));
+
+    assertThatThrownBy(() -> newController().decide(cluster.image, creationOf("b", 1)))
+        .hasMessageContaining("48 MB");
+  }
+
+  private ControllerCore newController() {
+    return cluster.core.within(
+        new MetadataRoom(any -> Optional.of(NodeRoom.UNLIMITED), Settings.defaults()));
   }
 
   private void fill() {

@@ -1,0 +1,195 @@
+package dev.ritsem.node.internal.memory;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.broker.NodeRoom;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.controller.EventWrites;
+import dev.ritsem.broker.metadata.controller.GrowthLimit;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
+import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The controller's limit on what users add to the metadata: it must fit into a snapshot and, with
+ * their replicas, into every node. Internal topics, administration and changes that add nothing
+ * always pass. Used by one thread at a time.
+ */
+public final class MetadataRoom implements GrowthLimit {
+  /** What users may fill of the quorum's 63 MB for a snapshot. Without one, its log only grows. */
+  private static final long SNAPSHOT_BYTES_MAX = 48L << 20;
+
+  /**
+   * A node without room for replicas still takes metadata, up to this part of {@link
+   * NodeRoom#replicaBytes}. So it does not stop the creation of topics on the others.
+   */
+  private static final int SPARE_PART = 8;
+
+  /** What a new controller admits in all before it has the reports, so that few requests fail. */
+  private static final long UNREPORTED_BYTES_MAX = 2L << 20;
+
+  private final Function<BrokerId, Optional<NodeRoom>> reports;
+  private final Settings settings;
+  private final long snapshotBytesMax;
+
+  /** Measuring takes long, so this is the last measurement plus the events since. */
+  private ImageSize atMost = new ImageSize(0, 0);
+
+  /** The controller epoch of the last measurement; other controllers may have added anything. */
+  private int measuredEpoch = -1;
+
+  private long unreportedBytes;
+
+  /**
+   * @param reports the newest {@link MetadataMemory#room} of a node
+   */
+  public MetadataRoom(Function<BrokerId, Optional<NodeRoom>> reports, Settings settings) {
+    this(reports, settings, SNAPSHOT_BYTES_MAX);
+  }
+
+  public MetadataRoom(
+      Function<BrokerId, Optional<NodeRoom>> reports, Settings settings, long snapshotBytesMax) {
+    this.reports = reports;
+    this.settings = settings;
+    this.snapshotBytesMax = snapshotBytesMax;
+  }
+
+  @Override
+  public void check(ClusterImage image, ControllerRequest<?> request, List<MetadataEvent> events) {
+    if (events.isEmpty()) {
+      return;
+    }
+    Map<BrokerId, Long> newReplicas = replicasOfUser(events, image);
+    boolean needsMemory = !newReplicas.isEmpty() || isOtherGrowthOfUser(request, image);
+    long stored = events.stream().mapToLong(EventWrites::sizeOf).sum();
+    // Short topic configs need no memory, because they lower retentions. They add up in a snapshot.
+    boolean isLimited = needsMemory || request instanceof AlterTopicConfigs;
+    ImageSize added = new ImageSize(stored + (isLimited ? HeapSize.of(events) : 0), stored);
+    atMost = atMost.plus(added);
+    if (!isLimited) {
+      return;
+    }
+    Function<ImageSize, Optional<String>> refusal =
+        size ->
+            refusalOfSnapshot(size)
+                .or(() -> needsMemory ? refusalOfNode(size, newReplicas, image) : Optional.empty());
+    if (measuredEpoch != image.controllerEpoch() || refusal.apply(atMost).isPresent()) {
+      ImageSize after = ImageSize.of(image.applyAll(events));
+      Optional<String> why = refusal.apply(after);
+      if (why.isPresent() && after.encoded() > ImageSize.of(image).encoded()) {
+        throw new WireException(ErrorCode.POLICY_VIOLATION, why.get());
+      }
+      atMost = after;
+      measuredEpoch = image.controllerEpoch();
+    }
+    if (needsMemory && lacksReport(image)) {
+      long mostReplicas = newReplicas.values().stream().reduce(0L, Math::max);
+      admitUnreported(added.withCopies() + mostReplicas * MetadataMemory.ACTIVE_REPLICA_BYTES);
+    }
+  }
+
+  private Optional<String> refusalOfSnapshot(ImageSize size) {
+    return size.encoded() <= snapshotBytesMax
+        ? Optional.empty()
+        : Optional.of(
+            "The cluster's metadata would exceed the limit of %s MB. Delete topics or configs first."
+                .formatted(snapshotBytesMax >> 20));
+  }
+
+  private Optional<String> refusalOfNode(
+      ImageSize size, Map<BrokerId, Long> newReplicas, ClusterImage image) {
+    long partitions = TopicsImage.of(image).partitionCount();
+    for (BrokerId node : BrokersImage.of(image).byId().keySet()) {
+      NodeRoom room = reports.apply(node).orElse(NodeRoom.UNLIMITED);
+      long more = newReplicas.getOrDefault(node, 0L);
+      // Counting replicas takes longer, and a node has at most one of each partition.
+      if (!fits(room, size, partitions, more) && !fits(room, size, replicasOn(node, image), more)) {
+        return Optional.of(
+            "Node %s has no memory for more %s: delete unused ones, or increase its heap"
+                .formatted(node.value(), more > 0 ? "partitions" : "topics and configs"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean fits(NodeRoom room, ImageSize size, long replicas, long newReplicas) {
+    long ofReplicas = (replicas + newReplicas) * MetadataMemory.ACTIVE_REPLICA_BYTES;
+    long rest = room.bytes() - size.withCopies();
+    return newReplicas > 0
+        ? ofReplicas <= Math.min(rest, room.replicaBytes())
+        : Math.min(ofReplicas, room.replicaBytes()) <= rest + room.replicaBytes() / SPARE_PART;
+  }
+
+  private boolean lacksReport(ClusterImage image) {
+    return BrokersImage.of(image).byId().values().stream()
+        .anyMatch(node -> !node.fenced() && reports.apply(node.id()).isEmpty());
+  }
+
+  private void admitUnreported(long bytes) {
+    if (unreportedBytes + bytes > UNREPORTED_BYTES_MAX) {
+      throw new WireException(
+          ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+          "The new controller does not know the memory of all nodes yet; try again later.");
+    }
+    unreportedBytes += bytes;
+  }
+
+  /** Other than by partitions, for which the events tell whether they are internal. */
+  private boolean isOtherGrowthOfUser(ControllerRequest<?> request, ClusterImage image) {
+    if (request instanceof CreateTopics || request instanceof CreatePartitions) {
+      return false;
+    }
+    MetadataGrowth growth = MetadataGrowth.of(request, image, settings);
+    return !growth.equals(MetadataGrowth.NONE) && !growth.isAdministration();
+  }
+
+  private static Map<BrokerId, Long> replicasOfUser(
+      List<MetadataEvent> events, ClusterImage image) {
+    Map<BrokerId, Long> added = new TreeMap<>();
+    for (MetadataEvent event : events) {
+      for (PartitionRegistration partition : createdByUser(event, image)) {
+        partition.replicas().forEach(broker -> added.merge(broker, 1L, Long::sum));
+      }
+    }
+    return added;
+  }
+
+  private static List<PartitionRegistration> createdByUser(
+      MetadataEvent event, ClusterImage image) {
+    if (event instanceof TopicCreated created && !isInternal(created.topic())) {
+      return created.topic().partitions();
+    } else if (event instanceof PartitionsCreated created) {
+      TopicImage topic = TopicsImage.of(image).find(created.topicId());
+      return topic != null && isInternal(topic) ? List.of() : created.partitions();
+    }
+    return List.of();
+  }
+
+  private static boolean isInternal(TopicImage topic) {
+    return SystemTopics.isManagedByBrokers(topic.name());
+  }
+
+  static long replicasOn(BrokerId broker, ClusterImage image) {
+    return TopicsImage.of(image).all().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(partition -> partition.replicas().contains(broker))
+        .count();
+  }
+}

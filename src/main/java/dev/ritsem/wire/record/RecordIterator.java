@@ -152,6 +152,8 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   }
 
   /**
+   * Like {@link #next()}.
+   *
    * @param beforeReading gets the record's size, unless the record exceeds the bound
    */
   public LogRecord next(IntConsumer beforeReading) {

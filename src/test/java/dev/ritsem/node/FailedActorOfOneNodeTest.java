@@ -65,6 +65,7 @@ class FailedActorOfOneNodeTest {
       assertThat(node.get("/health/live").body()).contains("the actor replicas fails again");
       assertThat(admin.describeHealth().toCompletableFuture().get().status())
           .isEqualTo(Health.Status.DEGRADED);
+      node.awaitEndedRunsFreed();
     } finally {
       node.node().stop().toCompletableFuture().get();
     }

@@ -116,6 +116,7 @@ class FailedActorsTest {
     failAndRecover(CONTROLLER, FailedActorsTest::kill);
 
     assertThat(nodes.stream().mapToLong(one -> one.restarts().nodeCount()).sum()).isEqualTo(2);
+    nodes.forEach(ObservedNode::awaitEndedRunsFreed);
     requireAllRecords();
   }
 

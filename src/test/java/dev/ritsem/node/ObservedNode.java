@@ -3,6 +3,7 @@ package dev.ritsem.node;
 import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.node.internal.NodeSettings;
@@ -15,6 +16,7 @@ import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.RunningActors;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ final class ObservedNode implements StartObserver, Feature {
 
   private final int httpPort = FreePorts.next();
   private final AtomicInteger runs = new AtomicInteger();
+  private final List<WeakReference<MemoryBudget>> budgets = new CopyOnWriteArrayList<>();
   private final CompletableFuture<RitsemNode> node;
   private volatile @Nullable ActorSystem<?> system;
 
@@ -54,6 +58,17 @@ final class ObservedNode implements StartObserver, Feature {
   @Override
   public void start(NodeContext context) {
     system = context.system();
+    budgets.add(new WeakReference<>(context.memory()));
+  }
+
+  /** Waits until only the current run is left on the heap. */
+  void awaitEndedRunsFreed() {
+    Patience.await(
+        "ended runs are freed",
+        () -> {
+          System.gc();
+          return budgets.stream().filter(budget -> !budget.refersTo(null)).count() == 1;
+        });
   }
 
   /** HTTP is the last thing that a node serves. */

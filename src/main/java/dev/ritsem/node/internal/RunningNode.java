@@ -21,6 +21,7 @@ import dev.ritsem.node.internal.assembly.NodeAssembly;
 import dev.ritsem.node.internal.assembly.NodeRun;
 import dev.ritsem.node.internal.assembly.NodeRunEnd;
 import dev.ritsem.node.internal.assembly.RestartingNode;
+import dev.ritsem.node.internal.assembly.ServingNode;
 import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.node.internal.cluster.KnownVoters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -33,15 +34,19 @@ import java.util.function.Function;
 /** A node that has started. Commands and tests can also give it a clock, a disk and an observer. */
 public final class RunningNode implements RitsemNode {
   private final BrokerId nodeId;
-  private final NodeRun firstRun;
+  private final ServingNode serving;
   private final Metrics metrics;
   private final Connector inProcess;
   private final NodeRunEnd end;
 
   private RunningNode(
-      BrokerId nodeId, NodeRun firstRun, Metrics metrics, LocalBroker localBroker, NodeRunEnd end) {
+      BrokerId nodeId,
+      ServingNode serving,
+      Metrics metrics,
+      LocalBroker localBroker,
+      NodeRunEnd end) {
     this.nodeId = nodeId;
-    this.firstRun = firstRun;
+    this.serving = serving;
     this.metrics = metrics;
     this.inProcess = new InProcessConnector(localBroker);
     this.end = end;
@@ -49,7 +54,7 @@ public final class RunningNode implements RitsemNode {
 
   /** A node in an application's actor system, which is never restarted. */
   public static RitsemNode of(BrokerId nodeId, NodeRun run, Metrics metrics) {
-    return new RunningNode(nodeId, run, metrics, run.localBroker(), run.end());
+    return new RunningNode(nodeId, ServingNode.of(run), metrics, run.localBroker(), run.end());
   }
 
   /**
@@ -101,7 +106,7 @@ public final class RunningNode implements RitsemNode {
             },
             RestartingNode.Pauses.DEFAULT);
     return node.start("ritsem-node-" + nodeId)
-        .thenApply(run -> new RunningNode(nodeId, run, metrics, node, node));
+        .thenApply(serving -> new RunningNode(nodeId, serving, metrics, node, node));
   }
 
   /**
@@ -119,12 +124,12 @@ public final class RunningNode implements RitsemNode {
 
   @Override
   public String clusterId() {
-    return firstRun.clusterId();
+    return serving.clusterId();
   }
 
   @Override
   public List<BoundEndpoint> boundEndpoints() {
-    return firstRun.boundEndpoints();
+    return serving.boundEndpoints();
   }
 
   @Override
@@ -134,7 +139,7 @@ public final class RunningNode implements RitsemNode {
 
   @Override
   public List<Path> logDirectories() {
-    return firstRun.logDirectories();
+    return serving.logDirectories();
   }
 
   @Override

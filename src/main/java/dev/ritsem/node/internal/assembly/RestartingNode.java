@@ -31,7 +31,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
 
   private final Function<Map<String, Integer>, NodeStart> starts;
   private final Pauses pauses;
-  private final CompletableFuture<NodeRun> first = new CompletableFuture<>();
+  private final CompletableFuture<ServingNode> first = new CompletableFuture<>();
   private final CompletableFuture<Done> stopRequested = new CompletableFuture<>();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
@@ -85,11 +85,11 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
    *
    * @return completes when the node serves for the first time
    */
-  public CompletionStage<NodeRun> start(String threadName) {
+  public CompletionStage<ServingNode> start(String threadName) {
     new Thread(this::runUntilStopped, threadName).start();
     // What the caller does next may wait for this node, and so must not run on that thread.
     return first.thenApplyAsync(
-        run -> run, next -> new Thread(next, threadName + "-started").start());
+        node -> node, next -> new Thread(next, threadName + "-started").start());
   }
 
   /** Stops the node; it does not restart. May be called several times. */
@@ -163,7 +163,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
       synchronized (this) {
         current = run;
       }
-      if (!first.complete(run)) {
+      if (!first.complete(ServingNode.of(run))) {
         logger.info("Node restarted as a new incarnation");
       }
       return run;
@@ -209,7 +209,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
 
   @Override
   public BrokerAddress address() {
-    return first.join().localBroker().address();
+    return first.join().address();
   }
 
   // No response while the node restarts, as with a closed socket: the client's timeout applies.

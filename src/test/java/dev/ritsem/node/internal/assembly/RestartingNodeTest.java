@@ -39,7 +39,7 @@ class RestartingNodeTest {
 
   @Test
   void aRemovedNodeRestartsWithTheSamePorts() throws Exception {
-    CompletionStage<NodeRun> first = node.start("restarting");
+    CompletionStage<ServingNode> first = node.start("restarting");
     Life one = serving(next());
     assertThat(first.toCompletableFuture().get().boundEndpoints()).isEqualTo(Life.ENDPOINTS);
 
@@ -78,7 +78,7 @@ class RestartingNodeTest {
 
   @Test
   void aFirstStartThatFailsIsTheEnd() throws Exception {
-    CompletionStage<NodeRun> first = node.start("restarting");
+    CompletionStage<ServingNode> first = node.start("restarting");
     next().outcome.completeExceptionally(new NodeStartException("no disk", new Exception()));
 
     assertThatThrownBy(() -> first.toCompletableFuture().get()).hasMessageContaining("no disk");
@@ -88,7 +88,7 @@ class RestartingNodeTest {
 
   @Test
   void aFirstStartThatTheClusterInterruptsIsRepeated() throws Exception {
-    CompletionStage<NodeRun> first = node.start("restarting");
+    CompletionStage<ServingNode> first = node.start("restarting");
     next().outcome.completeExceptionally(new NodeEndedException());
     Life life = serving(next());
     first.toCompletableFuture().get();
@@ -97,7 +97,7 @@ class RestartingNodeTest {
 
   @Test
   void laterStartsAreRepeatedAfterAnyFailure() throws Exception {
-    CompletionStage<NodeRun> first = node.start("restarting");
+    CompletionStage<ServingNode> first = node.start("restarting");
     Life one = serving(next());
     first.toCompletableFuture().get();
     one.ended.complete(Done.getInstance());
@@ -109,7 +109,7 @@ class RestartingNodeTest {
 
   @Test
   void stoppingWaitsForTheEndOfTheNode() throws Exception {
-    CompletionStage<NodeRun> first = node.start("restarting");
+    CompletionStage<ServingNode> first = node.start("restarting");
     Life life = serving(next());
     first.toCompletableFuture().get();
     CompletionStage<Done> stopped = node.run();
@@ -121,7 +121,7 @@ class RestartingNodeTest {
 
   @Test
   void stoppingEndsAStartThatWaitsForOthers() throws Exception {
-    CompletionStage<NodeRun> first = node.start("restarting");
+    CompletionStage<ServingNode> first = node.start("restarting");
     next();
 
     node.run().toCompletableFuture().get();

@@ -38,6 +38,12 @@ public final class MemoryBudget {
   /** Transient holdings always have this part of the budget. */
   private static final int TRANSIENT_PART = 5;
 
+  /** What a request with a megabyte of data holds at most, with its copies and its connection. */
+  private static final long ORDINARY_REQUEST_BYTES = 6 << 20;
+
+  /** In a tiny budget, an ordinary request has only this part. */
+  private static final int ORDINARY_REQUEST_PART = 10;
+
   private static final int TIMES_THE_REST = 4;
 
   /** For state that is in use: one account alone gets nine tenths. */
@@ -172,7 +178,9 @@ public final class MemoryBudget {
     this.limit = limit;
     this.durableLimit = limit - limit / TRANSIENT_PART;
     this.transientLimit = limit;
-    this.transients = new SharedBudget<>(limit);
+    this.transients =
+        SharedBudget.keepingRoomFor(
+            Math.min(ORDINARY_REQUEST_BYTES, limit / ORDINARY_REQUEST_PART), limit);
   }
 
   /** A budget that refuses nothing. */

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * needs, and others still get their part.
  *
  * <p>A {@linkplain #pin pinned} claim cannot be taken back. It counts against its owner, but owners
- * with little or none of such claims always keep a quarter of the limit between them.
+ * with little or none of such claims always keep a quarter of the limit between them. However small
+ * the limit becomes, an owner with no more than one {@linkplain #keepingRoomFor ordinary request}
+ * holds little.
  *
  * <p>Thread-safe.
  *
@@ -27,7 +29,11 @@ public final class SharedBudget<K> {
   /** An owner whose pins stay within this part of the limit holds little. */
   private static final int LITTLE_PART = 16;
 
+  /** The reserve holds the ordinary requests of a heavy owner, of the node's work, and one more. */
+  private static final int RESERVED_REQUESTS = 3;
+
   private final long ownerLimit;
+  private final long ordinary;
   private final BackgroundWork<K> background = new BackgroundWork<>(this);
 
   /** Guarded by this, like all below. */
@@ -47,7 +53,7 @@ public final class SharedBudget<K> {
   /** The owners with claims that can be taken back. */
   private final TreeSet<Owner> largestOwners =
       new TreeSet<>(
-          Comparator.comparingLong((Owner owner) -> -owner.amount)
+          Comparator.comparingLong((Owner owner) -> -owner.weight())
               .thenComparingLong(owner -> owner.number));
 
   private final class Owner {
@@ -68,6 +74,11 @@ public final class SharedBudget<K> {
     private Owner(K key) {
       this.key = key;
     }
+
+    /** The pins of an ordinary request do not make an owner lose claims before others. */
+    private long weight() {
+      return amount - Math.min(pinnedAmount, ordinary);
+    }
   }
 
   /** A part of the budget that something holds until it is released, or taken back. */
@@ -83,8 +94,10 @@ public final class SharedBudget<K> {
     private volatile long amount;
     private volatile boolean lost;
     private boolean released;
-    private boolean isInReserve;
     private boolean isOfBackground;
+
+    /** What it was given of the reserve. It takes no more of that when it grows. */
+    private long ofReserve;
 
     private Claim(K owner, long number, @Nullable Runnable onLost) {
       this.owner = owner;
@@ -151,8 +164,21 @@ public final class SharedBudget<K> {
    * @param ownerLimit an owner that holds more loses claims even if the budget is not used up
    */
   public SharedBudget(long limit, long ownerLimit) {
+    this(limit, ownerLimit, 0);
+  }
+
+  private SharedBudget(long limit, long ownerLimit, long ordinary) {
     this.limit = limit;
     this.ownerLimit = ownerLimit;
+    this.ordinary = ordinary;
+  }
+
+  /**
+   * A budget in which an owner may pin or claim the amount of an ordinary request, whatever one
+   * other owner holds.
+   */
+  static <K> SharedBudget<K> keepingRoomFor(long ordinary, long limit) {
+    return new SharedBudget<>(limit, Long.MAX_VALUE, ordinary);
   }
 
   /**
@@ -172,9 +198,9 @@ public final class SharedBudget<K> {
 
   /**
    * The same, unless pinned claims would take half of the limit for this owner, or three quarters
-   * for all; then returns null. One claim always fits, however large. Background work counts as a
-   * quarter at most. Owners that hold little have a reserve of another quarter, which the others
-   * cannot use up.
+   * for all; then returns null. Only an owner that holds little may exceed the whole limit, with
+   * one claim of any size. Background work counts as a quarter at most. Owners that hold little
+   * have a reserve, which the others cannot use up.
    */
   public @Nullable Claim tryPin(K owner, long amount) {
     Claim claim = pin(owner, 0);
@@ -184,13 +210,24 @@ public final class SharedBudget<K> {
           long own = known == null ? 0 : known.pinnedAmount;
           long quarter = limit / UNPINNED_PART;
           long counted = pinned - backgroundExcess();
-          boolean fits = own < limit / 2 && counted < limit - quarter;
-          claim.isInReserve = !fits && own + amount <= limit / LITTLE_PART;
-          if (fits || (claim.isInReserve && pinnedInReserve < quarter)) {
+          boolean fitsOwner = own < limit / 2 && (own <= little() || own + amount <= limit);
+          if (fitsOwner && counted < limit - quarter) {
+            claim.set(owner, Math.max(1, amount));
+          } else if (own + amount <= little() && pinnedInReserve + amount <= reserve()) {
+            claim.ofReserve = amount;
             claim.set(owner, Math.max(1, amount));
           }
         });
     return claim.amount == 0 ? null : claim;
+  }
+
+  private long little() {
+    return Math.max(limit / LITTLE_PART, ordinary);
+  }
+
+  /** What owners that hold little may pin together, and also claim, when others hold the rest. */
+  private long reserve() {
+    return Math.max(limit / UNPINNED_PART, Math.min(limit, RESERVED_REQUESTS * ordinary));
   }
 
   /** Pins memory for work that can wait. */
@@ -259,11 +296,12 @@ public final class SharedBudget<K> {
     losers.forEach(Runnable::run);
   }
 
+  /** A heavier owner may have only pins left, for which this one must not pay. */
   private boolean holdsTooMuch(Owner largest) {
+    long unpinnedMax = largest.amount <= ordinary ? reserve() : limit / UNPINNED_PART;
     return largest.amount > ownerLimit
         || (used - backgroundExcess() > limit
-            && (largest.pinnedAmount > limit / LITTLE_PART
-                || used - pinned > limit / UNPINNED_PART));
+            && (largest.pinnedAmount > little() || used - pinned > unpinnedMax));
   }
 
   /** Adds a claim to the sums, or subtracts it. An empty one is not known to the budget. */
@@ -279,7 +317,7 @@ public final class SharedBudget<K> {
       owner.pinnedAmount += sign * claim.amount;
       pinned += sign * claim.amount;
       pinnedInBackground += claim.isOfBackground ? sign * claim.amount : 0;
-      pinnedInReserve += claim.isInReserve ? sign * claim.amount : 0;
+      pinnedInReserve += sign * claim.ofReserve;
     } else if (sign > 0) {
       owner.largestClaims.add(claim);
     } else {

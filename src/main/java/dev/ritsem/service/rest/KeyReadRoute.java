@@ -28,7 +28,7 @@ record KeyReadRoute(
   private static final int RECORDS_MAX = 1_000;
 
   /** The response of the leader, its records, and their JSON, which is copied once. */
-  private static final long COPIES_OF_A_PAGE = 4;
+  static final long READING_BYTES = 4L * KeyPageReply.PAGE_BYTES;
 
   HttpRoute path(String prefix) {
     return RequestedKey.withOptions(
@@ -49,7 +49,7 @@ record KeyReadRoute(
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()));
     return pending.during(
         call.owner(),
-        COPIES_OF_A_PAGE * KeyPageReply.PAGE_BYTES,
+        READING_BYTES,
         () ->
             quotas
                 .mayRead(call.access())

@@ -25,6 +25,9 @@ final class PooledProducer {
   private static final long PRODUCER_BYTES = 16_384;
   private static final long QUEUE_BYTES = 350;
 
+  /** The most that a user is charged for what the producer has learned from others. */
+  private static final long INHERITED_BYTES_MAX = 500_000;
+
   private final SendProducer<ByteBuffer, ByteBuffer> producer;
   private final SharedBudget<String>.Claim idle;
 
@@ -36,6 +39,7 @@ final class PooledProducer {
 
   private final AtomicLong queueBytes = new AtomicLong();
   private volatile long metadataBytes;
+  private volatile @Nullable String lastUser;
 
   /**
    * @param onLost called when the budget takes back the memory of the idle producer
@@ -55,14 +59,24 @@ final class PooledProducer {
     charge();
   }
 
+  /** Whether this user may borrow it. Thread-safe. */
+  boolean suits(String user) {
+    return user.equals(lastUser) || bytes() <= INHERITED_BYTES_MAX;
+  }
+
+  private long bytes() {
+    return PRODUCER_BYTES + queueBytes.get() + metadataBytes;
+  }
+
   /** Moves the charge to a borrower's claim, which is not made smaller. */
   SendProducer<ByteBuffer, ByteBuffer> borrow(
-      SharedBudget<String>.Claim claim, String topic, Set<Integer> partitions) {
+      String user, SharedBudget<String>.Claim claim, String topic, Set<Integer> partitions) {
     BitSet known = written.computeIfAbsent(topic, first -> new BitSet());
     int before = known.cardinality();
     partitions.forEach(known::set);
     long more = QUEUE_BYTES * (known.cardinality() - before);
     queueBytes.addAndGet(more);
+    lastUser = user;
     borrowed = claim;
     idle.resize(0);
     charge();
@@ -77,7 +91,7 @@ final class PooledProducer {
   /** Brings the charge up to date. Thread-safe. */
   void charge() {
     SharedBudget<String>.Claim claim = borrowed;
-    long bytes = PRODUCER_BYTES + queueBytes.get() + metadataBytes;
+    long bytes = bytes();
     if (claim == null) {
       idle.resize(bytes);
     } else {

@@ -11,7 +11,6 @@ import dev.ritsem.client.internal.transport.MetadataSize;
 import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.wire.routing.TopicLeaders;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CompletionStage;
@@ -86,10 +85,19 @@ public final class ProducerPool {
         user,
         MetadataSize.ofTopic(topic.partitions()),
         claim -> {
-          PooledProducer producer = Objects.requireNonNullElseGet(free.pollFirst(), producers);
-          return work.apply(producer.borrow(claim, topic.name(), partitions))
+          PooledProducer producer = take(user);
+          return work.apply(producer.borrow(user, claim, topic.name(), partitions))
               .whenComplete((result, failure) -> takeBack(producer, failure == null));
         });
+  }
+
+  private PooledProducer take(String user) {
+    for (PooledProducer producer : free) {
+      if (producer.suits(user) && free.remove(producer)) {
+        return producer;
+      }
+    }
+    return producers.get();
   }
 
   private void takeBack(PooledProducer producer, boolean isUsable) {

@@ -104,6 +104,20 @@ class ProducerPoolTest {
   }
 
   @Test
+  void aProducerThatRemembersMuchIsNotChargedToAnotherUser() {
+    memory.transients().limitTo(10_000_000);
+    borrow("mallory", 1, IntStream.range(0, 2_000).boxed().collect(Collectors.toSet()))
+        .complete(true);
+
+    borrow("ada", 1, Set.of(0)).complete(true);
+    assertThat(lent.get(1)).isNotSameAs(lent.get(0));
+
+    var unused = List.of(borrow("ada", 1, Set.of(0)), borrow("mallory", 1, Set.of(0)));
+    assertThat(held("ada")).isLessThan(50_000);
+    assertThat(lent.get(3)).isSameAs(lent.get(0));
+  }
+
+  @Test
   void eachWrittenPartitionIsChargedOnce() {
     Set<Integer> all = IntStream.range(0, 1_000).boxed().collect(Collectors.toSet());
     borrow("ada", 1_000, all).complete(true);

@@ -104,6 +104,12 @@ final class AppendQueue {
       return write == null ? null : write.guard();
     }
 
+    /** Who pays if the batch adds a producer to the log; null outside of a transaction. */
+    @Nullable String account() {
+      PendingWrite write = items.get(0).write();
+      return write != null && write.isTransactional() ? write.account() : null;
+    }
+
     /** See {@link AppendRequest#markerVersion}. */
     short markerVersion() {
       Marker marker = items.get(0).marker();

@@ -523,7 +523,7 @@ final class PartitionCoordinator<
             batch.guard(),
             batch.markerVersion(),
             () -> self.tell(new AppendStored(batch)),
-            /* account= */ null),
+            batch.account()),
         result -> self.tell(new AppendEnded(batch, result)));
   }
 

@@ -40,6 +40,11 @@ public final class LogProducers {
     return states.isNew(batch);
   }
 
+  /** Of how many producers the log has only markers. */
+  public int countWithoutRecords() {
+    return states.countWithoutRecords();
+  }
+
   /** Whether an idempotent producer has appended this batch before. */
   public boolean isDuplicate(RecordBatch batch) {
     return states.findDuplicate(batch) != null;

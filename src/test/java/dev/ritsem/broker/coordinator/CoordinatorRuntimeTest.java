@@ -88,6 +88,20 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void theClientPaysForTheProducerOfItsTransaction() {
+    serve(1);
+    add(1);
+    assertThat(partition.lastAccount()).isNull();
+    AwaitedReply<Long> reply = new AwaitedReply<>();
+
+    broker.runtime.tell(
+        new Counters.Request(ENTITY, Action.ADD_IN_TRANSACTION, 1, reply.paidBy("mallory")));
+
+    assertThat(reply.await()).isEqualTo("1");
+    assertThat(partition.lastAccount()).isEqualTo("mallory");
+  }
+
+  @Test
   void anEntityWithALongIdCountsAsSeveral() {
     serve(1);
     List<String> names =

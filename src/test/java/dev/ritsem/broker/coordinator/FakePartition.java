@@ -51,6 +51,7 @@ final class FakePartition implements Partition {
   private long highWatermark;
   private long logEnd;
   private boolean held;
+  private @Nullable String lastAccount;
   private ErrorCode refuseWith = ErrorCode.NONE;
 
   /** An append that waits for the replicas. */
@@ -134,6 +135,11 @@ final class FakePartition implements Partition {
     return unanswered.size();
   }
 
+  /** Who was to pay for the last append. */
+  synchronized @Nullable String lastAccount() {
+    return lastAccount;
+  }
+
   synchronized int batchCount() {
     return batches.size();
   }
@@ -201,6 +207,7 @@ final class FakePartition implements Partition {
 
   @Override
   public synchronized void append(AppendRequest request, Consumer<AppendResult> listener) {
+    lastAccount = request.account();
     if (role != Role.LEADER) {
       listener.accept(failed(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     } else if (request.expectedLeaderEpoch() != AppendRequest.ANY_EPOCH

@@ -151,7 +151,7 @@ public final class SimulatedLeadership<
             batch.guard(),
             batch.markerVersion(),
             () -> mailbox.execute(() -> stored(batch)),
-            null),
+            batch.account()),
         error -> mailbox.execute(() -> answered(batch, error)));
   }
 

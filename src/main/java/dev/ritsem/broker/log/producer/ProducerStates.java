@@ -106,9 +106,16 @@ public final class ProducerStates {
     return producers.size() + unknownProducers.size();
   }
 
-  /** Whether a batch would add a producer. */
+  /** Of how many producers the log has only markers. */
+  public int countWithoutRecords() {
+    return withoutRecords.size();
+  }
+
+  /** Whether a batch would add a producer, or make one stay that has only markers so far. */
   public boolean isNew(RecordBatch batch) {
-    return batch.hasProducerId() && !producers.containsKey(batch.producerId());
+    return batch.hasProducerId()
+        && (!producers.containsKey(batch.producerId())
+            || (!withoutRecords.isEmpty() && withoutRecords.contains(batch.producerId())));
   }
 
   /** A batch was refused before these states have seen it. */
@@ -158,6 +165,7 @@ public final class ProducerStates {
             forgetTransaction(producer.producerId());
           }
           producers.remove(producer.producerId());
+          withoutRecords.remove(producer.producerId());
         }
       }
       forgetDamage();

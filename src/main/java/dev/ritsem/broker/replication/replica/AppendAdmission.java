@@ -67,7 +67,9 @@ final class AppendAdmission {
     }
     // A coordinator takes a storage error for the loss of its partition.
     return new Refusal(
-        account == null ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.KAFKA_STORAGE_ERROR,
+        account == null || request.isOnBehalfOfClient()
+            ? ErrorCode.NOT_ENOUGH_REPLICAS
+            : ErrorCode.KAFKA_STORAGE_ERROR,
         "The leader's disk is full. Writes resume when retention or a deletion has freed space");
   }
 }

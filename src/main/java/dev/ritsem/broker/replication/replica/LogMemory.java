@@ -34,6 +34,9 @@ final class LogMemory {
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
+  /** Producers that have only markers. Whoever writes the first record of one pays from then on. */
+  private final Counted withoutRecords = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
+
   private String lastWriter = MemoryBudget.NODE;
 
   /** The newest timestamp of the producers of an idle log. */
@@ -82,12 +85,12 @@ final class LogMemory {
     log.footprint().memoryIsShort(budget.isShort());
     String account = accountOf(request);
     boolean addsProducer = request.account() != null && log.producers().isNew(request.firstBatch());
+    // The client does not decide when a coordinator's log rolls.
+    boolean addsSegment =
+        !request.isOnBehalfOfClient() && log.footprint().wouldRollEarly(request.batches());
     return producers
         .admit(addsProducer, account, followers)
-        .or(
-            () ->
-                segments.admit(
-                    log.footprint().wouldRollEarly(request.batches()), account, followers));
+        .or(() -> segments.admit(addsSegment, account, followers));
   }
 
   private static String accountOf(AppendRequest request) {
@@ -115,7 +118,9 @@ final class LogMemory {
   /** What has been added since, such as a remote segment, is charged to the last writer. */
   void follow(Log log) {
     log.producers().shed(budget::isCrowded);
-    producers.follow(log.footprint().producerCount(), lastWriter);
+    int onlyMarkers = log.producers().countWithoutRecords();
+    withoutRecords.follow(onlyMarkers, MemoryBudget.NODE);
+    producers.follow(log.footprint().producerCount() - onlyMarkers, lastWriter);
     followSegments(
         log.footprint().segmentsInMemory(),
         log.published().segmentCount(),
@@ -151,13 +156,18 @@ final class LogMemory {
   /** Releases the producers of an idle log if it would be opened without them. */
   void expireIdle(long nowMs, long expirationMs) {
     if (nowMs - newestProducerMs >= expirationMs) {
-      producers.follow(0, MemoryBudget.NODE);
+      releaseProducers();
     }
+  }
+
+  private void releaseProducers() {
+    producers.follow(0, MemoryBudget.NODE);
+    withoutRecords.follow(0, MemoryBudget.NODE);
   }
 
   /** The replica has ended. */
   void release() {
-    producers.follow(0, MemoryBudget.NODE);
+    releaseProducers();
     segments.follow(0, MemoryBudget.NODE);
   }
 }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     replicas: they are not rejected any more. Not run if the result is known at once. Must not
  *     block; may be null
  * @param account in the memory budget, which pays for a new producer; null for a broker's own
- *     records, which are always admitted
+ *     records, unless it writes them in a client's transaction
  */
 public record AppendRequest(
     ValidatedBatches batches,
@@ -111,6 +111,11 @@ public record AppendRequest(
             Origin.COORDINATOR);
     return new AppendRequest(
         marker, ACKS_ALL, timeoutMs, expectedLeaderEpoch, null, end.transactionVersion());
+  }
+
+  /** Whether a coordinator writes this in a client's transaction. Clients name no leader epoch. */
+  public boolean isOnBehalfOfClient() {
+    return account != null && expectedLeaderEpoch != ANY_EPOCH;
   }
 
   /** The header of the first batch; producers send one at a time. */

@@ -243,6 +243,42 @@ class AppendAdmissionTest extends LogOwnerFixture {
     assertThat(storedOfNewProducers(partition, PRODUCERS)).isGreaterThan(100);
   }
 
+  /** A marker cannot be refused, and an empty transaction leaves one. */
+  @Test
+  void aProducerThatHasOnlyAMarkerIsAdmittedAndChargedLikeANewOne() {
+    memory.followerIsShort(OTHER, true);
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+
+    int stored = 0;
+    for (int id = 0; id < 20; id++) {
+      partition.append(Batches.end(id, 0, 0, false, 1), answers);
+      assertThat(answers.next().isStored()).isTrue();
+      partition.append(request(Batches.of(id, 0, "a")), answers);
+      stored += answers.next().isStored() ? 1 : 0;
+    }
+
+    assertThat(stored).as("a fiftieth of the room").isEqualTo(4);
+  }
+
+  @Test
+  void aCoordinatorsRecordsNeedRoomForANewProducerButNotForASegment() {
+    memory.followerIsShort(OTHER, true);
+    ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
+    partition.append(ofCoordinator(Batches.of(1, 0, "a")), answers);
+    assertThat(answers.next().isStored()).isTrue();
+    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
+
+    partition.append(ofCoordinator(Batches.of(2, 0, "b")), answers);
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    partition.append(ofCoordinator(Batches.of(1, 1, "c")), answers);
+    assertThat(answers.next().isStored()).isTrue();
+  }
+
+  private static AppendRequest ofCoordinator(ValidatedBatches batches) {
+    return new AppendRequest(
+        batches, (short) 1, 30_000, EPOCH.value(), null, (short) 0, null, "mallory");
+  }
+
   private long storedOfNewProducers(ReplicaHandle partition, int firstId) {
     for (int i = 0; i < PRODUCERS; i++) {
       partition.append(request(Batches.of(firstId + i, 0, "a")), answers);

@@ -76,6 +76,10 @@ public final class MemoryBudget {
   private final Map<BrokerId, Long> logBytesAtAbsence = new HashMap<>();
 
   private int replicationFactor = 1;
+
+  /** The highest {@link #replicationFactor} so far, which a failure does not lower. */
+  private int fullReplicationFactor = 1;
+
   private long reserved;
   private boolean heapIsNearlyFull;
   private long transientLimit;
@@ -125,6 +129,13 @@ public final class MemoryBudget {
 
     long ofLogs() {
       return of(MemoryUse.PRODUCERS) + of(MemoryUse.SEGMENTS);
+    }
+
+    long ofCoordinators() {
+      return Arrays.stream(MemoryUse.values())
+          .filter(MemoryUse::movesWithLeader)
+          .mapToLong(this::of)
+          .sum();
     }
 
     long held() {
@@ -213,7 +224,9 @@ public final class MemoryBudget {
    */
   public synchronized Optional<Refusal> admitInUse(String owner, MemoryUse use, long bytes) {
     long all = bytes * copiesOf(use);
-    return isSpared(owner, use, bytes) || hasRoom(owner, all, TIMES_THE_REST_IN_USE)
+    return isSpared(owner, use, bytes)
+            || hasRoom(owner, all, TIMES_THE_REST_IN_USE)
+            || fitsBesideLargeAccounts(owner, use, all)
         ? Optional.empty()
         : Optional.of(refuse(owner, use, null));
   }
@@ -310,7 +323,8 @@ public final class MemoryBudget {
   /**
    * The room that large accounts have left can be gone: replicas have woken or come from another
    * node, or the failover that it was kept for has happened. That must not shut out the small ones,
-   * so for them, large accounts count with what they hold now, and metadata with a fixed part.
+   * so for them, large accounts count with what they hold now, metadata with a fixed part, and what
+   * came from a failed node not at all.
    */
   private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
     if (heapIsNearlyFull
@@ -319,11 +333,22 @@ public final class MemoryBudget {
         || !isSmall(afterFailover(owner) + bytes)) {
       return false;
     }
-    long all = bytes - total.of(MemoryUse.METADATA);
+    long all = bytes - total.of(MemoryUse.METADATA) - ofFailedNode();
     for (Account account : accounts.values()) {
       all += isSmall(account.afterFailover()) ? account.afterFailover() : account.held();
     }
     return all <= durableLimit - durableLimit / METADATA_PART;
+  }
+
+  /**
+   * The replayed state of coordinators, up to the most that one other node admits. A node that had
+   * little of its own has kept no room for it, so it may come on top of the durable limit.
+   */
+  private long ofFailedNode() {
+    Account unowned = accounts.get(NODE);
+    return unowned == null || fullReplicationFactor == 1
+        ? 0
+        : Math.min(unowned.ofCoordinators(), durableLimit / fullReplicationFactor);
   }
 
   private long afterFailover(String owner) {
@@ -342,6 +367,7 @@ public final class MemoryBudget {
    */
   public synchronized void coordinatorsHave(int replicas) {
     replicationFactor = Math.max(1, replicas);
+    fullReplicationFactor = Math.max(fullReplicationFactor, replicas);
   }
 
   /**

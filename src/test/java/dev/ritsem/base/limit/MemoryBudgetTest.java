@@ -6,10 +6,14 @@ import dev.ritsem.base.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryBudgetTest {
   private static final long LIMIT = 1_000_000;
   private static final long STEP = 1_000;
+  private static final long MOST_IN_USE = 720_000;
 
   private final MemoryBudget budget = new MemoryBudget(LIMIT);
 
@@ -128,6 +132,37 @@ class MemoryBudgetTest {
 
     assertThat(admits("alice")).isTrue();
     assertThat(admits("mallory")).isFalse();
+  }
+
+  /** The node has kept no room, because it had no groups of its own. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5})
+  void aSmallUserIsServedAfterAFailoverToANodeThatIsFullOfProducers(int replicas) {
+    budget.coordinatorsHave(replicas);
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(budget.accountLimit());
+
+    budget.coordinatorsHave(replicas - 1);
+    budget.charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(MOST_IN_USE / replicas);
+
+    for (MemoryUse use : List.of(MemoryUse.GROUPS, MemoryUse.TRANSACTIONS, MemoryUse.PRODUCERS)) {
+      assertThat(budget.admit("alice", use, STEP)).isEmpty();
+      assertThat(budget.admitInUse("alice", use, STEP)).isEmpty();
+      assertThat(budget.admit("mallory", use, STEP)).isPresent();
+      assertThat(budget.admitInUse("mallory", use, STEP)).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 800000", "3, 1000000"})
+  void smallUsersGetNoMoreRoomFromAReplayThanOneNodesGroupsTake(int replicas, long most) {
+    budget.coordinatorsHave(replicas);
+    budget.charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(budget.accountLimit());
+
+    for (int user = 0; user < 200; user++) {
+      fill("user-" + user);
+    }
+
+    assertThat(budget.used()).isLessThanOrEqualTo(most);
   }
 
   @Test

@@ -10,52 +10,60 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The memory for schemas and settings. Those of one topic get half of it at most, with all their
- * contexts: so a user with permissions on one topic leaves room for the others.
+ * The memory for a user's schemas and settings: three quarters of what the others have left. So
+ * there is always room for a user that has little. Each record names its owner, so this also holds
+ * for the next leader.
  *
  * @param sizeMax of the whole registry, in bytes
+ * @param owner the user's account
  */
-record RegistryMemoryLimit(RegistryState state, long sizeMax) {
+record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
+  /** The field of a record's value with its owner. Other registries ignore unknown fields. */
+  static final String OWNER = "ritsemOwner";
+
+  /** A user may have so many times as much as stays free. */
+  private static final int OWN_PER_FREE = 3;
+
   /**
    * Rejects what does not fit.
    *
-   * @param subject with its context
    * @param more bytes that would be added
    * @throws RegistryException if there is no room for them
    */
-  void require(String subject, long more) {
+  void require(RegistryState state, long more) {
     long all = state.sizeInBytes() + more;
-    if (all > sizeMax) {
+    long free = sizeMax - all;
+    if (free < 0) {
       throw RegistryException.tooLarge(
           String.format(
               Locale.ROOT,
               "The registry is full, with %,d bytes of schemas: permanently delete some, or increase the nodes' heap size.",
               state.sizeInBytes()));
     }
-    String topic = SubjectPermissions.topicOf(subject);
-    if (all > sizeMax / 2 && !topic.isEmpty() && sizeOf(topic) + more > sizeMax / 2) {
+    if (all / OWN_PER_FREE > free && (ownBytes(state) + more) / OWN_PER_FREE > free) {
       throw RegistryException.tooLarge(
-          "The schemas of topic '%s' have reached their limit of half of the registry: permanently delete some, or increase the nodes' heap size."
-              .formatted(topic));
+          "The schemas of %s have reached their limit of three quarters of the room that other users leave: permanently delete some, or increase the nodes' heap size."
+              .formatted(owner.json()));
     }
   }
 
-  private long sizeOf(String topic) {
+  private long ownBytes(RegistryState state) {
     // Versions with the same content share it.
     Set<SchemaContent> counted = Collections.newSetFromMap(new IdentityHashMap<>());
     long schemas =
         state.subjects().values().stream()
-            .filter(subject -> SubjectPermissions.topicOf(subject.name()).equals(topic))
             .flatMap(subject -> subject.versions().values().stream())
+            .filter(version -> owner.equals(version.more().get(OWNER)))
             .mapToLong(
                 version ->
                     RegistryState.entrySize(version.subject())
+                        + JsonFragment.sizeInBytes(version.more())
                         + (counted.add(version.content()) ? version.content().sizeInBytes() : 0))
             .sum();
     long settings =
         Stream.of(SettingKind.values())
             .flatMap(kind -> state.settings(kind).values().stream())
-            .filter(setting -> SubjectPermissions.topicOf(setting.subject()).equals(topic))
+            .filter(setting -> owner.equals(setting.fields().get(OWNER)))
             .mapToLong(Setting::sizeInBytes)
             .sum();
     return schemas + settings;

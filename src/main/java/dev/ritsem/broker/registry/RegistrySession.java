@@ -38,6 +38,10 @@ record RegistrySession(
         .thenApplyAsync(result -> RegistryReply.json(response.apply(result)), workers);
   }
 
+  RegistryMemoryLimit limit() {
+    return new RegistryMemoryLimit(sizeMax, JsonFragment.ofText(permissions.access().account()));
+  }
+
   SubjectRules rules(String subject) {
     return new SubjectRules(state, subject);
   }

@@ -27,12 +27,11 @@ final class SchemaControl {
   /**
    * Registers a schema, unless the subject has it.
    *
-   * @param sizeMax of the whole registry, in bytes
    * @return the version; empty if it has to be compared with other versions first
    * @throws RegistryException if the registry cannot take it
    */
   static RegistryDecision<Optional<SchemaVersion>> register(
-      RegistryState state, Registration added, long sizeMax) {
+      RegistryState state, Registration added, RegistryMemoryLimit limit) {
     SubjectRules rules = new SubjectRules(state, added.subject());
     rules.requireChanges();
     boolean imports = rules.mode() == RegistryMode.IMPORT;
@@ -58,10 +57,12 @@ final class SchemaControl {
       return RegistryDecision.of(Optional.empty());
     }
     checkReferences(state, added, imports);
-    new RegistryMemoryLimit(state, sizeMax)
-        .require(
-            added.subject(),
-            RegistryState.entrySize(added.subject()) + added.content().sizeInBytes());
+    Map<String, JsonFragment> more = Map.of(RegistryMemoryLimit.OWNER, limit.owner());
+    limit.require(
+        state,
+        RegistryState.entrySize(added.subject())
+            + JsonFragment.sizeInBytes(more)
+            + added.content().sizeInBytes());
     SchemaVersion version =
         new SchemaVersion(
             added.subject(),
@@ -70,7 +71,7 @@ final class SchemaControl {
             added.guid(),
             added.content(),
             false,
-            Map.of());
+            more);
     List<RegistryEvent> events = new ArrayList<>();
     // The new version takes the place of those that were deleted.
     List<SubjectAndVersion> replaced =

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param guid as its record has it, because other registries compute it differently for schemas
  *     with rules
  * @param deleted whether it is only kept to read old records
- * @param more fields of its record that this version of Ritsem does not know
+ * @param more further fields of its record: its owner, and those that Ritsem does not know
  */
 public record SchemaVersion(
     String subject,

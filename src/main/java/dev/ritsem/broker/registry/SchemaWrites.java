@@ -157,7 +157,7 @@ final class SchemaWrites {
             DataContract.latest(session.state(), proposal.subject()));
     return session
         .writer()
-        .decide(state -> SchemaControl.register(state, registration, session.sizeMax()))
+        .decide(state -> SchemaControl.register(state, registration, session.limit()))
         .thenComposeAsync(
             version -> {
               if (version.isPresent()) {

@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Decides about configs and modes, of a subject or, with an empty name, of all subjects. */
 final class SettingControl {
@@ -24,10 +23,12 @@ final class SettingControl {
    * Changes some fields of a config.
    *
    * @param fields null removes one
-   * @param sizeMax of the whole registry, in bytes
    */
   static RegistryDecision<Map<String, JsonNode>> setConfig(
-      RegistryState state, String subject, Map<String, JsonNode> fields, long sizeMax) {
+      RegistryState state,
+      String subject,
+      Map<String, JsonNode> fields,
+      RegistryMemoryLimit limit) {
     new SubjectRules(state, subject).requireChanges();
     Setting before = state.configs().get(subject);
     Map<String, JsonFragment> merged = new TreeMap<>(before == null ? Map.of() : before.fields());
@@ -45,6 +46,7 @@ final class SettingControl {
             merged.put(stored, JsonFragment.of(value));
           }
         });
+    merged.remove(RegistryMemoryLimit.OWNER);
     if (merged.entrySet().stream()
             .mapToLong(field -> field.getKey().length() + field.getValue().json().length())
             .sum()
@@ -53,28 +55,45 @@ final class SettingControl {
           String.format(
               Locale.ROOT, "A config must not exceed %,d characters.", JsonFragment.LENGTH_MAX));
     }
-    requireRoom(state, before, new Setting(subject, merged), sizeMax);
     return new RegistryDecision<>(
-        List.of(new SettingStored(SettingKind.CONFIG, subject, merged)), fields);
+        List.of(stored(state, SettingKind.CONFIG, subject, merged, limit)), fields);
   }
 
-  /** What holds for all subjects can always be changed, also in a full registry. */
-  private static void requireRoom(
-      RegistryState state, @Nullable Setting before, Setting after, long sizeMax) {
-    long more = after.sizeInBytes() - (before == null ? 0 : before.sizeInBytes());
-    if (more > 0 && !after.subject().isEmpty()) {
-      new RegistryMemoryLimit(state, sizeMax).require(after.subject(), more);
+  /**
+   * A setting belongs to the user that has changed it last. What holds for all subjects has no
+   * owner and can always be changed, also in a full registry.
+   */
+  private static SettingStored stored(
+      RegistryState state,
+      SettingKind kind,
+      String subject,
+      Map<String, JsonFragment> fields,
+      RegistryMemoryLimit limit) {
+    if (subject.isEmpty()) {
+      return new SettingStored(kind, subject, fields);
     }
+    Map<String, JsonFragment> owned = new TreeMap<>(fields);
+    owned.put(RegistryMemoryLimit.OWNER, limit.owner());
+    Setting before = state.settings(kind).get(subject);
+    long more =
+        new Setting(subject, owned).sizeInBytes() - (before == null ? 0 : before.sizeInBytes());
+    if (more > 0) {
+      limit.require(state, more);
+    }
+    return new SettingStored(kind, subject, owned);
   }
 
   /**
    * Changes a mode.
    *
    * @param force also if there are schemas, whose ids could collide with imported ones
-   * @param sizeMax of the whole registry, in bytes
    */
   static RegistryDecision<RegistryMode> setMode(
-      RegistryState state, String subject, RegistryMode mode, boolean force, long sizeMax) {
+      RegistryState state,
+      String subject,
+      RegistryMode mode,
+      boolean force,
+      RegistryMemoryLimit limit) {
     boolean hasSchemas =
         state.subjects().values().stream()
             .filter(one -> covers(subject, one.name()))
@@ -85,9 +104,8 @@ final class SettingControl {
               + " use force=true to override.");
     }
     Map<String, JsonFragment> fields = Map.of(SubjectRules.MODE, JsonFragment.ofText(mode.name()));
-    requireRoom(state, state.modes().get(subject), new Setting(subject, fields), sizeMax);
     return new RegistryDecision<>(
-        List.of(new SettingStored(SettingKind.MODE, subject, fields)), mode);
+        List.of(stored(state, SettingKind.MODE, subject, fields, limit)), mode);
   }
 
   /** Whether a setting with the first name holds for the second. */

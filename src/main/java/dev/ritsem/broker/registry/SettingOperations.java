@@ -114,6 +114,7 @@ final class SettingOperations {
   private static ObjectNode view(Map<String, JsonFragment> fields) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     fields.forEach((name, field) -> field.putInto(view, name));
+    view.remove(RegistryMemoryLimit.OWNER);
     return view;
   }
 
@@ -129,7 +130,7 @@ final class SettingOperations {
       throw RegistryException.badLevel("");
     }
     return session.change(
-        state -> SettingControl.setConfig(state, subject, fields, session.sizeMax()),
+        state -> SettingControl.setConfig(state, subject, fields, session.limit()),
         stored -> stored);
   }
 
@@ -138,7 +139,7 @@ final class SettingOperations {
     RegistryMode mode = RegistryMode.of(session.call().json().path("mode").asText(""));
     boolean force = session.call().isSet(FORCE);
     return session.change(
-        state -> SettingControl.setMode(state, subject, mode, force, session.sizeMax()),
+        state -> SettingControl.setMode(state, subject, mode, force, session.limit()),
         SettingOperations::mode);
   }
 

@@ -40,6 +40,7 @@ final class RegistryInMemory implements RegistryWriter {
 
   private RegistryState state = RegistryState.EMPTY;
   private long sizeMax = Long.MAX_VALUE;
+  private String user = "ada";
   private Clock clock = new ManualClock(0);
 
   /** What happens between the comparison of a schema and its registration. */
@@ -57,6 +58,10 @@ final class RegistryInMemory implements RegistryWriter {
 
   void authorize(Authorizer by) {
     authorizer = by;
+  }
+
+  void logIn(String name) {
+    user = name;
   }
 
   void useClock(Clock other) {
@@ -206,7 +211,7 @@ final class RegistryInMemory implements RegistryWriter {
     RegistrySession session =
         new RegistrySession(
             call,
-            new SubjectPermissions(new RequestAccess(new SomeRequest("ada"), authorizer)),
+            new SubjectPermissions(new RequestAccess(new SomeRequest(user), authorizer)),
             state,
             this,
             Runnable::run,

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests with the responses that Confluent's clients expect. */
 class RegistryOperationsTest {
@@ -424,9 +426,9 @@ class RegistryOperationsTest {
     assertThat(registry.register("rides-value", RIDE)).startsWith("200 {\"id\":1,");
   }
 
-  /** Whatever a user with permissions on one topic makes: schemas, configs, modes or long names. */
+  /** Whatever a user makes: schemas, configs, modes or long names. */
   @Test
-  void oneTopicLeavesHalfOfTheRegistryToOthers() {
+  void oneUserLeavesAQuarterOfTheRegistryToOthers() {
     registry.limit(100_000);
     String full = "422 {\"error_code\":42209,";
     String long1 = "{\"%s\":1}".formatted("k".repeat(10_000));
@@ -434,15 +436,45 @@ class RegistryOperationsTest {
 
     assertThat(registry.put("/config/rides", long1)).startsWith("200 ");
     assertThat(registry.put("/mode/" + long2, "{\"mode\":\"READONLY\"}")).startsWith("200 ");
-    assertThat(registry.put("/config/:.a:rides", long1)).startsWith(full).contains("'rides'");
     assertThat(registry.put("/mode/x" + long2, "{\"mode\":\"READONLY\"}")).startsWith("200 ");
+    assertThat(registry.put("/config/:.a:rides", long1)).startsWith(full).contains("User:ada");
     assertThat(registry.put("/mode/" + long2 + "-key", "{\"mode\":\"READONLY\"}")).startsWith(full);
-    assertThat(registry.register("rides-value", record("Ride", "k".repeat(15_000))))
+    assertThat(registry.register("rides-value", record("Ride", "k".repeat(12_000))))
         .startsWith(full);
+    assertThat(registry.get("/config/rides")).doesNotContain("User:ada");
 
-    assertThat(registry.register("trips-value", record("Trip", "k".repeat(15_000))))
+    registry.logIn("bob");
+    assertThat(registry.register("trips-value", record("Trip", "k".repeat(12_000))))
         .startsWith("200 ");
     assertThat(registry.put("/mode", "{\"mode\":\"READONLY\"}")).startsWith("200 ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"schemas", "deleted schemas", "configs", "modes"})
+  void aUserWithManyTopicsLeavesRoomForOthersAlsoAfterARestart(String kind) {
+    registry.limit(100_000);
+    for (int round = 0; round < 2; round++) {
+      String reply = "200 ";
+      for (int i = 0; reply.startsWith("200 "); i++) {
+        String subject = "a" + round + "-" + i;
+        reply =
+            switch (kind) {
+              case "configs" -> registry.put("/config/" + subject, "{\"ritsemOwner\":" + i + "}");
+              case "modes" -> registry.put("/mode/" + subject, "{\"mode\":\"READONLY\"}");
+              default -> registry.register(subject, record("R" + i, "k"));
+            };
+        if (kind.equals("deleted schemas")) {
+          registry.delete("/subjects/" + subject);
+        }
+      }
+      assertThat(reply).startsWith("422 {\"error_code\":42209,");
+      registry.restart();
+    }
+
+    assertThat(registry.state().sizeInBytes()).isBetween(73_000L, 75_000L);
+    registry.logIn("bob");
+    assertThat(registry.register("trips-value", record("Trip", "k".repeat(8_000))))
+        .startsWith("200 ");
   }
 
   @Test

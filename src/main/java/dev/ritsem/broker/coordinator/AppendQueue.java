@@ -234,6 +234,13 @@ final class AppendQueue {
     }
   }
 
+  /** The most that a batch of so many records takes, with so many bytes of keys and values. */
+  static long batchBytes(long records, long bytes) {
+    return ROOM_FOR_HEADER_BYTES
+        + records * BatchBuilder.sizeInBytesMax(null, null, List.of())
+        + bytes;
+  }
+
   private static long storedBytesMax(PendingWrite write) {
     long bytes = 0;
     for (Entry entry : write.entries()) {

@@ -466,9 +466,12 @@ final class PartitionCoordinator<
 
     @Override
     public long writeBytesMax() {
-      return shared.settings().codec() == Compression.NONE
-          ? partition.view().config().batchRules().maxMessageBytes()
-          : Long.MAX_VALUE;
+      return shared.settings().codec() == Compression.NONE ? batchBytesMax() : Long.MAX_VALUE;
+    }
+
+    @Override
+    public long batchBytesMax() {
+      return partition.view().config().batchRules().maxMessageBytes();
     }
 
     @Override

@@ -463,6 +463,12 @@ final class StateMachineCore<
       return more <= 0 || memory.admits(account(), more);
     }
 
+    @Override
+    public boolean fitsBatch(int records, long more) {
+      return AppendQueue.batchBytes((long) entries.size() + records, bytes + more)
+          <= Math.min(DECISION_BYTES_MAX, writes.batchBytesMax());
+    }
+
     private String account() {
       return client == null ? MemoryBudget.NODE : client.account();
     }

@@ -27,6 +27,13 @@ public interface StateMachineOutput<E> {
   boolean hasMemory(long bytes);
 
   /**
+   * Whether the batch of this call can take more records, even if they cannot be compressed.
+   *
+   * @param bytes of their keys and values
+   */
+  boolean fitsBatch(int records, long bytes);
+
+  /**
    * Appends an event to the partition. It is replayed before this returns, although it is not in
    * the log yet. All events of one call are appended as one batch, whole or not at all.
    */

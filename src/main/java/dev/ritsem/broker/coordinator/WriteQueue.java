@@ -10,6 +10,11 @@ interface WriteQueue {
     return Long.MAX_VALUE;
   }
 
+  /** The largest batch that the log accepts, after compression. */
+  default long batchBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
   /** Whether a client may add a write of this size now. */
   default boolean hasRoomFor(String account, long bytes) {
     return true;

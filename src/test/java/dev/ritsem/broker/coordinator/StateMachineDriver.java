@@ -46,6 +46,7 @@ public final class StateMachineDriver<
 
   private StateMachineCore<E, Q, M> core;
   private ClusterImage image = ClusterImage.EMPTY;
+  private long batchBytesMax = Long.MAX_VALUE;
   private boolean held;
   private boolean settling;
 
@@ -274,6 +275,11 @@ public final class StateMachineDriver<
     }
   }
 
+  /** Sets the size of batches that state machines are told. Larger ones are still appended. */
+  public void limitBatches(long bytes) {
+    batchBytesMax = bytes;
+  }
+
   public MemoryBudget memory() {
     return memory;
   }
@@ -287,7 +293,17 @@ public final class StateMachineDriver<
         clock,
         LeadershipLease.ALWAYS,
         new EntityMemory(memory, MemoryUse.GROUPS, entityId),
-        pending::add);
+        new WriteQueue() {
+          @Override
+          public void offer(PendingWrite write) {
+            pending.add(write);
+          }
+
+          @Override
+          public long batchBytesMax() {
+            return batchBytesMax;
+          }
+        });
   }
 
   private void begin() {

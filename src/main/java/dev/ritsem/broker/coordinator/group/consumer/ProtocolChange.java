@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.CoordinatorEventFormat;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ClassicSide;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol;
@@ -20,6 +21,7 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.wire.record.FieldWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,6 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,15 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolChange {
   /** A partition in a member's target and current assignment, with its owner. */
   private static final long PARTITION_BYTES = 250;
+
+  /** Half of what a call can append; the rest is for the joining member and the new targets. */
+  private static final long UPGRADE_BYTES_MAX = CoordinatorEventFormat.RECORD_BYTES_MAX / 2;
+
+  /** Its metadata, its target and its current assignment. */
+  private static final int RECORDS_PER_MEMBER = 3;
+
+  /** The numbers and lengths in a key, or those of a member in a value. */
+  private static final int FIELD_BYTES = 32;
 
   private final GroupCore core;
   private final ConsumerGroupSettings settings;
@@ -144,7 +156,8 @@ final class ProtocolChange {
 
   /**
    * Whether the remaining members can form a classic group. That may read other subscriptions than
-   * this group has, so it needs memory. Otherwise they go on as they are.
+   * this group has, so it needs memory, and its record must fit into a batch. Otherwise they go on
+   * as they are.
    */
   boolean mayDowngrade(List<Member> left, StateMachineOutput<GroupEvent> output) {
     if (!settings.migrationPolicy().allowsDowngrade()
@@ -153,7 +166,49 @@ final class ProtocolChange {
       return false;
     }
     GroupMigration unassigned = migration(left, member -> Bytes.EMPTY);
-    return unassigned.fitsClassicGroup() && output.hasMemory(unassigned.classicHeapBytes());
+    return unassigned.fitsClassicGroup()
+        && output.hasMemory(unassigned.classicHeapBytes())
+        && fitsBatch(assigned(left), output);
+  }
+
+  /** Whether the classic group's record fits, with the tombstones of this group. */
+  private boolean fitsBatch(GroupMigration migration, StateMachineOutput<GroupEvent> output) {
+    // Two tombstones of the group itself, and the new record.
+    int records = 3;
+    long bytes = records * keyBytes("") + FIELD_BYTES + FieldWriter.sizeOf(migration.protocol());
+    for (Member member : core.state().members()) {
+      records += RECORDS_PER_MEMBER;
+      bytes += RECORDS_PER_MEMBER * keyBytes(member.id());
+    }
+    for (var pattern : core.state().resolved()) {
+      records++;
+      bytes += keyBytes(pattern.regularExpression());
+    }
+    for (GroupMigration.Member member : migration.members()) {
+      bytes += fieldBytes(member) + member.assignment().length();
+      bytes +=
+          member.protocols().stream()
+              .filter(protocol -> protocol.name().equals(migration.protocol()))
+              .mapToLong(protocol -> protocol.metadata().length())
+              .sum();
+    }
+    return output.fitsBatch(records, bytes);
+  }
+
+  private long keyBytes(String name) {
+    return (long) FIELD_BYTES + FieldWriter.sizeOf(core.groupId()) + FieldWriter.sizeOf(name);
+  }
+
+  /** What a member takes in a value, without its protocols and partitions. */
+  private static long fieldBytes(GroupMigration.Member member) {
+    return FIELD_BYTES
+        + Stream.of(member.memberId(), member.instanceId(), member.clientId(), member.clientHost())
+            .mapToLong(FieldWriter::sizeOf)
+            .sum();
+  }
+
+  private GroupMigration assigned(List<Member> left) {
+    return migration(left, member -> write(member.requireClassic(), member.target()));
   }
 
   private GroupMigration migration(List<Member> left, Function<Member, Bytes> assignments) {
@@ -172,8 +227,7 @@ final class ProtocolChange {
    */
   void downgrade(
       List<Member> left, boolean rebalance, long nowMs, StateMachineOutput<GroupEvent> output) {
-    GroupMigration migration =
-        migration(left, member -> write(member.requireClassic(), member.target()));
+    GroupMigration migration = assigned(left);
     remove(output);
     classic.takeOver(migration, rebalance, nowMs, output);
   }
@@ -250,15 +304,36 @@ final class ProtocolChange {
   private List<Arrival> read(GroupMigration members) {
     List<Arrival> arrivals = new ArrayList<>();
     int partitions = 0;
+    long bytes = 0;
     for (GroupMigration.Member member : members.members()) {
       Arrival arrival = arrival(member, members.protocol());
       partitions += arrival.assigned.values().stream().mapToInt(Set::size).sum();
       if (partitions > ConsumerProtocol.PARTITIONS_MAX) {
         throw cannotUpgrade("its members have too many partitions");
       }
+      bytes += recordBytes(member, arrival);
+      if (bytes > UPGRADE_BYTES_MAX) {
+        throw cannotUpgrade("the metadata of its members is too large");
+      }
       arrivals.add(arrival);
     }
     return arrivals;
+  }
+
+  /** About what an upgrade appends for a member. Its topics are written twice. */
+  private long recordBytes(GroupMigration.Member member, Arrival arrival) {
+    long bytes = RECORDS_PER_MEMBER * keyBytes(member.memberId()) + fieldBytes(member);
+    bytes += FieldWriter.sizeOf(arrival.metadata.rackId());
+    for (ClassicProtocol protocol : member.protocols()) {
+      bytes += FIELD_BYTES + FieldWriter.sizeOf(protocol.name()) + protocol.metadata().length();
+    }
+    for (String topic : arrival.metadata.subscribedTopicNames()) {
+      bytes += Short.BYTES + FieldWriter.sizeOf(topic);
+    }
+    for (Set<Integer> numbers : arrival.assigned.values()) {
+      bytes += RECORDS_PER_MEMBER * (FIELD_BYTES + (long) Integer.BYTES * numbers.size());
+    }
+    return bytes;
   }
 
   private Arrival arrival(GroupMigration.Member member, @Nullable String protocol) {

@@ -23,6 +23,7 @@ import dev.ritsem.testing.CollidingNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -231,6 +232,62 @@ class ClassicMembersTest {
 
     assertThat(group.tell(ConsumerGroupDriver.Heartbeat.join("new", "one")).refusal())
         .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
+  /** A byte that is not UTF-8 is written as three. */
+  @Test
+  void anUpgradeWhoseRecordsAreTooLargeIsRefused() {
+    ByteBuffer out = ByteBuffer.allocate(1 << 20).putShort((short) 0).putInt(100);
+    byte[] invalid = new byte[10_000];
+    Arrays.fill(invalid, (byte) 0xff);
+    for (int i = 0; i < 100; i++) {
+      out.putShort((short) (invalid.length + 1)).put((byte) i).put(invalid);
+    }
+    List<ClassicProtocol> large =
+        List.of(new ClassicProtocol("range", Bytes.copyOf(out.putInt(-1).flip())));
+    List<GroupMigration.Member> members = new ArrayList<>();
+    for (int i = 0; i < 9; i++) {
+      members.add(new GroupMigration.Member("m" + i, null, "", "", 1, 1, large, Bytes.EMPTY));
+    }
+    group.classic.members = new GroupMigration(5, "consumer", "range", members);
+
+    Answer<ConsumerHeartbeatResult> refused =
+        group.tell(ConsumerGroupDriver.Heartbeat.join("new", "one"));
+
+    assertThat(refused.refusal()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+    assertThat(refused.message()).contains("too large");
+    assertThat(group.classic.members).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leaves", "expires", "returns as a classic member"})
+  void aGroupIsNotDowngradedIfItsRecordWouldNotFitIntoABatch(String lastMember) {
+    group.log.limitBatches(1_000_000);
+    group.topic("one", 2);
+    List<ClassicProtocol> large =
+        List.of(new ClassicProtocol("range", Bytes.wrap(new byte[400_000])));
+    List<GroupMigration.Member> members = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      members.add(
+          new GroupMigration.Member(
+              "m" + i, null, "", "", 1_800_000, 1_800_000, large, Bytes.EMPTY));
+    }
+    group.classic.members = new GroupMigration(5, "consumer", "range", members);
+    group.tell(ConsumerGroupDriver.Heartbeat.join("new", "one").as("instance")).response();
+
+    switch (lastMember) {
+      case "leaves" -> group.tell(ConsumerGroupDriver.Heartbeat.of("new", -1)).response();
+      case "expires" -> group.log.advanceMs(60_000);
+      default -> join("", "instance", 1, "range", "one").response();
+    }
+
+    assertThat(group.classic.taken == null).as("not downgraded").isTrue();
+    assertThat(group.describe().group().members()).isNotEmpty().allMatch(Member::isClassic);
+
+    group.log.tell(
+        new LeaveGroup(
+            ConsumerGroupDriver.GROUP, List.of(new Leaver("m0", null, null)), new Answer<>()));
+    assertThat(group.classic.taken != null).as("downgraded once it fits").isTrue();
   }
 
   private void joinWithSecondProtocol(int members, Bytes metadata) {

@@ -40,6 +40,11 @@ class ConsumerGroupCommitTest {
         }
 
         @Override
+        public boolean fitsBatch(int records, long bytes) {
+          throw new AssertionError();
+        }
+
+        @Override
         public void append(GroupEvent event) {
           throw new AssertionError();
         }

@@ -2,8 +2,11 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.broker.metadata.quota.MutationClient;
 import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.wire.routing.PayerTag;
 import java.net.InetAddress;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -67,6 +70,17 @@ public record RequestContext(
   /** What the client may do. */
   public RequestAccess access() {
     return new RequestAccess(this, services().authorizer());
+  }
+
+  /**
+   * The account that pays for what a request, or a part of it, stores: the one that a broker has
+   * {@linkplain PayerTag named} in it, or else the client's.
+   */
+  public String payerOf(Message request, Reply reply) {
+    String named = PayerTag.in(request).orElse(null);
+    return named != null && access().allowsQuietlyOnCluster(AclOperation.CLUSTER_ACTION)
+        ? named
+        : reply.account();
   }
 
   @Override

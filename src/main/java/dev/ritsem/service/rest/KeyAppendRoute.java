@@ -7,14 +7,15 @@ import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.KeyedTopic;
-import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SequenceConflictException;
 import dev.ritsem.client.UnknownOutcomeException;
 import dev.ritsem.client.internal.transport.MetadataSize;
+import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.service.rest.format.ProduceBody;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.produce.EncodedRecord;
+import dev.ritsem.service.rest.produce.ProducerPool;
 import dev.ritsem.service.rest.produce.TopicWriter;
 import dev.ritsem.wire.routing.TopicLeaders;
 import dev.ritsem.wire.schema.SchemaType;
@@ -33,10 +34,7 @@ import org.apache.kafka.common.serialization.ByteBufferDeserializer;
  * The endpoint for conditional appends. Each request has its own {@link KeyedTopic}, which opens no
  * connections, so no client is shared between users or outlives its topic.
  */
-record KeyAppendRoute(
-    ProduceRoutes produce,
-    ProducerSettings<ByteBuffer, ByteBuffer> settings,
-    ActorSystem<?> system) {
+record KeyAppendRoute(ProduceRoutes produce, NodeConnector leaders, ActorSystem<?> system) {
   private static final String EXPECTED = "expected_sequence";
 
   /** An allowance for the heap that a request's client occupies, without metadata. */
@@ -76,7 +74,7 @@ record KeyAppendRoute(
                       + MetadataSize.ofTopic(topic.partitions())
                       + ProduceRoutes.objectBytes(records.stream());
               return produce.withinLimits(
-                  call, bytes, heapBytes, () -> append(key, expected, records));
+                  call, bytes, heapBytes, () -> append(call.owner(), key, expected, records));
             });
   }
 
@@ -100,12 +98,13 @@ record KeyAppendRoute(
   }
 
   private CompletionStage<HttpReply> append(
-      RequestedKey key, long expected, List<RecordToWrite> records) {
+      String user, RequestedKey key, long expected, List<RecordToWrite> records) {
     // Closing lets the append finish.
     try (KeyedTopic<ByteBuffer, ByteBuffer> topic =
         KeyedTopic.create(
             key.topic(),
-            settings.withPartitioner((name, bytes, value, count) -> key.partition()),
+            ProducerPool.settings(leaders.paidBy(() -> user))
+                .withPartitioner((name, bytes, value, count) -> key.partition()),
             new ByteBufferDeserializer(),
             system)) {
       return topic

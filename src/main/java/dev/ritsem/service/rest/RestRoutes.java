@@ -102,9 +102,7 @@ final class RestRoutes {
     BrokerClient keyLeaders = node.brokers().withOwnConnections();
     this.appendToKey =
         new KeyAppendRoute(
-            produce,
-            ProducerPool.settings(new NodeConnector(keyLeaders, node.nodeId(), node.clock())),
-            node.system());
+            produce, new NodeConnector(keyLeaders, node.nodeId(), node.clock()), node.system());
     this.readKey =
         new KeyReadRoute(node, new KeyReader(keyLeaders, threads), topics, quotas, memory, threads);
   }

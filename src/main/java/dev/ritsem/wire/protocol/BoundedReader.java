@@ -184,7 +184,7 @@ final class BoundedReader implements Readable {
     return length < 0 ? null : MemoryRecords.readableRecords(readByteBuffer(length));
   }
 
-  /** The rest is a request between brokers, which may have tagged fields of Ritsem's own. */
+  /** The rest may be a request between brokers, which can have tagged fields of Ritsem's own. */
   void keepUnknownTags() {
     keepsUnknownTags = true;
   }

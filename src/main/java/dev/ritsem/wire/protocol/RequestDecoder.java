@@ -5,6 +5,8 @@ import dev.ritsem.wire.protocol.MalformedRequestException.Reason;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -36,6 +38,15 @@ public final class RequestDecoder {
   private static final int REQUEST_BYTES = 512;
 
   private static final byte[] NO_CLIENT_ID = new byte[0];
+
+  /** In these, a broker's tagged field can name the user who pays. */
+  private static final Set<ApiKeys> WITH_PAYER =
+      EnumSet.of(
+          ApiKeys.PRODUCE,
+          ApiKeys.OFFSET_COMMIT,
+          ApiKeys.ADD_PARTITIONS_TO_TXN,
+          ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+          ApiKeys.WRITE_SHARE_GROUP_STATE);
 
   private final ApiVersionTable table;
   private final Clock clock;
@@ -104,8 +115,7 @@ public final class RequestDecoder {
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
     }
-    if (api == ApiKeys.INITIALIZE_SHARE_GROUP_STATE || api == ApiKeys.WRITE_SHARE_GROUP_STATE) {
-      // One names the user who pays.
+    if (WITH_PAYER.contains(api)) {
       reader.keepUnknownTags();
     }
     ApiMessage body = EmptyRequests.of(api);

@@ -3,6 +3,7 @@ package dev.ritsem.service.rest;
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.RitsemCluster;
@@ -11,8 +12,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("pre-merge")
 class RestMemoryTest {
   private static final int PARTITIONS = 200;
+  private static final int ROLLING_PARTITIONS = 20;
 
   /** As measured in a heap dump. */
   private static final long CONSUMER_BYTES = PARTITIONS * 1_800L;
@@ -75,6 +83,68 @@ class RestMemoryTest {
 
     assertThat(call("GET", "/kafka/consumers/g/instances/c0/assignments", "").statusCode())
         .isEqualTo(404);
+  }
+
+  /** Without logins, the account is the address. Waits until the node's producers give up. */
+  @Test
+  void writesAreChargedToTheirUser() throws Exception {
+    cluster.createTopic("rolling", ROLLING_PARTITIONS, 1, Map.of("segment.ms", "1"));
+    cluster.createTopic("keyed", 1, 1, Map.of("segment.ms", "1", "ritsem.key.index", "true"));
+    for (int i = 0; i < 50; i++) {
+      assertThat(append("k" + i).get().statusCode()).isEqualTo(200);
+    }
+    fillWithSegments("rolling");
+    String values =
+        IntStream.range(0, ROLLING_PARTITIONS)
+            .mapToObj("{\"value\":1,\"partition\":%s}"::formatted)
+            .collect(Collectors.joining(",", "{\"records\":[", "]}"));
+
+    var written = post("/kafka/topics/rolling", values);
+    var appended = append("last");
+
+    assertThat(written.get().body()).contains("no memory", "of 127.0.0.1");
+    assertThat(appended.get().statusCode()).isGreaterThan(500);
+  }
+
+  private void fillWithSegments(String topic) {
+    Map<String, Object> once =
+        Map.of(
+            "bootstrap.servers",
+            cluster.bootstrapServers(),
+            "enable.idempotence",
+            false,
+            "retries",
+            0);
+    ByteArraySerializer bytes = new ByteArraySerializer();
+    try (var producer = new KafkaProducer<>(once, bytes, bytes)) {
+      AtomicInteger refused = new AtomicInteger();
+      for (long ms = SystemClock.INSTANCE.nowMs() - 100_000;
+          refused.get() < ROLLING_PARTITIONS;
+          ms += 10) {
+        refused.set(0);
+        for (int i = 0; i < ROLLING_PARTITIONS; i++) {
+          var unused =
+              producer.send(
+                  new ProducerRecord<>(topic, i, ms, new byte[1], new byte[1]),
+                  (stored, failure) ->
+                      refused.addAndGet(failure instanceof NotEnoughReplicasException ? 1 : 0));
+        }
+        producer.flush();
+      }
+    }
+  }
+
+  private CompletableFuture<HttpResponse<String>> append(String key) {
+    return post(
+        "/kafka/topics/keyed/keys/%s?expected_sequence=0".formatted(key),
+        "{\"records\":[{\"value\":1}]}");
+  }
+
+  private CompletableFuture<HttpResponse<String>> post(String path, String records) {
+    return RestCluster.sendAsync(
+        HttpRequest.newBuilder(URI.create("http://" + address + path))
+            .header("Content-Type", "application/vnd.kafka.json.v2+json")
+            .POST(BodyPublishers.ofString(records)));
   }
 
   private String create(String name) throws Exception {

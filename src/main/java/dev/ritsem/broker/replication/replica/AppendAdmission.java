@@ -65,9 +65,10 @@ final class AppendAdmission {
     if (first.isControl() || reserve.take(writer, request.batches().buffer().remaining())) {
       return null;
     }
-    // A coordinator takes a storage error for the loss of its partition.
+    // A coordinator takes a storage error for the loss of its partition, and delayed delivery
+    // would read its state again.
     return new Refusal(
-        account == null || request.isOnBehalfOfClient()
+        account == null || request.isOnBehalfOfClient() || first.isDelivered()
             ? ErrorCode.NOT_ENOUGH_REPLICAS
             : ErrorCode.KAFKA_STORAGE_ERROR,
         "The leader's disk is full. Writes resume when retention or a deletion has freed space");

@@ -118,6 +118,12 @@ public record AppendRequest(
     return account != null && expectedLeaderEpoch != ANY_EPOCH;
   }
 
+  /** The same request with another account. */
+  public AppendRequest paidBy(String payer) {
+    return new AppendRequest(
+        batches, acks, timeoutMs, expectedLeaderEpoch, guard, markerVersion, onStored, payer);
+  }
+
   /** The header of the first batch; producers send one at a time. */
   public RecordBatch firstBatch() {
     ByteBuffer buffer = batches.buffer();

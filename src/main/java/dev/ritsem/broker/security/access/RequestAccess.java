@@ -3,6 +3,7 @@ package dev.ritsem.broker.security.access;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
+import dev.ritsem.wire.transport.ClientNetwork;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -148,11 +149,11 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
         "Authorization failed: requires the %s permission on %s.".formatted(operation, type));
   }
 
-  /** Whose share of the node's resources the request takes: the user's, or else its address's. */
+  /** Whose share of the node's resources the request takes: the user's, or else its network's. */
   public String account() {
     KafkaPrincipal user = request.principal();
     return user.equals(KafkaPrincipal.ANONYMOUS)
-        ? request.clientAddress().getHostAddress()
+        ? ClientNetwork.of(request.clientAddress()).toString()
         : user.toString();
   }
 

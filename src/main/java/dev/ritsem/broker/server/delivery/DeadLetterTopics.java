@@ -16,6 +16,7 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -132,9 +133,11 @@ public final class DeadLetterTopics {
   /**
    * Appends dead letters to the partition for those of a source partition.
    *
+   * @param payer the account of the user whose group has given them up
    * @throws WireException if the topic or its leader is not there
    */
-  public CompletionStage<Errors> append(String topic, int sourcePartition, ByteBuffer batch) {
+  public CompletionStage<Errors> append(
+      String topic, int sourcePartition, ByteBuffer batch, String payer) {
     TopicImage target = find(topic);
     int partition = target == null ? 0 : sourcePartition % target.partitions().size();
     BrokerId leader = target == null ? null : target.leader(partition);
@@ -144,6 +147,7 @@ public final class DeadLetterTopics {
     ProduceRequestData request =
         new RecordRequests(topic, WireIds.uuid(target.id()))
             .produce(Map.of(partition, batch), TIMEOUT_MS);
+    PayerTag.add(request, payer);
     return brokers.send(leader, ApiKeys.PRODUCE, request).thenApply(DeadLetterTopics::errorOf);
   }
 

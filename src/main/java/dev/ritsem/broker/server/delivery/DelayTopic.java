@@ -9,6 +9,7 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -25,6 +26,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * keeps. Thread-safe; does not block.
  */
 final class DelayTopic {
+  /** Pays for the groups of all delay topics. */
+  private static final String ACCOUNT = "(positions of delay topics)";
+
   private final TopicImage topic;
   private final int partition;
   private final ImagePublisher images;
@@ -124,6 +128,7 @@ final class DelayTopic {
                                     .setPartitionIndex(partition)
                                     .setCommittedOffset(offset)
                                     .setCommittedMetadata(text)))));
+    PayerTag.add(request, ACCOUNT);
     return askGroup(ApiKeys.OFFSET_COMMIT, request)
         .thenAccept(
             response ->

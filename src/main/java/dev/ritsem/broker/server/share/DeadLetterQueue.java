@@ -108,12 +108,14 @@ public final class DeadLetterQueue {
   /**
    * Writes dead letters. May block to read the records.
    *
+   * @param payer the account for what they add to the topic
    * @param recordBytesMax a larger record is not copied
    * @param memory is told how many bytes the batch holds until the result
    * @return how many are done, from the first on. Fails if another attempt may succeed
    */
   CompletionStage<Integer> write(
       SharePartitionKey key,
+      String payer,
       Target target,
       Partition source,
       List<GivenUpRecord> waiting,
@@ -143,7 +145,7 @@ public final class DeadLetterQueue {
       return download(source, letters.get(0).offset());
     }
     memory.accept(COPIES_IN_MEMORY * batchBytes(key, letters.subList(0, count), copies));
-    return send(key, source.id().topicPartition(), topic, letters.subList(0, count), copies);
+    return send(key, payer, source.id().topicPartition(), topic, letters.subList(0, count), copies);
   }
 
   private static long batchBytes(
@@ -257,12 +259,13 @@ public final class DeadLetterQueue {
 
   private CompletionStage<Integer> send(
       SharePartitionKey key,
+      String payer,
       TopicPartition source,
       String target,
       List<GivenUpRecord> letters,
       Map<Long, Copy> copies) {
     return topics
-        .append(target, source.partition(), batch(key, source, letters, copies))
+        .append(target, source.partition(), batch(key, source, letters, copies), payer)
         .thenCompose(
             error -> {
               boolean isTooLarge =
@@ -272,11 +275,12 @@ public final class DeadLetterQueue {
                 return CompletableFuture.completedFuture(letters.size());
               }
               if (isTooLarge && letters.size() > 1) {
-                return send(key, source, target, letters.subList(0, letters.size() / 2), copies);
+                return send(
+                    key, payer, source, target, letters.subList(0, letters.size() / 2), copies);
               }
               long first = letters.get(0).offset();
               if (isTooLarge && copies.getOrDefault(first, Copy.NONE).hasContent()) {
-                return send(key, source, target, letters, Map.of(first, Copy.TOO_LARGE));
+                return send(key, payer, source, target, letters, Map.of(first, Copy.TOO_LARGE));
               }
               if (error.exception() instanceof RetriableException) {
                 throw error.exception();

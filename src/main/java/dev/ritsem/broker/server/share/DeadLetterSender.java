@@ -94,7 +94,9 @@ final class DeadLetterSender {
       return CompletableFuture.completedStage(0); // another broker leads now
     }
     long bytesMax = recordBytesMax(parts.memory().limit(), OperationLimit.STORED_BATCH.bytes());
-    return parts.deadLetters().write(key, target, partition, letters, bytesMax, turn::resize);
+    return parts
+        .deadLetters()
+        .write(key, account, target, partition, letters, bytesMax, turn::resize);
   }
 
   /** A record that no batch may hold would be copied only to be refused. */

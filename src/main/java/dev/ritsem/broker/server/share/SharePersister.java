@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.share.ShareState;
 import dev.ritsem.broker.coordinator.share.StateBatch;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -8,6 +8,7 @@ import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.server.transaction.BrokerBatches.Batch;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -131,6 +132,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       }
       topic.partitions().add(partition.partition());
     }
+    PayerTag.add(transaction, account);
     Question question = new Question(account, transaction, partitions, new CompletableFuture<>());
     return coordinators
         .locate(transactionalId)

@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -32,6 +34,11 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
   @Override
   public Transport open(TransportOptions options) {
     return new NodeTransport(brokers, self);
+  }
+
+  /** The same for producers that write for users: the leaders charge the payer, not this node. */
+  public NodeConnector paidBy(Supplier<String> payer) {
+    return new NodeConnector(PayerTag.onProduce(brokers, payer), self, nodeClock);
   }
 
   private record NodeTransport(BrokerClient brokers, BrokerId self) implements Transport {

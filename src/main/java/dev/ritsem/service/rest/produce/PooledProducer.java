@@ -37,9 +37,11 @@ final class PooledProducer {
   /** The borrower's claim; null while the producer is idle. */
   private volatile SharedBudget<String>.@Nullable Claim borrowed;
 
+  /** The last borrower, who pays at the leaders. It stays, because a failed write may go on. */
+  private volatile String payer = IDLE;
+
   private final AtomicLong queueBytes = new AtomicLong();
   private volatile long metadataBytes;
-  private volatile @Nullable String lastUser;
 
   /**
    * @param onLost called when the budget takes back the memory of the idle producer
@@ -50,7 +52,8 @@ final class PooledProducer {
       SharedBudget<String> budget,
       Consumer<PooledProducer> onLost) {
     this.idle = budget.claim(IDLE, 0, () -> onLost.accept(this));
-    this.producer = producers.apply(MetadataSize.watching(node, this::onMetadata));
+    this.producer =
+        producers.apply(MetadataSize.watching(node.paidBy(() -> payer), this::onMetadata));
   }
 
   /** Its topics can grow even while it is idle. */
@@ -61,7 +64,7 @@ final class PooledProducer {
 
   /** Whether this user may borrow it. Thread-safe. */
   boolean suits(String user) {
-    return user.equals(lastUser) || bytes() <= INHERITED_BYTES_MAX;
+    return user.equals(payer) || bytes() <= INHERITED_BYTES_MAX;
   }
 
   private long bytes() {
@@ -76,7 +79,7 @@ final class PooledProducer {
     partitions.forEach(known::set);
     long more = QUEUE_BYTES * (known.cardinality() - before);
     queueBytes.addAndGet(more);
-    lastUser = user;
+    payer = user;
     borrowed = claim;
     idle.resize(0);
     charge();

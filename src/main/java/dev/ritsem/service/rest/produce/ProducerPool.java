@@ -72,7 +72,7 @@ public final class ProducerPool {
   /**
    * Lends a producer until the work ends. One whose work has failed is not used again.
    *
-   * @param user is charged for the producer meanwhile
+   * @param user is charged for the producer meanwhile, and for what it adds to the logs
    * @param partitions those that the work writes to
    * @throws dev.ritsem.broker.http.HttpException with status 429 if the user holds too much memory
    */

@@ -21,6 +21,7 @@ import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.routing.PayerTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Delivers into a real log, from a delay partition of which each fetch returns one record. */
 class DelayedPartitionTest {
@@ -66,6 +69,7 @@ class DelayedPartitionTest {
   private long fetchedTo;
 
   private long fetchMs = 30;
+  private String payerOfState = "";
 
   @Test
   void recordsThatTakeManyStepsToFindAreDeliveredOnceAndInOrder() {
@@ -129,6 +133,28 @@ class DelayedPartitionTest {
     assertThat(partition.failed(new TimeoutException())).isEqualTo(1_000);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "retention.ms, 1000000, (deliveries)",
+    "segment.ms, 1, (deliveries into small segments)",
+    "segment.jitter.ms, 604800000, (deliveries into small segments)",
+    "segment.bytes, 1048576, (deliveries into small segments)",
+    "segment.index.bytes, 1024, (deliveries into small segments)"
+  })
+  void deliveriesHaveAccountsOfTheirOwn(String setting, String value, String payer) {
+    DelayedPartition partition = leading(-RECORDS);
+    target.configure(
+        LogConfig.of(
+            Map.of("ritsem.delayed.delivery.enable", "true", setting, value), Settings.defaults()));
+
+    while (delivered().isEmpty()) {
+      step(partition);
+    }
+
+    assertThat(target.lastPayer()).isEqualTo(payer);
+    assertThat(payerOfState).isEqualTo("(positions of delay topics)");
+  }
+
   private static long rankOf(long offset) {
     return offset * 77 % RECORDS;
   }
@@ -173,6 +199,7 @@ class DelayedPartitionTest {
       return new ListOffsetsResponseData()
           .setTopics(List.of(new ListOffsetsTopicResponse().setPartitions(first)));
     } else if (request instanceof OffsetCommitRequestData commit) {
+      payerOfState = PayerTag.in(commit).orElse("");
       if (saved.isEmpty()) {
         saved = commit.topics().get(0).partitions().get(0).committedMetadata();
       }

@@ -57,6 +57,7 @@ public final class LedPartition implements Partition {
   private final BrokerTopicMetrics metrics = BrokerTopicMetrics.ofAllTopics();
   private final LongAdder readBytes = new LongAdder();
   private boolean leads = true;
+  private @Nullable String lastPayer;
 
   public LedPartition(TopicIdPartition id) {
     this(id, LogConfig.defaults());
@@ -111,6 +112,11 @@ public final class LedPartition implements Partition {
     leading.reconfigure(config);
   }
 
+  /** The account of the last append. */
+  public @Nullable String lastPayer() {
+    return lastPayer;
+  }
+
   public Log log() {
     return log;
   }
@@ -148,6 +154,7 @@ public final class LedPartition implements Partition {
 
   @Override
   public void append(AppendRequest request, Consumer<AppendResult> listener) {
+    lastPayer = request.account();
     leading.append(request, listener);
   }
 

@@ -38,6 +38,7 @@ import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ class ShareCostsTest {
   private final List<Runnable> timers = new ArrayList<>();
   private final List<Runnable> unanswered = new ArrayList<>();
   private final List<ByteBuffer> letters = new ArrayList<>();
+  private final List<String> payers = new ArrayList<>();
   private final SlowLog log = new SlowLog(this::onRead);
   private final ShareGroupValues values =
       new ShareGroupValues(GroupTypes.configs(NodeSettings.of(Map.of())), controller::image);
@@ -149,6 +151,7 @@ class ShareCostsTest {
   private CompletionStage<ApiMessage> answer(ApiMessage request) {
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
     if (request instanceof ProduceRequestData produce) {
+      PayerTag.in(produce).ifPresent(payers::add);
       letters.add(
           WireRecords.bytesOf(
               produce.topicData().iterator().next().partitionData().get(0).records()));
@@ -308,6 +311,15 @@ class ShareCostsTest {
     assertThat(RecordIterator.toList(RecordBatch.at(letters.get(0), 0)).get(0).headers())
         .extracting(RecordHeader::key)
         .contains("ritsem.dead.letter.omitted");
+  }
+
+  @Test
+  void theUserOfTheGroupPaysForItsDeadLetters() {
+    log.append(Compression.NONE, 10);
+
+    rejectUpTo(0);
+
+    assertThat(payers).containsExactly("mallory");
   }
 
   private void rejectUpTo(long lastOffset) {

@@ -8,10 +8,15 @@ import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
+import dev.ritsem.broker.coordinator.transaction.AddPartitions;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.RecordedTransactions;
+import dev.ritsem.broker.server.handler.transaction.AddPartitionsToTxnHandler;
 import dev.ritsem.testing.ManualClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +96,24 @@ class AddPartitionsToTxnSenderTest {
     return sender
         .addOrVerify("ada", transactionalId, 77, (short) 3, Set.of(ONE, OTHER), true)
         .toCompletableFuture();
+  }
+
+  /** Otherwise the transactional IDs of all users would move to the leader's account. */
+  @Test
+  void theCoordinatorChargesTheProducer() {
+    controller.create(new NewTopic("t", 1, 1, Map.of()));
+    controller.create(new NewTopic("u", 4, 1, Map.of()));
+    RecordedTransactions transactions = new RecordedTransactions();
+    transactions.refuseAll(ErrorCode.PRODUCER_FENCED, "refused");
+    var unused = ask("id");
+
+    HandlerCalls.call(
+        new AddPartitionsToTxnHandler(transactions.coordinator(), controller.publisher()),
+        5,
+        sent.get(0).request(),
+        AddPartitionsToTxnResponseData.class);
+
+    assertThat(transactions.last(AddPartitions.class).reply().account()).isEqualTo("ada");
   }
 
   @Test

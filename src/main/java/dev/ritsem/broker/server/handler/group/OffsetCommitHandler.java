@@ -62,8 +62,9 @@ public final class OffsetCommitHandler implements RequestHandler<OffsetCommitReq
                 : CommitOffsets.BROKERS_RETENTION,
             ProducerIdAndEpoch.NONE,
             commit.offsets.partitions(),
-            CoordinatorReply.to(
-                reply, commit::answered, refusal -> commit.refused(refusal.error()))));
+            CoordinatorReply.<List<ErrorCode>>to(
+                    reply, commit::answered, refusal -> commit.refused(refusal.error()))
+                .paidBy(context.payerOf(request, reply))));
   }
 
   /** The coordinator's request and the response that its results are set in. */

@@ -69,7 +69,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     ProduceOperation operation =
         new ProduceOperation(
             request, context, reply, partitions, confirmation, verification, schemas, settings);
-    order.run(new ProduceOrder.Task(context, reply, new Turns(operation, context, reply)::next));
+    order.run(new ProduceOrder.Task(context, reply, new Turns(operation, context)::next));
   }
 
   /** The work on one request. */
@@ -79,10 +79,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     private final String account;
     private boolean hasWaited;
 
-    Turns(ProduceOperation operation, RequestContext context, Reply reply) {
+    Turns(ProduceOperation operation, RequestContext context) {
       this.operation = operation;
       this.context = context;
-      this.account = reply.account();
+      this.account = operation.payer();
     }
 
     @Nullable CompletionStage<?> next() {

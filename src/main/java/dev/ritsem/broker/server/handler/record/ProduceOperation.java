@@ -106,6 +106,7 @@ final class ProduceOperation {
   private final ProduceRequestData request;
   private final RequestContext context;
   private final Reply reply;
+  private final String payer;
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
@@ -143,6 +144,7 @@ final class ProduceOperation {
     this.request = request;
     this.context = context;
     this.reply = reply;
+    this.payer = context.payerOf(request, reply);
     this.partitions = partitions;
     this.verification = verification;
     this.schemas = schemas;
@@ -167,6 +169,11 @@ final class ProduceOperation {
       }
     }
     this.unfinished = new AtomicInteger(parts.size());
+  }
+
+  /** The account that pays for the batches. */
+  String payer() {
+    return payer;
   }
 
   /**
@@ -371,7 +378,7 @@ final class ProduceOperation {
       Partition partition, ValidatedBatches batches, @Nullable VerificationGuard guard, Part part) {
     partition.append(
         AppendRequest.ofClient(
-            batches, request.acks(), Math.max(0, request.timeoutMs()), guard, reply.account()),
+            batches, request.acks(), Math.max(0, request.timeoutMs()), guard, payer),
         part);
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.transaction.AddPartitions;
+import dev.ritsem.broker.coordinator.transaction.AddPartitionsResult;
 import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -63,14 +64,16 @@ public final class AddPartitionsToTxnHandler
       long producerId,
       short producerEpoch,
       boolean verifyOnly,
-      Collection<AddPartitionsToTxnTopic> topics) {
-    static Requested of(AddPartitionsToTxnTransaction transaction) {
+      Collection<AddPartitionsToTxnTopic> topics,
+      String payer) {
+    static Requested of(AddPartitionsToTxnTransaction transaction, String payer) {
       return new Requested(
           transaction.transactionalId(),
           transaction.producerId(),
           transaction.producerEpoch(),
           transaction.verifyOnly(),
-          transaction.topics());
+          transaction.topics(),
+          payer);
     }
 
     /** The number of its partitions, with repetitions. */
@@ -112,8 +115,11 @@ public final class AddPartitionsToTxnHandler
                     request.v3AndBelowProducerId(),
                     request.v3AndBelowProducerEpoch(),
                     /* verifyOnly= */ false,
-                    request.v3AndBelowTopics()))
-            : request.transactions().stream().map(Requested::of).toList();
+                    request.v3AndBelowTopics(),
+                    reply.account()))
+            : request.transactions().stream()
+                .map(one -> Requested.of(one, context.payerOf(one, reply)))
+                .toList();
     ResponseParts<AddPartitionsToTxnResult> results =
         ResponseParts.of(all.size(), done -> response(done, version), reply);
     for (int place = 0; place < all.size(); place++) {
@@ -168,23 +174,25 @@ public final class AddPartitionsToTxnHandler
               version < FIRST_VERSION_OF_BROKERS
                   ? TransactionVersions.FIRST
                   : TransactionVersions.SECOND,
-              results.at(
-                  place,
-                  answer ->
-                      result(
-                          requested,
-                          partition ->
-                              TransactionVersions.clientError(
-                                  answer
-                                      .errors()
-                                      .getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR),
-                                  hasProducerFenced)),
-                  refusal ->
-                      result(
-                          requested,
-                          partition ->
-                              TransactionVersions.clientError(
-                                  refusal.error(), hasProducerFenced)))));
+              results
+                  .<AddPartitionsResult>at(
+                      place,
+                      answer ->
+                          result(
+                              requested,
+                              partition ->
+                                  TransactionVersions.clientError(
+                                      answer
+                                          .errors()
+                                          .getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR),
+                                      hasProducerFenced)),
+                      refusal ->
+                          result(
+                              requested,
+                              partition ->
+                                  TransactionVersions.clientError(
+                                      refusal.error(), hasProducerFenced)))
+                  .paidBy(requested.payer())));
     }
   }
 

@@ -22,6 +22,7 @@ import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.routing.PayerTag;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -42,6 +44,8 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProduceFaultTest {
   /** A reply at once would release the records that other partitions are still appending. */
@@ -123,6 +127,44 @@ class ProduceFaultTest {
             new ClosableConnection());
 
     assertThat(reply.held()).hasValueGreaterThan(100 * 200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyABrokerMayNameThePayer(boolean isBroker) {
+    LedPartitions partitions = new LedPartitions();
+    LedPartition good = partitions.add(new TopicId(1, 1), "good", 0);
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) 1);
+    request.topicData().add(batch("good"));
+    PayerTag.add(request, "User:bob");
+    Authorizer authorizer =
+        (Authorizer)
+            Proxy.newProxyInstance(
+                Authorizer.class.getClassLoader(),
+                new Class<?>[] {Authorizer.class},
+                (proxy, method, arguments) -> {
+                  Action action = (Action) ((List<?>) arguments[1]).get(0);
+                  return List.of(
+                      isBroker || action.operation() == AclOperation.WRITE
+                          ? AuthorizationResult.ALLOWED
+                          : AuthorizationResult.DENIED);
+                });
+
+    HandlerCalls.call(
+        new ProduceHandler(
+            new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+            (broker, api, sent, highest) -> new CompletableFuture<>(),
+            new AskedVerifier(),
+            NoSchemas.INSTANCE,
+            Settings::defaults,
+            MemoryBudget.unlimited(),
+            new ManualClock(0)),
+        9,
+        request,
+        ProduceResponseData.class,
+        new SomeConnection("PLAINTEXT", null, RequestServices.NONE.with(authorizer)));
+
+    assertThat(good.lastPayer()).isEqualTo(isBroker ? "User:bob" : MemoryBudget.NODE);
   }
 
   private static PartitionProduceData inflating() {

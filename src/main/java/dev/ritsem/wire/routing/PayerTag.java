@@ -1,0 +1,45 @@
+package dev.ritsem.wire.routing;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * A tagged field (KIP-482) with which a broker names the account that pays for what its request
+ * stores. Only believe it from a sender that may act for the cluster.
+ */
+public final class PayerTag {
+  /** Far from the tags that Apache Kafka assigns. */
+  private static final int TAG = 10_062;
+
+  private PayerTag() {}
+
+  /** Names the payer of a request, or of a part of one, that has none yet. */
+  public static void add(Message request, String account) {
+    request
+        .unknownTaggedFields()
+        .add(new RawTaggedField(TAG, account.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  public static Optional<String> in(Message request) {
+    for (RawTaggedField field : request.unknownTaggedFields()) {
+      if (field.tag() == TAG) {
+        return Optional.of(new String(field.data(), StandardCharsets.UTF_8));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The same brokers, with a payer in each produce request. Each may be sent only once. */
+  public static BrokerClient onProduce(BrokerClient brokers, Supplier<String> payer) {
+    return (broker, api, request, version) -> {
+      if (api == ApiKeys.PRODUCE) {
+        add(request, payer.get());
+      }
+      return brokers.send(broker, api, request, version);
+    };
+  }
+}

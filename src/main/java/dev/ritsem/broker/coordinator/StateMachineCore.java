@@ -549,7 +549,7 @@ final class StateMachineCore<
       }
       long unasked = machine.heapBytes() - bytesBefore - allowedBytes;
       return unasked > SMALL_STEP_BYTES
-          ? !hasMemory(unasked)
+          ? !hasMemory(allowedBytes + unasked)
           : unasked > 0 && hasAppended() && !memory.admitsInUse(account(), unasked);
     }
 

@@ -31,6 +31,8 @@ final class Counters {
     ADD_ONE_BY_ONE,
     /** Takes as many bytes as the amount, without asking and without an event. */
     HOLD,
+    /** The same after asking for half of them. */
+    HOLD_TWICE_THE_ASKED,
     READ,
     /** Answers when as many ms as the amount are over. */
     READ_LATER,
@@ -146,6 +148,11 @@ final class Counters {
           output.answer(request.reply(), sum.total());
         }
         case HOLD -> {
+          heldBytes += request.amount();
+          output.answer(request.reply(), heldBytes);
+        }
+        case HOLD_TWICE_THE_ASKED -> {
+          output.requireMemory(request.amount() / 2);
           heldBytes += request.amount();
           output.answer(request.reply(), heldBytes);
         }

@@ -66,6 +66,14 @@ class StateMachineCoreTest {
   }
 
   @Test
+  void whatWasAskedForDoesNotCoverAsMuchAgain() {
+    tell(Action.ADD, 5);
+
+    assertThat(tell(Action.HOLD_TWICE_THE_ASKED, driver.memory().limit()).refusal())
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
+  @Test
   void smallStepsWithoutAnAppendStayOnAFullNode() {
     tell(Action.ADD, 5);
     driver.memory().charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(driver.memory().limit());

@@ -36,6 +36,9 @@ public final class MetadataRoom implements GrowthLimit {
   /** What users may fill of the quorum's 63 MB for a snapshot. Without one, its log only grows. */
   private static final long SNAPSHOT_BYTES_MAX = 48L << 20;
 
+  /** Short topic configs may add this part, so that a retention can still be lowered. */
+  private static final int SHORT_CONFIGS_PART = 6;
+
   /**
    * A node without room for replicas still takes metadata, up to this part of {@link
    * NodeRoom#replicaBytes}. So it does not stop the creation of topics on the others.
@@ -88,7 +91,7 @@ public final class MetadataRoom implements GrowthLimit {
     }
     Function<ImageSize, Optional<String>> refusal =
         size ->
-            refusalOfSnapshot(size)
+            refusalOfSnapshot(size, needsMemory)
                 .or(() -> needsMemory ? refusalOfNode(size, newReplicas, image) : Optional.empty());
     if (measuredEpoch != image.controllerEpoch() || refusal.apply(atMost).isPresent()) {
       ImageSize after = ImageSize.of(image.applyAll(events));
@@ -105,12 +108,13 @@ public final class MetadataRoom implements GrowthLimit {
     }
   }
 
-  private Optional<String> refusalOfSnapshot(ImageSize size) {
-    return size.encoded() <= snapshotBytesMax
+  private Optional<String> refusalOfSnapshot(ImageSize size, boolean needsMemory) {
+    long bytesMax = snapshotBytesMax + (needsMemory ? 0 : snapshotBytesMax / SHORT_CONFIGS_PART);
+    return size.encoded() <= bytesMax
         ? Optional.empty()
         : Optional.of(
             "The cluster's metadata would exceed the limit of %s MB. Delete topics or configs first."
-                .formatted(snapshotBytesMax >> 20));
+                .formatted(bytesMax >> 20));
   }
 
   private Optional<String> refusalOfNode(

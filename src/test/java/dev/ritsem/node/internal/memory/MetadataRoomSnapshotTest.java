@@ -41,11 +41,22 @@ class MetadataRoomSnapshotTest {
   @Test
   void internalTopicsAndChangesThatAddNothingPassWithoutRoom() {
     fill();
-    commit(creationOf(SystemTopics.CONSUMER_OFFSETS, 50));
+    commit(creationOf(SystemTopics.CONSUMER_OFFSETS, 200));
 
-    commit(setting("retention.ms", "1000"));
-    assertThatThrownBy(() -> commit(setting("min.insync.replicas", "1")))
+    commit(setting("t0", "retention.ms", "1000"));
+    assertThatThrownBy(() -> commit(setting("t0", "min.insync.replicas", "1")))
         .hasMessageContaining("would exceed");
+  }
+
+  @Test
+  void shortTopicConfigsHaveASixthMoreRoom() {
+    fill();
+
+    for (int i = 0; i < 10; i++) {
+      commit(setting("t" + i, "min.insync.replicas", "1"));
+    }
+
+    assertThat(MetadataSubjects.FORMAT.sizeOf(cluster.image)).isGreaterThan(BYTES_MAX);
   }
 
   @Test
@@ -86,9 +97,9 @@ class MetadataRoomSnapshotTest {
         false);
   }
 
-  private static AlterTopicConfigs setting(String key, String value) {
+  private static AlterTopicConfigs setting(String topic, String key, String value) {
     return new AlterTopicConfigs(
-        List.of(ConfigAlteration.incremental("t0", List.of(ConfigOperation.set(key, value)))),
+        List.of(ConfigAlteration.incremental(topic, List.of(ConfigOperation.set(key, value)))),
         false);
   }
 }

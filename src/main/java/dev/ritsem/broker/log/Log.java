@@ -326,6 +326,7 @@ public final class Log implements Checkpointed {
   public void startEpoch(int leaderEpoch) {
     checkUsable();
     cleaning.endCopy();
+    appender.lead();
     LeaderEpochs withNew = epochs.epochs().followedBy(leaderEpoch, logEndOffset);
     if (!withNew.equals(epochs.epochs())) {
       epochs.remember(withNew);

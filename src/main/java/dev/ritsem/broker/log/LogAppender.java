@@ -94,7 +94,12 @@ final class LogAppender {
         && areMarkers(batches);
   }
 
-  /** Whether the last append was a follower's. */
+  /** The log is a leader's from now on. */
+  void lead() {
+    isReplicating = false;
+  }
+
+  /** Whether the last append was a follower's, and it has not become the leader since. */
   boolean isReplicating() {
     return isReplicating;
   }

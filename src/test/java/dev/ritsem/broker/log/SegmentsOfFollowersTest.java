@@ -122,6 +122,18 @@ class SegmentsOfFollowersTest extends LogFixture {
   }
 
   @Test
+  void aNewLeaderRollsByAgeBeforeItsFirstAppend() {
+    log.footprint().memoryIsShort(true);
+    replicate(10);
+
+    log.startEpoch(1);
+    clock.advanceMs(MINUTE_MS);
+    log.applyRetention();
+
+    assertThat(segmentCount()).isEqualTo(4);
+  }
+
+  @Test
   void aRollDoesNotRegisterWithEarlierSegmentsAgain() {
     replicate(2);
     Segment first = log.published().segments().get(0);

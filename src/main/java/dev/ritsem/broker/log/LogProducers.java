@@ -40,6 +40,11 @@ public final class LogProducers {
     return states.isNew(batch);
   }
 
+  /** Whether a batch is the first of a producer that a snapshot had between two transactions. */
+  public boolean isResumed(RecordBatch batch) {
+    return states.isResumed(batch);
+  }
+
   /** Of how many producers the log has only markers. */
   public int countWithoutRecords() {
     return states.countWithoutRecords();

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -64,7 +63,14 @@ public final class ProducerStates {
   private final Map<Long, ProducerState> producers = Shrinking.map();
 
   /** The producers of which the log has only markers, the oldest first. */
-  private final Set<Long> withoutRecords = Shrinking.linkedSet();
+  private final Map<Long, Known> withoutRecords = Shrinking.linkedMap();
+
+  /** From where a producer without records is known. */
+  private enum Known {
+    FROM_MARKER,
+    /** It may have had records in an earlier epoch; a snapshot does not say. */
+    FROM_SNAPSHOT
+  }
 
   /** Producer ids of the open transactions, by first offset. */
   private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
@@ -114,8 +120,16 @@ public final class ProducerStates {
   /** Whether a batch would add a producer, or make one stay that has only markers so far. */
   public boolean isNew(RecordBatch batch) {
     return batch.hasProducerId()
-        && (!producers.containsKey(batch.producerId())
-            || (!withoutRecords.isEmpty() && withoutRecords.contains(batch.producerId())));
+        && (!producers.containsKey(batch.producerId()) || lacksRecords(batch, Known.FROM_MARKER));
+  }
+
+  /** Whether a batch is the first of a producer that a snapshot had between two transactions. */
+  public boolean isResumed(RecordBatch batch) {
+    return lacksRecords(batch, Known.FROM_SNAPSHOT);
+  }
+
+  private boolean lacksRecords(RecordBatch batch, Known known) {
+    return !withoutRecords.isEmpty() && withoutRecords.get(batch.producerId()) == known;
   }
 
   /** A batch was refused before these states have seen it. */
@@ -201,8 +215,7 @@ public final class ProducerStates {
       openTransactions.put(producer.transactionFirstOffset(), producer.producerId());
       open.opened(producer.producerId(), producer.epoch());
     } else if (producer.batchCount() == 0) {
-      // It may have had records in an earlier epoch; a snapshot does not say.
-      withoutRecords.add(producer.producerId());
+      withoutRecords.put(producer.producerId(), Known.FROM_SNAPSHOT);
     }
   }
 
@@ -306,7 +319,7 @@ public final class ProducerStates {
     unknownProducers.forget(producerId);
     if (batch.isControl() && !producers.containsKey(producerId)) {
       forgetWithoutRecords(Math.max(WITHOUT_RECORDS_MAX, withoutRecords.size()) - 1);
-      withoutRecords.add(producerId);
+      withoutRecords.put(producerId, Known.FROM_MARKER);
     }
     ProducerState state = producers.computeIfAbsent(producerId, ProducerState::new);
     if (!batch.isControl()) {
@@ -339,7 +352,7 @@ public final class ProducerStates {
 
   private void forgetWithoutRecords(int kept) {
     while (withoutRecords.size() > kept) {
-      Long oldest = withoutRecords.iterator().next();
+      Long oldest = withoutRecords.keySet().iterator().next();
       producers.remove(oldest);
       withoutRecords.remove(oldest);
     }
@@ -386,7 +399,7 @@ public final class ProducerStates {
           .limit(surplus)
           .toList()
           .forEach(producer -> producers.remove(producer.producerId()));
-      withoutRecords.retainAll(producers.keySet());
+      withoutRecords.keySet().retainAll(producers.keySet());
     }
   }
 
@@ -466,7 +479,7 @@ public final class ProducerStates {
     producers
         .values()
         .removeIf(producer -> !producer.hasOpenTransaction() && isIdle.test(producer));
-    withoutRecords.retainAll(producers.keySet());
+    withoutRecords.keySet().retainAll(producers.keySet());
     return before - producers.size();
   }
 

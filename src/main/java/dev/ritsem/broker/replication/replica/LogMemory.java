@@ -7,6 +7,7 @@ import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.wire.record.RecordBatch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,13 +85,23 @@ final class LogMemory {
       AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {
     log.footprint().memoryIsShort(budget.isShort());
     String account = accountOf(request);
-    boolean addsProducer = request.account() != null && log.producers().isNew(request.firstBatch());
     // The client does not decide when a coordinator's log rolls.
     boolean addsSegment =
         !request.isOnBehalfOfClient() && log.footprint().wouldRollEarly(request.batches());
-    return producers
-        .admit(addsProducer, account, followers)
+    return admitProducer(request, log, followers)
         .or(() -> segments.admit(addsSegment, account, followers));
+  }
+
+  private Optional<MemoryBudget.Refusal> admitProducer(
+      AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {
+    String account = request.account();
+    if (account == null) {
+      return Optional.empty();
+    }
+    RecordBatch first = request.firstBatch();
+    return log.producers().isResumed(first)
+        ? budget.admitInUse(account, MemoryUse.PRODUCERS, PRODUCER_BYTES)
+        : producers.admit(log.producers().isNew(first), account, followers);
   }
 
   private static String accountOf(AppendRequest request) {

@@ -115,7 +115,7 @@ public record AppendRequest(
 
   /** Whether a coordinator writes this in a client's transaction. Clients name no leader epoch. */
   public boolean isOnBehalfOfClient() {
-    return account != null && expectedLeaderEpoch != ANY_EPOCH;
+    return account != null && expectedLeaderEpoch != ANY_EPOCH && !firstBatch().isDelivered();
   }
 
   /** The same request with another account. */

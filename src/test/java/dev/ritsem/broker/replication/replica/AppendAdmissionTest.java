@@ -118,23 +118,10 @@ class AppendAdmissionTest extends LogOwnerFixture {
   @Test
   void aHugeDelayedRecordIsDelivered() {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
-    BatchBuilder batch =
-        new BatchBuilder(Compression.NONE)
-            .producer(
-                RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
-    batch.append(0, null, ByteBuffer.allocate(1), List.of());
-    ValidatedBatches batches =
-        BatchValidator.validate(batch.build(), BatchRules.INTERNAL, 0, Origin.COORDINATOR);
+    ValidatedBatches batches = delivered();
     AppendAdmission ofSmallHeap = new AppendAdmission(partition, List::of, 10);
 
-    Log log =
-        Log.open(
-            new SimulatedDisk(),
-            Path.of("/other"),
-            partition.id(),
-            LogConfig.defaults(),
-            new ManualClock(0),
-            OpenState.UNKNOWN);
+    Log log = open(new SimulatedDisk(), OpenState.UNKNOWN);
     assertThat(ofSmallHeap.refusalOf(new AppendRequest(batches, (short) 1, 0), log)).isNull();
     assertThat(ofSmallHeap.refusalOf(request(Batches.of("a")), log)).isNotNull();
   }
@@ -272,6 +259,50 @@ class AppendAdmissionTest extends LogOwnerFixture {
     assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
     partition.append(ofCoordinator(Batches.of(1, 1, "c")), answers);
     assertThat(answers.next().isStored()).isTrue();
+  }
+
+  @Test
+  void deliveredRecordsNeedRoomForASegment() {
+    memory.followerIsShort(OTHER, false);
+    ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
+    partition.append(request(Batches.of("a")), answers);
+    assertThat(answers.next().isStored()).isTrue();
+    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
+
+    partition.append(ofCoordinator(delivered()), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  private static ValidatedBatches delivered() {
+    BatchBuilder batch =
+        new BatchBuilder(Compression.NONE)
+            .producer(
+                RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
+    batch.append(0, null, ByteBuffer.allocate(1), List.of());
+    return BatchValidator.validate(batch.build(), BatchRules.INTERNAL, 0, Origin.COORDINATOR);
+  }
+
+  /** A snapshot has no batches of a producer between two transactions. */
+  @Test
+  void aProducerThatASnapshotHasWithoutRecordsGoesOnWhenNewOnesAreRefused() {
+    SimulatedDisk disk = new SimulatedDisk();
+    Log before = open(disk, OpenState.UNKNOWN);
+    before.appendAsLeader(Batches.end(7, 0, 0, true, 1).batches(), 0);
+    before.close();
+    Log log = open(disk, new OpenState(/* cleanShutdown= */ true, 1, 0, 1));
+    LogMemory logMemory = new LogMemory(memory);
+    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
+
+    assertThat(logMemory.admit(request(Batches.of(8, 0, "a")), log, List::of)).isPresent();
+    assertThat(logMemory.admit(request(Batches.of(7, 0, "a")), log, List::of)).isEmpty();
+
+    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() / 4);
+    assertThat(logMemory.admit(request(Batches.of(7, 0, "a")), log, List::of)).isPresent();
+  }
+
+  private static Log open(SimulatedDisk disk, OpenState state) {
+    return Log.open(disk, Path.of("/other"), ID, LogConfig.defaults(), new ManualClock(0), state);
   }
 
   private static AppendRequest ofCoordinator(ValidatedBatches batches) {

@@ -15,6 +15,9 @@ public final class PayerTag {
   /** Far from the tags that Apache Kafka assigns. */
   private static final int TAG = 10_062;
 
+  /** Any client can send the tag, so a longer one is ignored without decoding it. */
+  private static final int NAME_BYTES_MAX = 4_096;
+
   private PayerTag() {}
 
   /** Names the payer of a request, or of a part of one, that has none yet. */
@@ -26,7 +29,7 @@ public final class PayerTag {
 
   public static Optional<String> in(Message request) {
     for (RawTaggedField field : request.unknownTaggedFields()) {
-      if (field.tag() == TAG) {
+      if (field.tag() == TAG && field.size() <= NAME_BYTES_MAX) {
         return Optional.of(new String(field.data(), StandardCharsets.UTF_8));
       }
     }

@@ -127,7 +127,7 @@ public final class LogFootprint {
 
   /**
    * Whether a follower keeps its small active segment although the settings would close it. Its
-   * segments end at other offsets than the leader's, so nobody has admitted them. While memory is
+   * segments end at other offsets than the leader's, so they were never admitted. While memory is
    * short, it only replaces those that are gone, which keeps retention and compaction going.
    */
   boolean defersRollOfReplica() {

@@ -35,7 +35,7 @@ final class LogMemory {
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
-  /** Producers that have only markers. Whoever writes the first record of one pays from then on. */
+  /** Producers that have only markers. The user that writes the first record of one pays for it. */
   private final Counted withoutRecords = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
 
   private String lastWriter = MemoryBudget.NODE;

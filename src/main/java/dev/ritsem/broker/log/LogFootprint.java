@@ -152,10 +152,6 @@ public final class LogFootprint {
     isMemoryShort = isShort;
   }
 
-  boolean isMemoryShort() {
-    return isMemoryShort;
-  }
-
   private long logEndOffset() {
     return log.published().logEndOffset();
   }

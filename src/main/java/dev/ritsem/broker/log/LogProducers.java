@@ -91,18 +91,15 @@ public final class LogProducers {
   }
 
   /**
-   * Forgets only those that were silent for an hour, if it is needed. Both {@link AppendAges} and
-   * {@link SnapshotAges} must show it: the time of day can jump, and only files outlast a restart.
+   * Forgets only those that were silent for an hour, if it is needed. The time of day can jump, so
+   * {@link AppendAges} must have shown that hour, now or {@linkplain SnapshotAges before a
+   * restart}.
    */
   public int expireEarly(boolean isCrowded) {
-    long oldBefore = appendAges.oldBefore(log.config().earlyExpirationMs());
-    if (states.isFull() || log.footprint().isMemoryShort()) {
-      // A replay brings expired producers back, and new ones cannot wait for another hour.
-      oldBefore = Math.max(oldBefore, appendAges.earlierBefore());
-    }
     if (!states.areMany(isCrowded)) {
       return 0;
     }
+    long oldBefore = appendAges.oldBefore(log.config().earlyExpirationMs());
     ActiveFile.requireOwnDirectory(log);
     SnapshotAges ages = snapshotAges();
     try {
@@ -115,8 +112,7 @@ public final class LogProducers {
       return 0;
     }
     try {
-      int expired =
-          states.expireEarly(log.nowMs(), Math.min(oldBefore, ages.oldBefore(logEndOffset())));
+      int expired = states.expireEarly(log.nowMs(), ages.confirmUpTo(oldBefore, logEndOffset()));
       if (expired > 0) {
         log.producersExpired();
       }

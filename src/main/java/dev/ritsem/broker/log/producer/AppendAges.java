@@ -20,13 +20,11 @@ public final class AppendAges {
   /** Each offset has a time after which no record before it was appended. */
   private final NavigableMap<Long, Long> marks = new TreeMap<>();
 
-  private long earlierBefore;
   private long endOffset;
   private long appendedNanos;
 
   public AppendAges(Clock clock, long logEndOffset) {
     this.clock = clock;
-    this.earlierBefore = logEndOffset;
     appended(logEndOffset);
   }
 
@@ -42,13 +40,7 @@ public final class AppendAges {
     if (next != null) {
       marks.put(logEndOffset, next.getValue());
     }
-    earlierBefore = Math.min(earlierBefore, logEndOffset);
     appended(logEndOffset);
-  }
-
-  /** The records below this offset are from before the log was opened, and of any age. */
-  public long earlierBefore() {
-    return earlierBefore;
   }
 
   /**

@@ -102,11 +102,6 @@ public final class ProducerStates {
     return producers.isEmpty();
   }
 
-  /** Whether new producers are refused for their number. */
-  public boolean isFull() {
-    return producers.size() >= PRODUCERS_MAX;
-  }
-
   /** The producers that take memory, including those whose first batch was refused. */
   public int size() {
     return producers.size() + unknownProducers.size();
@@ -513,7 +508,7 @@ public final class ProducerStates {
       throw new WireException(
           ErrorCode.INVALID_TXN_STATE, "Record was not part of an ongoing transaction");
     }
-    if (known == null && isFull()) {
+    if (known == null && producers.size() >= PRODUCERS_MAX) {
       throw new WireException(
           ErrorCode.THROTTLING_QUOTA_EXCEEDED,
           "Partition %s has reached the limit of %s recent producers: reuse producers instead of creating new ones"

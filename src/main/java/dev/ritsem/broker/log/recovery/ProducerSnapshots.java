@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class ProducerSnapshots {
   static final String COPY_SUFFIX = ".producers";
 
+  /** The modification time of a {@linkplain #confirm confirmed} snapshot: 1 January 2000. */
+  private static final long CONFIRMED_MS = 946_684_800_000L;
+
   private final Disk disk;
   private final Path directory;
   private final int partitionHash;
@@ -99,12 +102,33 @@ public final class ProducerSnapshots {
 
   public void write(long offset, LogHistory history, Collection<ProducerState> producers)
       throws IOException {
+    boolean wasConfirmed = isConfirmed(offset) && hasOriginal(offset, history);
     AtomicFile.replace(disk, at(offset), encode(offset, history, producers));
+    if (wasConfirmed) {
+      confirm(offset);
+    }
   }
 
   public void writeDurably(long offset, LogHistory history, Collection<ProducerState> producers)
       throws IOException {
+    boolean wasConfirmed = isConfirmed(offset) && hasOriginal(offset, history);
     AtomicFile.replaceDurably(disk, at(offset), encode(offset, history, producers));
+    if (wasConfirmed) {
+      confirm(offset);
+    }
+  }
+
+  /** Marks a snapshot whose records are known to be old. The mark stays if it is written again. */
+  void confirm(long offset) throws IOException {
+    disk.setLastModifiedMs(at(offset), CONFIRMED_MS);
+  }
+
+  boolean isConfirmed(long offset) throws IOException {
+    try {
+      return disk.lastModifiedMs(at(offset)) == CONFIRMED_MS;
+    } catch (NoSuchFileException none) {
+      return false;
+    }
   }
 
   /** Does not wait for the disk: the original is durable, and a scrub restores a lost copy. */

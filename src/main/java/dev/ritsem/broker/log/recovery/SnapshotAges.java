@@ -6,7 +6,6 @@ import dev.ritsem.broker.log.read.LogHistory;
 import dev.ritsem.broker.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -15,10 +14,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tells by the node's own clock which records are an hour old: no record before a producer snapshot
- * was written after the file's modification time. Producers expire early only by this evidence. It
- * outlasts the process, so a replay that brings them back can expire them again, and a truncation
- * removes it with its records. All methods block.
+ * Remembers which records are an hour old, by a mark on the producer snapshot that follows them.
+ * Producers expire early only by this evidence. It outlasts the process, so a replay that brings
+ * them back can expire them again, and a truncation removes it with its records. The time of day
+ * only decides which unmarked snapshots are kept. All methods block.
  */
 public final class SnapshotAges {
   /** So many snapshots within segments are kept of an hour. */
@@ -46,6 +45,9 @@ public final class SnapshotAges {
   public void write(long logEndOffset, Collection<ProducerState> producers) throws IOException {
     List<Segment> segments = history.segments();
     snapshots.write(logEndOffset, history, producers);
+    if (snapshots.isConfirmed(logEndOffset)) {
+      return;
+    }
     try {
       long appendedMs = segments.get(segments.size() - 1).lastModifiedMs();
       disk.setLastModifiedMs(snapshots.at(logEndOffset), appendedMs);
@@ -71,13 +73,20 @@ public final class SnapshotAges {
 
   /**
    * The offsets whose snapshots must stay: the bases of segments, the log end, and of the others
-   * the newest that is an hour old and some younger ones.
+   * the newest confirmed one, the newest that is an hour old, and some younger ones.
    */
   Set<Long> needed(NavigableSet<Long> stored, long logEndOffset) throws IOException {
     Set<Long> needed = bases();
     needed.add(logEndOffset);
     NavigableSet<Long> others = new TreeSet<>(stored.headSet(logEndOffset));
     others.removeAll(needed);
+    for (long offset : others.descendingSet()) {
+      if (snapshots.isConfirmed(offset)) {
+        needed.add(offset);
+        others.headSet(offset, true).clear();
+        break;
+      }
+    }
     long firstBase = history.firstBase();
     if (others.lower(firstBase) != null && modifiedMs(firstBase) <= hourAgoMs) {
       others.headSet(firstBase).clear();
@@ -105,38 +114,28 @@ public final class SnapshotAges {
     return bases;
   }
 
-  /** An offset below which all records were written at least an hour ago; 0 if none is known. */
-  public long oldBefore(long logEndOffset) throws IOException {
-    long ofSegments = endOfOldSegments();
+  /**
+   * Confirms the newest snapshot that follows only old records.
+   *
+   * @param oldBefore the monotonic clock shows that the records below this offset are an hour old
+   * @return the offset of the newest confirmed snapshot, perhaps of an earlier run; 0 if there is
+   *     none
+   */
+  public long confirmUpTo(long oldBefore, long logEndOffset) throws IOException {
     for (long offset : snapshots.offsets().headSet(logEndOffset, true).descendingSet()) {
-      if (offset > ofSegments
-          && modifiedMs(offset) <= hourAgoMs
+      if ((offset <= oldBefore || snapshots.isConfirmed(offset))
           && snapshots.hasOriginal(offset, history)) {
+        snapshots.confirm(offset);
         return offset;
-      }
-    }
-    return ofSegments;
-  }
-
-  /** A replay writes the snapshots between segments anew, so their own times may be too late. */
-  private long endOfOldSegments() throws IOException {
-    List<Segment> segments = history.segments();
-    for (int next = segments.size() - 1; next > 0; next--) {
-      if (modifiedMs(segments.get(next - 1).file().path()) <= hourAgoMs) {
-        return segments.get(next).baseOffset();
       }
     }
     return 0;
   }
 
-  private long modifiedMs(long snapshotOffset) throws IOException {
-    return modifiedMs(snapshots.at(snapshotOffset));
-  }
-
   /** A missing file is never old. */
-  private long modifiedMs(Path file) throws IOException {
+  private long modifiedMs(long snapshotOffset) throws IOException {
     try {
-      return disk.lastModifiedMs(file);
+      return disk.lastModifiedMs(snapshots.at(snapshotOffset));
     } catch (NoSuchFileException removed) {
       return hourAgoMs + hourMs;
     }

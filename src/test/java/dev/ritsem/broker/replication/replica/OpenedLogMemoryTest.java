@@ -124,6 +124,7 @@ class OpenedLogMemoryTest extends LogFixture {
     log.deleteRecordsBefore(PRODUCERS + 1);
     assertThat(log.applyRetention()).isOne();
     clock.advanceMs(MINUTE_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
 
     killAndReopen();
     overfillBudget();
@@ -181,30 +182,65 @@ class OpenedLogMemoryTest extends LogFixture {
     clock.jumpMs(2 * HOUR_MS);
     overfillBudget();
 
-    assertThat(log.producers().listing()).hasSize(PRODUCERS);
+    assertThat(log.producers().listing()).hasSize(1 + PRODUCERS);
     assertThat(isRetryRecognized(PRODUCERS)).isTrue();
   }
 
-  @Test
-  void afterARestartTheTimeOfDayAloneCountsOnlyIfMemoryIsShort() {
-    addProducers(PRODUCERS);
-    closeAndReopen();
+  @ParameterizedTest
+  @ValueSource(ints = {PRODUCERS, 100_000})
+  void aRetryIsRecognizedAfterARestartWithShortMemoryAndAClockJump(int producers) {
+    addProducers(producers);
+    log.producers().expire(/* isCrowded= */ true);
+    killAndReopen();
     clock.jumpMs(2 * HOUR_MS);
+    overfillBudget();
 
-    assertThat(log.producers().expire(/* isCrowded= */ true)).isZero();
-    log.footprint().memoryIsShort(true);
-    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    assertThat(isRetryRecognized(0)).isTrue();
+    clock.advanceMs(HOUR_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(producers);
   }
 
   @Test
-  void aPartitionThatIsFullAfterARestartDoesNotWaitForAnotherHour() {
+  void expiredProducersDoNotFillAPartitionAfterARestart() {
     addProducers(100_000);
-    closeAndReopen();
-    clock.jumpMs(HOUR_MS);
+    clock.advanceMs(HOUR_MS);
+    log.producers().expire(/* isCrowded= */ false);
+    killAndReopen();
 
     new LogMemory(MemoryBudget.unlimited()).restored(log);
 
     assertThat(log.producers().listing()).isEmpty();
+  }
+
+  @Test
+  void expiredProducersDoNotReturnAfterARollAndTwoKills() {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    log.producers().expire(/* isCrowded= */ true);
+    log.roll();
+    addProducers(1);
+    killAndReopen();
+    killAndReopen();
+    overfillBudget();
+
+    assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @Test
+  void expiredProducersDoNotReturnAfterALongStop() {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    log.producers().expire(/* isCrowded= */ true);
+    addProducers(PRODUCERS);
+    log.producers().expire(/* isCrowded= */ true);
+    addProducers(1);
+    clock.advanceMs(2 * HOUR_MS);
+    for (int i = 0; i < 2; i++) {
+      killAndReopen();
+      overfillBudget();
+    }
+
+    assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
   }
 
   private void addProducers(int count) {

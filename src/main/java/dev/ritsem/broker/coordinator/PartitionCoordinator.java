@@ -23,6 +23,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ValidatedBatches;
@@ -526,7 +527,8 @@ final class PartitionCoordinator<
             batch.guard(),
             batch.markerVersion(),
             () -> self.tell(new AppendStored(batch)),
-            batch.account()),
+            batch.account(),
+            Requester.COORDINATOR),
         result -> self.tell(new AppendEnded(batch, result)));
   }
 

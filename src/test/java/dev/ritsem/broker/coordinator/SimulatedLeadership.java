@@ -14,6 +14,7 @@ import dev.ritsem.broker.coordinator.PartitionLoader.Loaded;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.wire.record.Compression;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -151,7 +152,8 @@ public final class SimulatedLeadership<
             batch.guard(),
             batch.markerVersion(),
             () -> mailbox.execute(() -> stored(batch)),
-            batch.account()),
+            batch.account(),
+            Requester.COORDINATOR),
         error -> mailbox.execute(() -> answered(batch, error)));
   }
 

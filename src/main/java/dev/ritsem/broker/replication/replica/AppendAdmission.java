@@ -9,6 +9,7 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.directory.DiskReserve.Writer;
 import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
 import java.util.function.Supplier;
@@ -68,9 +69,9 @@ final class AppendAdmission {
     // A coordinator takes a storage error for the loss of its partition, and delayed delivery
     // would read its state again.
     return new Refusal(
-        account == null || request.isOnBehalfOfClient() || first.isDelivered()
-            ? ErrorCode.NOT_ENOUGH_REPLICAS
-            : ErrorCode.KAFKA_STORAGE_ERROR,
+        request.requester() == Requester.CLIENT
+            ? ErrorCode.KAFKA_STORAGE_ERROR
+            : ErrorCode.NOT_ENOUGH_REPLICAS,
         "The leader's disk is full. Writes resume when retention or a deletion has freed space");
   }
 }

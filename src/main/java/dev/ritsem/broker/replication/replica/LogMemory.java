@@ -7,6 +7,7 @@ import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.HashMap;
 import java.util.List;
@@ -87,7 +88,8 @@ final class LogMemory {
     String account = accountOf(request);
     // The client does not decide when a coordinator's log rolls.
     boolean addsSegment =
-        !request.isOnBehalfOfClient() && log.footprint().wouldRollEarly(request.batches());
+        request.requester() != Requester.COORDINATOR
+            && log.footprint().wouldRollEarly(request.batches());
     return admitProducer(request, log, followers)
         .or(() -> segments.admit(addsSegment, account, followers));
   }

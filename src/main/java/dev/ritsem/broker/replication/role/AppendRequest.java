@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *     block; may be null
  * @param account in the memory budget, which pays for a new producer; null for a broker's own
  *     records, unless it writes them in a client's transaction
+ * @param requester who asks for the append
  */
 public record AppendRequest(
     ValidatedBatches batches,
@@ -43,7 +44,18 @@ public record AppendRequest(
     @Nullable VerificationGuard guard,
     short markerVersion,
     @Nullable Runnable onStored,
-    @Nullable String account) {
+    @Nullable String account,
+    Requester requester) {
+  /** Who asks for an append. It decides what needs admission, and how a refusal is told. */
+  public enum Requester {
+    /** The sender of a produce request. */
+    CLIENT,
+    /** A coordinator that writes to its own partition, perhaps in a client's transaction. */
+    COORDINATOR,
+    /** Any other work of the broker, such as a delayed delivery. */
+    BROKER
+  }
+
   /** Any leader may append. */
   public static final int ANY_EPOCH = -1;
 
@@ -66,7 +78,23 @@ public record AppendRequest(
       int timeoutMs,
       @Nullable VerificationGuard guard,
       String account) {
-    return new AppendRequest(batches, acks, timeoutMs, ANY_EPOCH, guard, (short) 0, null, account);
+    return new AppendRequest(
+        batches, acks, timeoutMs, ANY_EPOCH, guard, (short) 0, null, account, Requester.CLIENT);
+  }
+
+  /** Delayed records that are due; requires all in-sync replicas. */
+  public static AppendRequest ofDelivery(
+      ValidatedBatches batches, int timeoutMs, int leaderEpoch, String account) {
+    return new AppendRequest(
+        batches,
+        ACKS_ALL,
+        timeoutMs,
+        leaderEpoch,
+        null,
+        (short) 0,
+        null,
+        account,
+        Requester.BROKER);
   }
 
   /** A request for any leader epoch. */
@@ -82,7 +110,16 @@ public record AppendRequest(
       int expectedLeaderEpoch,
       @Nullable VerificationGuard guard,
       short markerVersion) {
-    this(batches, acks, timeoutMs, expectedLeaderEpoch, guard, markerVersion, null, null);
+    this(
+        batches,
+        acks,
+        timeoutMs,
+        expectedLeaderEpoch,
+        guard,
+        markerVersion,
+        null,
+        null,
+        Requester.BROKER);
   }
 
   /** A request that neither begins nor ends a transaction. */
@@ -111,17 +148,6 @@ public record AppendRequest(
             Origin.COORDINATOR);
     return new AppendRequest(
         marker, ACKS_ALL, timeoutMs, expectedLeaderEpoch, null, end.transactionVersion());
-  }
-
-  /** Whether a coordinator writes this in a client's transaction. Clients name no leader epoch. */
-  public boolean isOnBehalfOfClient() {
-    return account != null && expectedLeaderEpoch != ANY_EPOCH && !firstBatch().isDelivered();
-  }
-
-  /** The same request with another account. */
-  public AppendRequest paidBy(String payer) {
-    return new AppendRequest(
-        batches, acks, timeoutMs, expectedLeaderEpoch, guard, markerVersion, onStored, payer);
   }
 
   /** The header of the first batch; producers send one at a time. */

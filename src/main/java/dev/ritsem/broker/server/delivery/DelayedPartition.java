@@ -431,8 +431,8 @@ final class DelayedPartition {
     }
     CompletableFuture<AppendResult> appended = new CompletableFuture<>();
     target.append(
-        new AppendRequest(batch, AppendRequest.ACKS_ALL, APPEND_TIMEOUT_MS, leaderEpoch)
-            .paidBy(DeliveryPayer.of(target.view().config())),
+        AppendRequest.ofDelivery(
+            batch, APPEND_TIMEOUT_MS, leaderEpoch, DeliveryPayer.of(target.view().config())),
         appended::complete);
     int count = toAppend.size();
     return appended.thenCompose(result -> onAppended(known, taken, after, count, result));

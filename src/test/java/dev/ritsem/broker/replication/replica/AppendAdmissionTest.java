@@ -18,6 +18,7 @@ import dev.ritsem.broker.replication.extension.PendingAppend;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
+import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.testing.ManualClock;
@@ -269,7 +270,8 @@ class AppendAdmissionTest extends LogOwnerFixture {
     assertThat(answers.next().isStored()).isTrue();
     memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
 
-    partition.append(ofCoordinator(delivered()), answers);
+    partition.append(
+        AppendRequest.ofDelivery(delivered(), 30_000, EPOCH.value(), "mallory"), answers);
 
     assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
   }
@@ -307,7 +309,15 @@ class AppendAdmissionTest extends LogOwnerFixture {
 
   private static AppendRequest ofCoordinator(ValidatedBatches batches) {
     return new AppendRequest(
-        batches, (short) 1, 30_000, EPOCH.value(), null, (short) 0, null, "mallory");
+        batches,
+        (short) 1,
+        30_000,
+        EPOCH.value(),
+        null,
+        (short) 0,
+        null,
+        "mallory",
+        Requester.COORDINATOR);
   }
 
   private long storedOfNewProducers(ReplicaHandle partition, int firstId) {

@@ -65,7 +65,8 @@ class LeaderRoleTest extends LeaderFixture {
         request.guard(),
         request.markerVersion(),
         told::incrementAndGet,
-        null);
+        null,
+        request.requester());
   }
 
   @Test

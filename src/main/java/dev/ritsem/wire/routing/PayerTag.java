@@ -1,6 +1,7 @@
 package dev.ritsem.wire.routing;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -20,11 +21,12 @@ public final class PayerTag {
 
   private PayerTag() {}
 
-  /** Names the payer of a request, or of a part of one, that has none yet. */
+  /** Names the payer of a request, or of a part of one, that has none yet. A long name is cut. */
   public static void add(Message request, String account) {
+    byte[] name = account.getBytes(StandardCharsets.UTF_8);
     request
         .unknownTaggedFields()
-        .add(new RawTaggedField(TAG, account.getBytes(StandardCharsets.UTF_8)));
+        .add(new RawTaggedField(TAG, Arrays.copyOf(name, Math.min(name.length, NAME_BYTES_MAX))));
   }
 
   public static Optional<String> in(Message request) {

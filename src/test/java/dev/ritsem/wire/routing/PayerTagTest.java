@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.Test;
 
 class PayerTagTest {
@@ -15,7 +16,21 @@ class PayerTagTest {
   /** Any client can send the tag, and decoding takes several times its size. */
   @Test
   void aHugeNameIsNotDecoded() {
-    assertThat(sentWith("x".repeat(1 << 20)).isPresent()).isFalse();
+    ProduceRequestData request = new ProduceRequestData();
+    PayerTag.add(request, "");
+    request
+        .unknownTaggedFields()
+        .replaceAll(tag -> new RawTaggedField(tag.tag(), new byte[1 << 20]));
+
+    assertThat(PayerTag.in(request).isPresent()).isFalse();
+  }
+
+  /** Otherwise the node that sends the request would pay. */
+  @Test
+  void aUserWithALongNamePaysUnderItsBeginning() {
+    String account = "User:" + "x".repeat(5_000);
+
+    assertThat(sentWith(account)).contains(account.substring(0, 4_096));
   }
 
   private static Optional<String> sentWith(String account) {

@@ -41,6 +41,7 @@ final class ReadBatches implements LogBatches {
   private final DecompressedBytes decompressed;
   private final PeakMemory memory;
   private final List<LogBatch> seen = new ArrayList<>();
+  private boolean lackedMemory;
 
   /**
    * @param aborted transactions whose records are not for consumers
@@ -67,6 +68,11 @@ final class ReadBatches implements LogBatches {
   @Override
   public Iterator<LogBatch> iterator() {
     return new Headers();
+  }
+
+  /** Whether the batches have ended before one for which there was no memory. */
+  boolean lackedMemory() {
+    return lackedMemory;
   }
 
   /** The number of bytes up to the end of the batch that contains an offset. */
@@ -153,6 +159,7 @@ final class ReadBatches implements LogBatches {
         // For its keys.
         memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(whole));
       } catch (PeakMemory.NoMemoryNow e) {
+        lackedMemory = true;
         return null;
       }
       boolean isForConsumers = !header.isControl() && !header.isEmpty() && !isAborted(header);

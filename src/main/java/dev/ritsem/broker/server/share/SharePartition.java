@@ -59,6 +59,8 @@ public final class SharePartition {
 
   private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(1));
 
+  private static final long MEMORY_PAUSE_MS = 100;
+
   /** Failed writes after which members receive an error; the write is repeated all the same. */
   private static final int FAILURES_BEFORE_ERROR = 5;
 
@@ -104,6 +106,9 @@ public final class SharePartition {
 
   /** Whether no member has a session here, so that this object is forgotten when it is idle. */
   private boolean isUnused;
+
+  /** Whether a timer will wake the requests that found no memory. */
+  private boolean waitsForMemory;
 
   /** Rises when records may have become available. */
   private long changes;
@@ -307,6 +312,22 @@ public final class SharePartition {
     return new Acquired(List.of(), RecordsSlice.EMPTY, readableEnd, changes);
   }
 
+  /** The budget does not tell when memory is free again, so waiting requests try after a pause. */
+  private Acquired nothingForLackOfMemory() {
+    if (!waitsForMemory) {
+      waitsForMemory = true;
+      parts.timer().runIn(MEMORY_PAUSE_MS, this::onMemoryPauseEnded);
+    }
+    return nothing(-1);
+  }
+
+  private void onMemoryPauseEnded() {
+    synchronized (this) {
+      waitsForMemory = false;
+    }
+    changed();
+  }
+
   private Acquired acquire(
       SharePartitionCore from, LogView log, AcquireRequest request, int maxBytes, int minBytes) {
     from.limits(parts.values().limits(key.groupId()));
@@ -328,7 +349,7 @@ public final class SharePartition {
       }
       RecordsSlice records = withoutExpired(read.records());
       if (records == null) {
-        return nothing(end);
+        return nothingForLackOfMemory();
       }
       boolean isDelivered = false;
       try (PeakMemory peak = new PeakMemory(parts.memory(), account)) {
@@ -340,6 +361,9 @@ public final class SharePartition {
           long last = ranges.get(ranges.size() - 1).lastOffset();
           isDelivered = true;
           return new Acquired(ranges, records.first(batches.bytesUpTo(last)), end, changes);
+        }
+        if (batches.lackedMemory()) {
+          return nothingForLackOfMemory();
         }
       } finally {
         if (!isDelivered) {

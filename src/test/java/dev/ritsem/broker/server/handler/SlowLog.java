@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
@@ -47,6 +48,10 @@ public final class SlowLog {
     waiting.clear();
     woken.forEach(Runnable::run);
     return this;
+  }
+
+  public void configure(LogConfig config) {
+    led.configure(config);
   }
 
   public Replicas replicas() {

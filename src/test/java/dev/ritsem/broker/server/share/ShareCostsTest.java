@@ -10,6 +10,7 @@ import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
@@ -47,6 +48,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
@@ -62,6 +64,8 @@ import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one user's share groups can cost a node, in memory and in time. */
 @Timeout(60)
@@ -181,6 +185,34 @@ class ShareCostsTest {
     }
 
     assertThat(all).allMatch(share -> share.sample() != null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFetchThatFoundNoMemoryIsWokenToTryAgain(boolean recordsExpire) {
+    log.append(Compression.NONE, 3 << 20);
+    if (recordsExpire) {
+      log.configure(
+          LogConfig.of(Map.of("ritsem.record.ttl.ms", "1000"), NodeSettings.of(Map.of())));
+    }
+    SharePartition share = share("g", 0, "alice");
+    finishWork();
+    AcquireRequest request = new AcquireRequest("member", 10, 10, false);
+    memory.transients().limitTo(20 << 20);
+    var pinned = memory.transients().pin("alice", 10 << 20);
+    SharePartition.Acquired refused = share.acquire(request, 1 << 20, 0);
+    assertThat(refused.ranges()).isEmpty();
+    AtomicBoolean isWoken = new AtomicBoolean();
+    share.await(refused, () -> isWoken.set(true));
+
+    pinned.release();
+    runAll(timers);
+
+    assertThat(isWoken).isTrue();
+    assertThat(reads).isOne();
+    SharePartition.Acquired acquired = share.acquire(request, 1 << 20, 0);
+    acquired.records().release();
+    assertThat(acquired.ranges()).hasSize(1);
   }
 
   @Test

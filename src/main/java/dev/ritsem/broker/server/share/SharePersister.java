@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.share;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
@@ -13,8 +14,10 @@ import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
@@ -40,9 +43,18 @@ public final class SharePersister {
   /** Of the group IDs in an account's unanswered reads and writes. Each is copied several times. */
   private static final long PENDING_CHARACTERS_MAX = 2 << 20;
 
+  /** A connection takes 1,000 calls. Beyond these, it is left to accounts that have few. */
+  private static final int SHARED_CALLS_MAX = 750;
+
+  private static final int FEW_CALLS = 50;
+
   private final Limiter<String> pendingCharacters = new Limiter<>();
+  private final Map<CallRoute, Limiter<String>> pendingCalls = new ConcurrentHashMap<>();
   private final CoordinatorLocator coordinators;
   private final BrokerClient brokers;
+
+  /** Each has a connection of its own. */
+  private record CallRoute(BrokerId coordinator, ApiKeys api) {}
 
   public SharePersister(CoordinatorLocator coordinators, BrokerClient brokers) {
     this.coordinators = coordinators;
@@ -74,8 +86,23 @@ public final class SharePersister {
         account, characters, Long.MAX_VALUE, PENDING_CHARACTERS_MAX)) {
       return CompletableFuture.failedFuture(new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     }
-    return ask(key, api, request, type, result)
+    return coordinators
+        .locate(key.text())
+        .thenCompose(coordinator -> sendFor(account, new CallRoute(coordinator.id(), api), request))
+        .thenApply(response -> result.apply(type.cast(response)))
         .whenComplete((response, failure) -> pendingCharacters.release(account, characters));
+  }
+
+  private CompletionStage<ApiMessage> sendFor(String account, CallRoute route, ApiMessage request) {
+    Limiter<String> calls = pendingCalls.computeIfAbsent(route, first -> new Limiter<>());
+    if (!calls.tryAcquire(account, 1, SHARED_CALLS_MAX, Long.MAX_VALUE)
+        && !calls.tryAcquire(account, 1, Long.MAX_VALUE, FEW_CALLS)) {
+      return CompletableFuture.failedFuture(new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    }
+    // As a stage, so that the call is also released if sending throws.
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(call -> brokers.send(route.coordinator(), route.api(), call))
+        .whenComplete((response, failure) -> calls.release(account, 1));
   }
 
   /** The error of a failed request, for which the coordinator counts as not available. */

@@ -187,6 +187,24 @@ class ShareCostsTest {
     assertThat(all).allMatch(share -> share.sample() != null);
   }
 
+  /** A connection to a coordinator takes 1,000 calls. */
+  @Test
+  void oneUserLeavesCallsToACoordinatorForOthers() {
+    List<SharePartition> all =
+        IntStream.range(0, 1_200).mapToObj(i -> share("g", i, "mallory")).toList();
+    int ofMallory = unanswered.size();
+    assertThat(ofMallory).isBetween(500, 900);
+    IntStream.range(0, 20).forEach(i -> share("h", i, "alice"));
+    assertThat(unanswered.size()).isEqualTo(ofMallory + 20);
+
+    while (!unanswered.isEmpty()) {
+      finishWork();
+      runAll(timers);
+    }
+
+    assertThat(all).allMatch(share -> share.sample() != null);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aFetchThatFoundNoMemoryIsWokenToTryAgain(boolean recordsExpire) {

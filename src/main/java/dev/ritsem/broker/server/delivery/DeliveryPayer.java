@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.delivery;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.config.LogConfig;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,6 @@ final class DeliveryPayer {
         target.maxSegmentMs() - target.segmentJitterMs() < AGE_MS_MIN
             || target.segmentBytes() < SEGMENT_BYTES_MIN
             || target.segmentIndexBytes() < INDEX_BYTES_MIN;
-    return rollsOften ? "(deliveries into small segments)" : "(deliveries)";
+    return rollsOften ? MemoryBudget.SMALL_DELIVERIES : MemoryBudget.DELIVERIES;
   }
 }

@@ -40,9 +40,6 @@ public record ClosedLog(
    */
   static final int PRODUCERS_MAX = ProducerStates.FEW;
 
-  /** A log stays open if it has many segments, and they are smaller than this on average. */
-  static final int SEGMENT_BYTES_MIN = 1 << 20;
-
   /** The state of a log that has no files yet. */
   public static ClosedLog unwritten(TopicIdPartition id) {
     return new ClosedLog(id, 0, 0, 0, 0, 0, LeaderEpochs.NONE);
@@ -50,7 +47,12 @@ public record ClosedLog(
 
   /** Whether the segments take much memory for the records that they have. */
   public boolean hasSmallSegments() {
-    return sizeInBytes < (long) segmentCount * SEGMENT_BYTES_MIN;
+    return sizeInBytes < (long) segmentCount * LogFootprint.LARGE_SEGMENT_BYTES;
+  }
+
+  /** Like {@link LogFootprint#indexBytes}, but an upper bound. */
+  public long indexBytes() {
+    return IndexMemory.atMost(Math.max(0, segmentCount - 1), sizeInBytes);
   }
 
   /** Whether the log has no files yet. */

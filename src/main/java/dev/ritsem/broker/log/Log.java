@@ -536,7 +536,7 @@ public final class Log implements Checkpointed {
 
   /** Removes files of segments whose time to linger is over. Any thread; may block. */
   public int removeDeletedFiles() {
-    return chain.deleted().removeDue(clock.nowMs());
+    return chain.deleted().removeDue(clock.nowMs(), footprint.isMemoryShort());
   }
 
   /** What this log holds in memory and in open files. */

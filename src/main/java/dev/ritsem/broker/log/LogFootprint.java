@@ -12,7 +12,12 @@ import dev.ritsem.wire.record.ValidatedBatches;
  */
 public final class LogFootprint {
   private static final int FEW_SEGMENTS = 8;
-  private static final int LARGE_SEGMENT_BYTES = 64 << 20;
+
+  /** The disk limits the number of such segments, so they need no admission. */
+  static final int LARGE_SEGMENT_BYTES = 64 << 20;
+
+  /** A log stays open if it has many segments, and they are smaller than this on average. */
+  private static final int TINY_SEGMENT_BYTES = 1 << 20;
 
   /** A compacted segment, one that waits for compaction, and the active one. */
   private static final int WORKING_SEGMENTS = 3;
@@ -28,8 +33,8 @@ public final class LogFootprint {
 
   private volatile long endAtIdleCheck = -1;
 
-  /** The writer's own. */
-  private boolean isMemoryShort;
+  /** Set by the writer. */
+  private volatile boolean isMemoryShort;
 
   /** The {@link #localSegments} when memory became short. The writer's own. */
   private int segmentsAtShortage;
@@ -78,7 +83,8 @@ public final class LogFootprint {
   /**
    * Whether files wait for their removal, damage for a repair, copies for a comparison, or many
    * producers or small segments for their expiry: a closed log would keep them for longer, and hide
-   * its producers from the memory budget after a restart.
+   * its producers from the memory budget after a restart. Nor may it be charged much more than the
+   * open one.
    */
   boolean awaitsAttention() {
     PublishedView view = log.published();
@@ -87,7 +93,27 @@ public final class LogFootprint {
         || log.copyMark().exists()
         || producers.size() > ClosedLog.PRODUCERS_MAX
         || (view.segmentCount() > FEW_SEGMENTS
-            && view.sizeInBytes() / view.segmentCount() < ClosedLog.SEGMENT_BYTES_MIN);
+            && view.sizeInBytes() / view.segmentCount() < TINY_SEGMENT_BYTES)
+        || hasUnevenSegments(view);
+  }
+
+  /**
+   * Whether the total size, which is all that a {@link ClosedLog} knows, overstates the indexes.
+   */
+  private boolean hasUnevenSegments(PublishedView view) {
+    return view.sizeInBytes() / view.segmentCount() < LARGE_SEGMENT_BYTES
+        && IndexMemory.atMost(view.segmentCount() - 1, view.sizeInBytes())
+            > indexBytes() + IndexMemory.SEGMENT_MAX;
+  }
+
+  /** The heap that the indexes of the closed segments may take. */
+  public long indexBytes() {
+    return chain.closedIndexBytes();
+  }
+
+  /** What a roll would add to {@link #indexBytes}. For the writer's thread. */
+  public long indexBytesOfActive() {
+    return IndexMemory.ofSegment(chain.active().sizeInBytes());
   }
 
   /** How many producers take memory. For the writer's thread. */
@@ -95,9 +121,18 @@ public final class LogFootprint {
     return producers.size();
   }
 
-  /** How many segments take memory, with deleted and remote ones. For the writer's thread. */
+  /**
+   * How many segments take memory, with deleted and remote ones. A segment and its remote copy
+   * count as one, because uploads are never refused. For the writer's thread.
+   */
   public int segmentsInMemory() {
-    return localSegments() + log.published().remote().segmentCount();
+    PublishedView view = log.published();
+    int remote = view.remote().segmentCount();
+    if (remote == 0) {
+      return localSegments();
+    }
+    int copied = view.floor(view.copiedUpTo()) + chain.deleted().size();
+    return localSegments() + Math.max(0, remote - copied);
   }
 
   private int localSegments() {
@@ -139,7 +174,8 @@ public final class LogFootprint {
                 + chain.sizeInBytes() / LARGE_SEGMENT_BYTES;
   }
 
-  boolean isEarlyToRoll() {
+  /** Whether the next segment needs admission. For the writer's thread. */
+  public boolean isEarlyToRoll() {
     return chain.active().sizeInBytes() < LARGE_SEGMENT_BYTES
         && (isMemoryShort || segmentsInMemory() > FEW_SEGMENTS);
   }

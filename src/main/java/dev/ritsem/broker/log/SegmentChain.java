@@ -1,6 +1,5 @@
 package dev.ritsem.broker.log;
 
-import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;
@@ -40,6 +39,7 @@ final class SegmentChain {
   private @Nullable DiskFile activeFile;
 
   private long closedBytes;
+  private volatile long closedIndexBytes;
   private Runnable healthListener = () -> {};
   private final IndexChecksums indexChecksums;
 
@@ -56,7 +56,7 @@ final class SegmentChain {
     this.segments = List.copyOf(segments);
     this.activeFile = activeFile;
     this.indexChecksums = indexChecksums;
-    this.closedBytes = countClosedBytes();
+    countClosed();
     segments.subList(0, segments.size() - 1).forEach(closed -> closed.health().seal());
   }
 
@@ -129,6 +129,11 @@ final class SegmentChain {
     return closedBytes + active().sizeInBytes();
   }
 
+  /** The {@link IndexMemory} of the closed segments. Any thread. */
+  long closedIndexBytes() {
+    return closedIndexBytes;
+  }
+
   DeletedSegments deleted() {
     return deleted;
   }
@@ -165,7 +170,7 @@ final class SegmentChain {
     old.health().seal();
     setSegments(withNext, next);
     activeFile = nextFile;
-    closedBytes += old.sizeInBytes();
+    countClosed();
     old.unloadIndexes();
   }
 
@@ -228,7 +233,7 @@ final class SegmentChain {
     setSegments(left, reopened);
     DiskFile reopenedFile = reopened.openForAppends();
     activeFile = reopenedFile;
-    closedBytes = countClosedBytes();
+    countClosed();
     reopened.setSizeInBytes(position);
     reopened.cutTornBytes(reopenedFile);
     // The removed bytes must not reappear below records that are written later.
@@ -265,7 +270,7 @@ final class SegmentChain {
     Segment only = Segment.create(disk, directory, offset, nowMs);
     activeFile = only.openForAppends();
     setSegments(List.of(only), only);
-    closedBytes = 0;
+    countClosed();
   }
 
   /** Whether these follow each other in the log, and are closed. */
@@ -292,7 +297,7 @@ final class SegmentChain {
     changed.addAll(segments.subList(at + sources.size(), segments.size()));
     cleaned.health().seal();
     setSegments(changed, cleaned);
-    closedBytes = countClosedBytes();
+    countClosed();
     writeIndexChecksums();
   }
 
@@ -300,7 +305,7 @@ final class SegmentChain {
   List<Segment> takeFirst(int count) {
     List<Segment> taken = segments.subList(0, count);
     segments = List.copyOf(segments.subList(count, segments.size()));
-    closedBytes = countClosedBytes();
+    countClosed();
     if (taken.stream()
         .map(Segment::health)
         .anyMatch(health -> health.isSuspect() || !health.damage().isEmpty())) {
@@ -320,7 +325,7 @@ final class SegmentChain {
   void markDeleted(Segment gone, LogConfig config, long nowMs) throws IOException {
     recentFiles.drop(gone.file());
     gone.markDeleted();
-    deleted.add(gone, Clock.later(nowMs, config.fileDeleteDelayMs()));
+    deleted.add(gone, nowMs, config.fileDeleteDelayMs());
   }
 
   /** Releases all files. */
@@ -358,11 +363,14 @@ final class SegmentChain {
     }
   }
 
-  private long countClosedBytes() {
+  private void countClosed() {
     long bytes = 0;
+    long indexBytes = 0;
     for (Segment closed : segments.subList(0, segments.size() - 1)) {
       bytes += closed.sizeInBytes();
+      indexBytes += IndexMemory.ofSegment(closed.sizeInBytes());
     }
-    return bytes;
+    closedBytes = bytes;
+    closedIndexBytes = indexBytes;
   }
 }

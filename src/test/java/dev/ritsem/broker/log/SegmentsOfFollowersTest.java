@@ -39,12 +39,16 @@ class SegmentsOfFollowersTest extends LogFixture {
 
   private void replicateBetweenRetentionChecks(int minutes) {
     for (int i = 0; i < minutes; i++) {
-      replicateAt(clock.nowMs());
-      clock.advanceMs(MINUTE_MS);
-      log.flush();
-      log.applyRetention();
+      replicateAndCheckRetention();
       log.removeDeletedFiles();
     }
+  }
+
+  private void replicateAndCheckRetention() {
+    replicateAt(clock.nowMs());
+    clock.advanceMs(MINUTE_MS);
+    log.flush();
+    log.applyRetention();
   }
 
   @Test
@@ -92,7 +96,9 @@ class SegmentsOfFollowersTest extends LogFixture {
             .with(TopicSettings.FILE_DELETE_DELAY_MS, Long.MAX_VALUE));
     log.footprint().memoryIsShort(true);
 
-    replicateBetweenRetentionChecks(30);
+    for (int i = 0; i < 30; i++) {
+      replicateAndCheckRetention();
+    }
 
     assertThat(log.footprint().segmentsInMemory()).isEqualTo(3);
   }

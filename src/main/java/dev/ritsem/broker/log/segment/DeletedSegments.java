@@ -13,12 +13,19 @@ import java.util.List;
  * thread removes.
  */
 public final class DeletedSegments {
+  /** The default of {@code file.delete.delay.ms}. */
+  private static final long HURRIED_DELAY_MS = 60_000;
+
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-  private record Waiting(Segment segment, long dueMs) {}
+  private record Waiting(Segment segment, long deletedMs, long delayMs) {
+    boolean isDue(long nowMs, boolean isMemoryShort) {
+      return nowMs - deletedMs >= (isMemoryShort ? Math.min(delayMs, HURRIED_DELAY_MS) : delayMs);
+    }
+  }
 
-  public synchronized void add(Segment segment, long dueMs) {
-    waiting.add(new Waiting(segment, dueMs));
+  public synchronized void add(Segment segment, long nowMs, long delayMs) {
+    waiting.add(new Waiting(segment, nowMs, delayMs));
   }
 
   public synchronized boolean isEmpty() {
@@ -29,15 +36,19 @@ public final class DeletedSegments {
     return waiting.size();
   }
 
-  /** Removes the files of segments whose delay has expired. */
-  public int removeDue(long nowMs) {
+  /**
+   * Removes the files of segments whose delay has expired.
+   *
+   * @param isMemoryShort shortens long delays: compaction adds segments here without admission
+   */
+  public int removeDue(long nowMs, boolean isMemoryShort) {
     int removed = 0;
     IndependentOperations removals = new IndependentOperations();
-    for (Segment segment : takeDue(nowMs)) {
+    for (Segment segment : takeDue(nowMs, isMemoryShort)) {
       if (removals.attempt(() -> deleteFiles(segment))) {
         removed++;
       } else {
-        add(segment, nowMs);
+        add(segment, nowMs, 0);
       }
     }
     removals.reportFailure();
@@ -52,9 +63,9 @@ public final class DeletedSegments {
     }
   }
 
-  private synchronized List<Segment> takeDue(long nowMs) {
+  private synchronized List<Segment> takeDue(long nowMs, boolean isMemoryShort) {
     List<Segment> due = new ArrayList<>();
-    while (!waiting.isEmpty() && waiting.peekFirst().dueMs() <= nowMs) {
+    while (!waiting.isEmpty() && waiting.peekFirst().isDue(nowMs, isMemoryShort)) {
       due.add(waiting.removeFirst().segment());
     }
     return due;

@@ -5,6 +5,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogFootprint;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendRequest.Requester;
@@ -26,12 +27,6 @@ final class LogMemory {
   private static final long PRODUCER_BYTES = 350;
   private static final long SEGMENT_BYTES = 2_500;
 
-  /** The index blocks that readers bring into memory for a local segment. */
-  private static final long INDEX_BYTES_MAX = 12_500;
-
-  /** If each of the smallest batches is indexed. */
-  private static final long RECORD_BYTES_PER_INDEX_BYTE = 3;
-
   private final MemoryBudget budget;
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
@@ -40,6 +35,9 @@ final class LogMemory {
   private final Counted withoutRecords = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
 
   private String lastWriter = MemoryBudget.NODE;
+
+  /** Pays for new segments, whoever closes them: the last account that was admitted for one. */
+  private String segmentPayer = MemoryBudget.NODE;
 
   /** The newest timestamp of the producers of an idle log. */
   private long newestProducerMs;
@@ -57,11 +55,6 @@ final class LogMemory {
     Counted(MemoryUse use, long bytesEach) {
       this.use = use;
       this.bytesEach = bytesEach;
-    }
-
-    Optional<MemoryBudget.Refusal> admit(
-        boolean addsOne, String account, Supplier<List<BrokerId>> followers) {
-      return addsOne ? budget.admit(account, use, bytesEach, followers.get()) : Optional.empty();
     }
 
     void follow(int count, String account) {
@@ -85,13 +78,28 @@ final class LogMemory {
   Optional<MemoryBudget.Refusal> admit(
       AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {
     log.footprint().memoryIsShort(budget.isShort());
-    String account = accountOf(request);
-    // The client does not decide when a coordinator's log rolls.
-    boolean addsSegment =
-        request.requester() != Requester.COORDINATOR
-            && log.footprint().wouldRollEarly(request.batches());
     return admitProducer(request, log, followers)
-        .or(() -> segments.admit(addsSegment, account, followers));
+        .or(() -> admitSegment(request, log.footprint(), followers));
+  }
+
+  private Optional<MemoryBudget.Refusal> admitSegment(
+      AppendRequest request, LogFootprint footprint, Supplier<List<BrokerId>> followers) {
+    // The client does not decide when a coordinator's log rolls.
+    if (request.requester() == Requester.COORDINATOR) {
+      return Optional.empty();
+    }
+    String account = accountOf(request);
+    if (!footprint.wouldRollEarly(request.batches())) {
+      segmentPayer = footprint.isEarlyToRoll() ? segmentPayer : account;
+      return Optional.empty();
+    }
+    long bytes = SEGMENT_BYTES + footprint.indexBytesOfActive();
+    Optional<MemoryBudget.Refusal> refusal =
+        budget.admit(account, MemoryUse.SEGMENTS, bytes, followers.get());
+    if (refusal.isEmpty()) {
+      segmentPayer = account;
+    }
+    return refusal;
   }
 
   private Optional<MemoryBudget.Refusal> admitProducer(
@@ -101,9 +109,12 @@ final class LogMemory {
       return Optional.empty();
     }
     RecordBatch first = request.firstBatch();
-    return log.producers().isResumed(first)
-        ? budget.admitInUse(account, MemoryUse.PRODUCERS, PRODUCER_BYTES)
-        : producers.admit(log.producers().isNew(first), account, followers);
+    if (log.producers().isResumed(first)) {
+      return budget.admitInUse(account, MemoryUse.PRODUCERS, PRODUCER_BYTES);
+    }
+    return log.producers().isNew(first)
+        ? budget.admit(account, MemoryUse.PRODUCERS, PRODUCER_BYTES, followers.get())
+        : Optional.empty();
   }
 
   private static String accountOf(AppendRequest request) {
@@ -120,6 +131,7 @@ final class LogMemory {
   /** The log has replicated records. */
   void replayed(Log log) {
     lastWriter = MemoryBudget.NODE;
+    segmentPayer = MemoryBudget.NODE;
     follow(log);
   }
 
@@ -128,24 +140,19 @@ final class LogMemory {
     follow(log);
   }
 
-  /** What has been added since, such as a remote segment, is charged to the last writer. */
+  /** Charges what has been added since, and releases what is gone. */
   void follow(Log log) {
     log.producers().shed(budget::isCrowded);
     int onlyMarkers = log.producers().countWithoutRecords();
     withoutRecords.follow(onlyMarkers, MemoryBudget.NODE);
     producers.follow(log.footprint().producerCount() - onlyMarkers, lastWriter);
-    followSegments(
-        log.footprint().segmentsInMemory(),
-        log.published().segmentCount(),
-        log.published().sizeInBytes());
+    followSegments(log.footprint().segmentsInMemory(), log.footprint().indexBytes());
     log.footprint().memoryIsShort(budget.isShort());
   }
 
   /** The first segment is a part of the replica's own charge. */
-  private void followSegments(int all, int local, long localBytes) {
-    long indexBytes =
-        Math.min((local - 1) * INDEX_BYTES_MAX, localBytes / RECORD_BYTES_PER_INDEX_BYTE);
-    segments.follow(all - 1 + (int) (indexBytes / SEGMENT_BYTES), lastWriter);
+  private void followSegments(int count, long indexBytes) {
+    segments.follow(count - 1 + (int) (indexBytes / SEGMENT_BYTES), segmentPayer);
   }
 
   /** The log was closed because it is not used. */
@@ -160,7 +167,7 @@ final class LogMemory {
   /** The replica is idle. Large segments are not charged: the disk limits their number. */
   void idle(ClosedLog log) {
     if (log.hasSmallSegments()) {
-      followSegments(log.segmentCount(), log.segmentCount(), log.sizeInBytes());
+      followSegments(log.segmentCount(), log.indexBytes());
     } else {
       segments.follow(0, MemoryBudget.NODE);
     }

@@ -161,7 +161,8 @@ final class SegmentChain {
   /** Closes the active segment and begins one at an offset. If it fails, all is as before. */
   void begin(long baseOffset, long nowMs) throws IOException {
     Segment old = active();
-    writeActiveIndexes();
+    old.writeIndexes();
+    indexChecksums.writeAtRoll(segments);
     Segment next = Segment.create(disk, directory, baseOffset, nowMs);
     DiskFile nextFile = openNew(next);
     endAppends();

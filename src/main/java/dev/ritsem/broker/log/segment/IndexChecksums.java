@@ -27,11 +27,18 @@ public final class IndexChecksums {
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexChecksums.class);
 
+  /** About how many lines the roll of a tiny segment writes at most, on average. */
+  private static final int LINES_PER_ROLL = 500;
+
+  private static final int TINY_SEGMENT_BYTES = 1 << 20;
+
   private final Disk disk;
   private final Path file;
 
   /** The content of the file, by the base offset of the segment. */
   private NavigableMap<Long, Line> lines = new TreeMap<>();
+
+  private int rollsSinceWrite;
 
   /**
    * The checksums of one segment.
@@ -152,6 +159,18 @@ public final class IndexChecksums {
   }
 
   /**
+   * Like {@link #write}, when the last segment is closed. A long file is not written for each tiny
+   * segment, which would stall the event loop: a crash only has a few small indexes rebuilt.
+   */
+  public void writeAtRoll(List<Segment> segments) throws IOException {
+    rollsSinceWrite++;
+    if (rollsSinceWrite > segments.size() / LINES_PER_ROLL
+        || segments.get(segments.size() - 1).sizeInBytes() >= TINY_SEGMENT_BYTES) {
+      write(segments);
+    }
+  }
+
+  /**
    * Stores the checksums of all segments of the log, without waiting for the disk.
    *
    * @return whether any has changed
@@ -165,6 +184,7 @@ public final class IndexChecksums {
     current.forEach((baseOffset, line) -> text.add(baseOffset + " " + line.text()));
     AtomicFile.replace(disk, file, CheckpointFile.checkedText(file, text));
     lines = current;
+    rollsSinceWrite = 0;
     return true;
   }
 

@@ -1,0 +1,70 @@
+package dev.ritsem.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.log.disk.CheckpointFile;
+import dev.ritsem.broker.log.segment.IndexChecksums;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A roll runs on an event loop, so it must not write a line for each segment every time. */
+class ManyTinySegmentsTest extends LogFixture {
+  private static final int SEGMENTS = 500;
+  private static final int FIELDS = 6;
+
+  @BeforeEach
+  void addMany() {
+    for (int i = 0; i < SEGMENTS; i++) {
+      addSegment();
+    }
+  }
+
+  @Test
+  void notEveryRollWritesTheChecksums() throws IOException {
+    int writes = 0;
+    for (int i = 0; i < 10; i++) {
+      int before = storedChecksums();
+      addSegment();
+      writes += storedChecksums() > before ? 1 : 0;
+    }
+    assertThat(writes).isEqualTo(5);
+  }
+
+  @Test
+  void aStopWritesThoseThatAreMissing() throws IOException {
+    addSegmentWithoutChecksums();
+
+    closeAndReopen();
+
+    assertThat(storedChecksums()).isEqualTo(log.view().segmentCount() - 1);
+  }
+
+  @Test
+  void aKillLosesNoRecords() throws IOException {
+    addSegmentWithoutChecksums();
+    log.flush();
+    int records = values(0).size();
+
+    killAndReopen();
+
+    assertThat(values(0)).hasSize(records);
+  }
+
+  private void addSegmentWithoutChecksums() throws IOException {
+    if (storedChecksums() == log.view().segmentCount() - 1) {
+      addSegment();
+    }
+    assertThat(storedChecksums()).isLessThan(log.view().segmentCount() - 1);
+  }
+
+  private void addSegment() {
+    append("a");
+    log.roll();
+  }
+
+  private int storedChecksums() throws IOException {
+    return CheckpointFile.readChecked(disk, DIRECTORY.resolve(IndexChecksums.FILE_NAME), FIELDS)
+        .size();
+  }
+}

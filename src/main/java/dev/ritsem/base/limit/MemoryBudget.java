@@ -339,7 +339,8 @@ public final class MemoryBudget {
    * The room that large accounts have left can be gone: replicas have woken or come from another
    * node, or the failover that it was kept for has happened. That must not shut out the small ones,
    * so for them, large accounts count with what they hold now, metadata with a fixed part, and what
-   * came from a failed node not at all.
+   * came from a failed node not at all. What came from several is ignored only while the small
+   * accounts together hold little.
    */
   private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
     if (heapIsNearlyFull
@@ -348,22 +349,28 @@ public final class MemoryBudget {
         || !isSmall(afterFailover(owner) + bytes)) {
       return false;
     }
-    long all = bytes - total.of(MemoryUse.METADATA) - ofFailedNode();
+    long small = bytes;
+    long large = -total.of(MemoryUse.METADATA);
     for (Account account : accounts.values()) {
-      all += isSmall(account.afterFailover()) ? account.afterFailover() : account.held();
+      if (isSmall(account.afterFailover())) {
+        small += account.afterFailover();
+      } else {
+        large += account.held();
+      }
     }
-    return all <= durableLimit - durableLimit / METADATA_PART;
+    long fixedPart = durableLimit / METADATA_PART;
+    long ofOneNode = durableLimit / fullReplicationFactor;
+    long ignored = Math.min(ofFailedNodes(), small <= fixedPart ? durableLimit : ofOneNode);
+    return small + large - ignored <= durableLimit - fixedPart;
   }
 
   /**
-   * The replayed state of coordinators, up to the most that one other node admits. A node that had
-   * little of its own has kept no room for it, so it may come on top of the durable limit.
+   * The replayed state of coordinators. A node that had little of its own has kept no room for it,
+   * so it may come on top of the durable limit.
    */
-  private long ofFailedNode() {
+  private long ofFailedNodes() {
     Account unowned = accounts.get(NODE);
-    return unowned == null || fullReplicationFactor == 1
-        ? 0
-        : Math.min(unowned.ofCoordinators(), durableLimit / fullReplicationFactor);
+    return unowned == null || fullReplicationFactor == 1 ? 0 : unowned.ofCoordinators();
   }
 
   private long afterFailover(String owner) {

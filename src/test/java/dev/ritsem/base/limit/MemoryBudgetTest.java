@@ -165,6 +165,24 @@ class MemoryBudgetTest {
     }
   }
 
+  @Test
+  void aFewSmallUsersAreServedAfterASecondFailoverToAFullNode() {
+    budget.coordinatorsHave(3);
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(budget.accountLimit());
+    budget.charge(MemoryBudget.NODE, MemoryUse.GROUPS).resize(MOST_IN_USE / 3 + MOST_IN_USE / 2);
+    long before = budget.used();
+
+    for (MemoryUse use : List.of(MemoryUse.GROUPS, MemoryUse.TRANSACTIONS, MemoryUse.PRODUCERS)) {
+      assertThat(budget.admit("alice", use, STEP)).isEmpty();
+      assertThat(budget.admitInUse("alice", use, STEP)).isEmpty();
+      assertThat(budget.admitInUse("mallory", use, STEP)).isPresent();
+    }
+    for (int user = 0; user < 200; user++) {
+      fill("user-" + user);
+    }
+    assertThat(budget.used() - before).isLessThan(LIMIT / 10);
+  }
+
   @ParameterizedTest
   @CsvSource({"1, 800000", "3, 1000000"})
   void smallUsersGetNoMoreRoomFromAReplayThanOneNodesGroupsTake(int replicas, long most) {

@@ -93,6 +93,12 @@ final class DelayedPartition {
   /** How often the copy of the state is renewed, so that it does not expire. */
   private static final long SAVE_NANOS = TimeUnit.HOURS.toNanos(1);
 
+  /**
+   * The copy has four numbers, and leading zeros up to their largest length. Other topics can fill
+   * the account that pays for it, and only a copy that does not grow is still accepted then.
+   */
+  private static final int SAVED_CHARACTERS = 4 * (Long.MIN_VALUE + ",").length();
+
   private static final long TRIM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Logger log = LoggerFactory.getLogger(DelayedPartition.class);
@@ -504,7 +510,8 @@ final class DelayedPartition {
   /** Saves a copy of the state; the target's log below the offset has no newer one. */
   private CompletionStage<Void> save(DeliveredRecords state, long targetOffset) {
     savedNanos = clock.nanoTime();
-    return source.save(state.end(), targetOffset + "," + state.write());
+    String text = targetOffset + "," + state.write();
+    return source.save(state.end(), "0".repeat(SAVED_CHARACTERS - text.length()) + text);
   }
 
   /** Deletes delivered records, and renews the copy of the state. */

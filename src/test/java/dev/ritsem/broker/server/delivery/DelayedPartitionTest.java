@@ -70,6 +70,7 @@ class DelayedPartitionTest {
 
   private long fetchMs = 30;
   private String payerOfState = "";
+  private final List<String> allSaved = new ArrayList<>();
 
   @Test
   void recordsThatTakeManyStepsToFindAreDeliveredOnceAndInOrder() {
@@ -155,6 +156,18 @@ class DelayedPartitionTest {
     assertThat(payerOfState).isEqualTo("(positions of delay topics)");
   }
 
+  /** All delay topics share the account, and a commit that adds nothing is never refused. */
+  @Test
+  void theSavedStateNeverNeedsMoreMemory() {
+    DelayedPartition partition = leading(-RECORDS);
+
+    while (delivered().size() < RECORDS) {
+      step(partition);
+    }
+
+    assertThat(allSaved).hasSizeGreaterThan(1).allMatch(text -> text.length() == saved.length());
+  }
+
   private static long rankOf(long offset) {
     return offset * 77 % RECORDS;
   }
@@ -200,6 +213,7 @@ class DelayedPartitionTest {
           .setTopics(List.of(new ListOffsetsTopicResponse().setPartitions(first)));
     } else if (request instanceof OffsetCommitRequestData commit) {
       payerOfState = PayerTag.in(commit).orElse("");
+      allSaved.add(commit.topics().get(0).partitions().get(0).committedMetadata());
       if (saved.isEmpty()) {
         saved = commit.topics().get(0).partitions().get(0).committedMetadata();
       }

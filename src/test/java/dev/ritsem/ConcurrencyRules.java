@@ -57,7 +57,6 @@ class ConcurrencyRules {
           "client/Admin",
           "broker/coordinator/CoordinatorLocator",
           "broker/coordinator/ProducerIds",
-          "broker/coordinator/group/consumer/TopicPatterns",
           "broker/http/HttpSessions",
           "client/internal/diagnostics/ConnectorReader",
           "client/internal/diagnostics/LagTrend",

@@ -53,7 +53,13 @@ public final class PatternThread {
    */
   public <T> CompletionStage<List<T>> select(
       String account, String regex, Collection<T> from, Function<? super T, String> text) {
-    return run(account, () -> ClientPattern.compile(regex).select(from, text, cpuNanos));
+    return run(account, () -> selectInTask(regex, from, text));
+  }
+
+  /** The same for a task that {@link #run} runs; throws instead of failing. */
+  public <T> List<T> selectInTask(
+      String regex, Collection<T> from, Function<? super T, String> text) {
+    return ClientPattern.compile(regex).select(from, text, cpuNanos);
   }
 
   /** Runs a task that belongs to a pattern, such as checks of permissions for what it matches. */

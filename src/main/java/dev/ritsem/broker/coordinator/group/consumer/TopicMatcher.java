@@ -16,7 +16,7 @@ public interface TopicMatcher {
 
   /**
    * Matches a group's patterns again, because topics or permissions may have changed. Responds with
-   * {@link PatternsMatched}.
+   * {@link PatternsMatched}, several times for many patterns.
    */
   void match(String groupId, Set<String> patterns, Subscriber subscriber);
 }

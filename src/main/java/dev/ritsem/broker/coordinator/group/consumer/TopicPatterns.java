@@ -10,6 +10,7 @@ import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,9 @@ public final class TopicPatterns implements TopicMatcher {
   /** The members of a group have the same pattern, and join together. */
   private static final int RECENT_MAX = 20;
 
+  /** A group gets this many matches at a time, because each may list all topics. */
+  private static final int MATCHES_AT_ONCE_MAX = 50;
+
   private static final int SHOWN_CHARACTERS_MAX = 200;
 
   private final PatternThread thread;
@@ -39,17 +43,12 @@ public final class TopicPatterns implements TopicMatcher {
   /** Members whose heartbeats wait for a match; later ones of the same member wait behind them. */
   private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
-  /** The newest matches, all of the same topics. Guarded by itself. */
-  private final LruCache<Asked, CompletionStage<List<TopicImage>>> recent =
-      new LruCache<>(RECENT_MAX);
+  /** The newest matches, all of the same topics. Used on the pattern thread, like those topics. */
+  private final LruCache<String, List<TopicImage>> recent = new LruCache<>(RECENT_MAX);
 
-  /** Guarded by {@code recent}. */
   private @Nullable TopicsImage recentTopics;
 
   private record Sender(String groupId, String memberId) {}
-
-  /** Accounts share no matches: each waits for its own turn. */
-  private record Asked(String account, String regex) {}
 
   /**
    * @param images the newest metadata image
@@ -95,6 +94,14 @@ public final class TopicPatterns implements TopicMatcher {
 
   @Override
   public void match(String groupId, Set<String> patterns, Subscriber subscriber) {
+    List<String> all = new ArrayList<>(patterns);
+    for (int from = 0; from < all.size(); from += MATCHES_AT_ONCE_MAX) {
+      int to = Math.min(all.size(), from + MATCHES_AT_ONCE_MAX);
+      matchTogether(groupId, all.subList(from, to), subscriber);
+    }
+  }
+
+  private void matchTogether(String groupId, List<String> patterns, Subscriber subscriber) {
     List<CompletableFuture<PatternMatch>> matches =
         patterns.stream()
             .map(
@@ -111,38 +118,41 @@ public final class TopicPatterns implements TopicMatcher {
                             groupId, matches.stream().map(CompletableFuture::join).toList()))));
   }
 
+  /** In one task, so that no list of topics waits for the thread. */
   private CompletionStage<PatternMatch> match(
       String account, String regex, Predicate<String> mayDescribe) {
+    return thread
+        .run(account, () -> matchNow(regex, mayDescribe))
+        .exceptionally(
+            failure ->
+                new PatternMatch(
+                    regex, List.of(), images.get().version(), refusal(regex, failure)));
+  }
+
+  private PatternMatch matchNow(String regex, Predicate<String> mayDescribe) {
     ClusterImage image = images.get();
-    return matching(new Asked(account, regex), TopicsImage.of(image))
-        .thenCompose(
-            topics ->
-                thread.run(
-                    account,
-                    () -> topics.stream().map(TopicImage::name).filter(mayDescribe).toList()))
-        .handle(
-            (topics, failure) ->
-                topics == null
-                    ? new PatternMatch(regex, List.of(), image.version(), refusal(regex, failure))
-                    : new PatternMatch(regex, topics, image.version(), null));
+    List<String> topics =
+        matching(regex, TopicsImage.of(image)).stream()
+            .map(TopicImage::name)
+            .filter(mayDescribe)
+            .toList();
+    return new PatternMatch(regex, topics, image.version(), null);
   }
 
   /** The topics whose whole name matches, in order; including internal ones, as in Kafka. */
   // Compares references: images share the parts that did not change.
   @SuppressWarnings("ReferenceEquality")
-  private CompletionStage<List<TopicImage>> matching(Asked asked, TopicsImage topics) {
-    synchronized (recent) {
-      if (recentTopics != topics) {
-        recent.clear();
-        recentTopics = topics;
-      }
-      CompletionStage<List<TopicImage>> known = recent.find(asked);
-      if (known == null || known.toCompletableFuture().isCompletedExceptionally()) {
-        known = thread.select(asked.account(), asked.regex(), topics.all(), TopicImage::name);
-        recent.put(asked, known);
-      }
-      return known;
+  private List<TopicImage> matching(String regex, TopicsImage topics) {
+    if (recentTopics != topics) {
+      recent.clear();
+      recentTopics = topics;
     }
+    List<TopicImage> known = recent.find(regex);
+    if (known == null) {
+      known = thread.selectInTask(regex, topics.all(), TopicImage::name);
+      recent.put(regex, known);
+    }
+    return known;
   }
 
   private static WireException refusal(String regex, @Nullable Throwable failure) {

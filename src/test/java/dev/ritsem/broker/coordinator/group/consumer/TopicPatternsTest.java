@@ -10,6 +10,7 @@ import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,29 @@ class TopicPatternsTest {
         .hasMessageContaining("SubscribedTopicRegex `[` is not a valid regular expression")
         .extracting("error")
         .isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
+  }
+
+  /** Each list can have all topics of the cluster. */
+  @Test
+  void theListsOfManyPatternsAreNotHeldAtOnce() {
+    Set<String> many = new HashSet<>();
+    for (int i = 0; i < 500; i++) {
+      many.add(".*|" + i);
+    }
+    patterns.match("group", many, new TopicMatcher.Subscriber("mallory", topic -> true));
+
+    for (int matched = 0; !tasks.isEmpty(); matched++) {
+      assertThat(matched - matchedAgain().size()).isLessThan(100);
+      tasks.remove().run();
+    }
+    assertThat(matchedAgain()).containsExactlyInAnyOrderElementsOf(many);
+  }
+
+  private List<String> matchedAgain() {
+    return received.stream()
+        .flatMap(request -> ((PatternsMatched) request).matches().stream())
+        .map(PatternMatch::regex)
+        .toList();
   }
 
   @Test

@@ -231,6 +231,11 @@ final class PendingRequest implements Reply, Runnable {
     return waitingBytes;
   }
 
+  /** Whether the response has yet to be made, although its handler has returned. */
+  boolean isMadeLate() {
+    return waited && lazyResponse != null;
+  }
+
   boolean isReady() {
     return ready;
   }

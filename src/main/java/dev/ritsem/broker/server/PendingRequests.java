@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -130,15 +131,17 @@ final class PendingRequests {
   /**
    * Sends the responses whose turn it is. Returns false if that is being done already, because a
    * handler has responded while an earlier response is written.
+   *
+   * @param mayLeave asked before each response
    */
-  boolean sendReady(Consumer<PendingRequest> sender) {
+  boolean sendReady(Predicate<PendingRequest> mayLeave, Consumer<PendingRequest> sender) {
     if (sending) {
       return false;
     }
     sending = true;
     try {
       PendingRequest oldest = oldestFirst.peekFirst();
-      while (oldest != null && oldest.isReady()) {
+      while (oldest != null && oldest.isReady() && mayLeave.test(oldest)) {
         oldestFirst.removeFirst();
         releaseAllButObjects(oldest);
         oldest.leaves(clock.nanoTime());

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
@@ -110,6 +111,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** The newest place in a queue of slow clients. */
   private FairExecutor.@Nullable Place turn;
+
+  /** The place in which the oldest response waits to be made; null if it does not. */
+  private FairExecutor.@Nullable Place responseTurn;
 
   /** Whether another protocol has taken the connection over. */
   private boolean upgraded;
@@ -420,17 +424,22 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   }
 
   private void awaitTurn(SlowClients among, Runnable work) {
-    turn = among.place(eventLoop(), account);
+    turn = runInTurn(among, work);
+    // Stops reading at once. The end of the stream would discard what has arrived before it.
+    connection.resumeReading();
+  }
+
+  private FairExecutor.Place runInTurn(SlowClients among, Runnable work) {
+    FairExecutor.Place place = among.place(eventLoop(), account);
     Callbacks.onComplete(
-        CompletableFuture.runAsync(work, turn),
+        CompletableFuture.runAsync(work, place),
         (done, fault) -> {
           if (fault != null) {
             HeapExhaustion.report(CompletionCause.of(fault));
             connection.close("the connection failed: " + CompletionCause.of(fault));
           }
         });
-    // Stops reading at once. The end of the stream would discard what has arrived before it.
-    connection.resumeReading();
+    return place;
   }
 
   private void decodeInTurn() {
@@ -566,7 +575,29 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     // Closed, perhaps, because there is no memory for the response.
     if (closed) {
       pending.discard(request);
-    } else if (pending.sendReady(this::send)) {
+    } else {
+      sendReady(this::mayLeave);
+    }
+  }
+
+  /** One reply can release a hundred responses that are slow to make, on each connection. */
+  private boolean mayLeave(PendingRequest oldest) {
+    SlowClients culprits = parts.rounds().culprits();
+    if (responseTurn == null && oldest.isMadeLate() && culprits.contain(account)) {
+      responseTurn = runInTurn(culprits, () -> respondInTurn(oldest));
+    }
+    return responseTurn == null;
+  }
+
+  private void respondInTurn(PendingRequest oldest) {
+    responseTurn = null;
+    if (!closed) {
+      sendReady(next -> next.equals(oldest) || mayLeave(next));
+    }
+  }
+
+  private void sendReady(Predicate<PendingRequest> mayLeave) {
+    if (pending.sendReady(mayLeave, this::sendTimed)) {
       lastExchangeNanos = parts.clock().nanoTime();
       if (closing && pending.isEmpty()) {
         connection.close();
@@ -574,6 +605,16 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       if (!connection.isReading()) {
         connection.resumeReading();
       }
+    }
+  }
+
+  private void sendTimed(PendingRequest answered) {
+    if (answered.isMadeLate()) {
+      long since = parts.clock().nanoTime();
+      send(answered);
+      round.worked(account, since);
+    } else {
+      send(answered);
     }
   }
 
@@ -625,6 +666,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     closing = true;
     if (turn != null) {
       boolean unused = turn.leave();
+    }
+    if (responseTurn != null) {
+      boolean unused = responseTurn.leave();
     }
     takeUndecoded(frame -> {});
     if (waiting != null) {

@@ -7,10 +7,13 @@ import dev.ritsem.wire.protocol.RequestEncoder;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -28,8 +31,12 @@ class LongRoundsTest {
 
   @Test
   void manyRequestsThatAreEachShortLetTheLoopGoRound() throws IOException {
+    assertLoopGoesRound((request, reply) -> reply.send(slowResponse()));
+  }
+
+  private void assertLoopGoesRound(BiConsumer<ProduceRequestData, Reply> work) throws IOException {
     try (ServerFixture server =
-            new ServerFixture(clock, Map.of(), HeldHandler.answering(ApiKeys.PRODUCE, this::work));
+            new ServerFixture(clock, Map.of(), HeldHandler.answering(ApiKeys.PRODUCE, work));
         RawClient client = server.connect()) {
       started.complete(server);
       ByteBuffer all = ByteBuffer.allocate(2_000);
@@ -47,7 +54,20 @@ class LongRoundsTest {
     }
   }
 
-  private void work(ProduceRequestData request, Reply reply) {
+  @Test
+  void responsesThatAreMadeBehindAWaitingOneLetTheLoopGoRound() throws IOException {
+    List<Reply> replies = new ArrayList<>();
+    BiConsumer<ProduceRequestData, Reply> lastFirst =
+        (request, reply) -> {
+          replies.add(0, reply);
+          if (replies.size() == REQUESTS) {
+            replies.forEach(waiting -> waiting.sendLazily(this::slowResponse));
+          }
+        };
+    assertLoopGoesRound(lastFirst);
+  }
+
+  private ProduceResponseData slowResponse() {
     if (handled.incrementAndGet() == 1) {
       EventLoop loop =
           started.join().loops.executors().stream()
@@ -58,6 +78,6 @@ class LongRoundsTest {
           loop.schedule(() -> handledInFirstRound.complete(handled.get()), 0, TimeUnit.NANOSECONDS);
     }
     clock.advanceMs(40);
-    reply.send(new ProduceResponseData());
+    return new ProduceResponseData();
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Reply;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -33,5 +34,24 @@ public final class ResponseSender {
             reply.send(response);
           }
         });
+  }
+
+  /**
+   * The same for a response that can be slow to make, which must not hold up the thread that
+   * completes the stage: see {@link Reply#sendLazily}.
+   */
+  public static <T> void sendLazilyWhenDone(
+      CompletionStage<T> result,
+      Function<T, ApiMessage> answer,
+      Function<Refusal, ApiMessage> refused,
+      Reply reply) {
+    Callbacks.onComplete(
+        result,
+        (value, failure) ->
+            reply.sendLazily(
+                () ->
+                    value == null
+                        ? refused.apply(Refusal.of(Objects.requireNonNull(failure)))
+                        : answer.apply(value)));
   }
 }

@@ -121,7 +121,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       reply.sendLazily(() -> answer(request, wanted, context, Map.of()));
       return;
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         controller
             .onBehalfOf(context.access().client(), context.access().account())
             .ask(new CreateTopics(missing, false, context.mutationClient(Integer.MAX_VALUE))),

@@ -14,17 +14,24 @@ import dev.ritsem.broker.metadata.broker.Endpoint;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.HandlerCalls.FutureReply;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.protocol.WireIds;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -106,6 +113,24 @@ class MetadataHandlerTest {
     assertThat(response.topics().find("new").errorCode()).isEqualTo(ErrorCode.NONE.code());
     assertThat(response.topics().find("new").partitions()).hasSize(1);
     assertThat(TopicsImage.of(controller.image()).find("new")).isNotNull();
+  }
+
+  /** On the event loop, where slow clients take turns. */
+  @Test
+  void theResponseAfterACreationIsNotMadeOnTheControllersThread() {
+    List<String> calls = new ArrayList<>();
+    Reply reply =
+        Replaced.methods(
+            Reply.class,
+            new FutureReply(new CompletableFuture<>(), new AtomicLong()),
+            Map.of("sendLazily", all -> calls.add("lazily")));
+    SomeConnection client = new SomeConnection("PLAINTEXT", null);
+
+    handler.handle(
+        named("new"), new RequestContext(client, ApiKeys.METADATA, NEWEST, 0, null, false), reply);
+
+    assertThat(TopicsImage.of(controller.image()).find("new")).isNotNull();
+    assertThat(calls).containsExactly("lazily");
   }
 
   @Test

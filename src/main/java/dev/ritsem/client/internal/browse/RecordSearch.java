@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.browse;
 
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
@@ -302,7 +303,8 @@ public final class RecordSearch {
                 topic(known).name(), topic(known).id(), partition.partition(), leader),
             range.position(),
             STEP_BYTES,
-            IsolationLevel.READ_UNCOMMITTED)
+            IsolationLevel.READ_UNCOMMITTED,
+            PeakMemory.uncharged())
         .thenCompose(
             fetched -> search(partition, range, MemoryRecords.readableRecords(fetched.batches())));
   }

@@ -3,6 +3,8 @@ package dev.ritsem.client.internal.diagnostics;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.client.internal.diagnostics.ClientTraffic.BrokerClients;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
@@ -70,7 +72,11 @@ public final class ClusterReader {
   /** Partitions in one request, so that no event loop is busy for long. */
   private static final int PARTITIONS_PER_REQUEST_MAX = 1_000;
 
+  /** Pays for the large batches that readings look into. */
+  private static final String ACCOUNT = "(readings of the cluster)";
+
   private final ClusterClient cluster;
+  private final MemoryBudget budget;
 
   /** For requests of which each broker answers a part: fails soon if one stands still. */
   private final ClusterClient parts;
@@ -83,6 +89,12 @@ public final class ClusterReader {
    * @param thread runs what follows on a response, also in the callers
    */
   public ClusterReader(BrokerClient brokers, BrokerId any, Executor thread) {
+    this(brokers, any, thread, MemoryBudget.unlimited());
+  }
+
+  /** The same within a node, whose budget is charged with large batches. */
+  public ClusterReader(BrokerClient brokers, BrokerId any, Executor thread, MemoryBudget budget) {
+    this.budget = budget;
     BrokerClient onThread =
         (broker, api, request, version) ->
             brokers
@@ -90,6 +102,11 @@ public final class ClusterReader {
                 .thenApplyAsync(response -> response, thread);
     this.cluster = new ClusterClient(onThread, any);
     this.parts = new ClusterClient(new TimeLimitedBrokers(onThread), any);
+  }
+
+  /** For one look into a log. */
+  PeakMemory newPeakMemory() {
+    return new PeakMemory(budget.transients(), ACCOUNT);
   }
 
   /** Questions to the broker that answers for the whole cluster. */

@@ -139,11 +139,17 @@ public final class ConnectorReader {
   }
 
   private CompletionStage<Void> readOn(Source source, long offset, int steps) {
-    return RecordFetch.read(reader, source, offset, STEP_BYTES, IsolationLevel.READ_UNCOMMITTED)
+    return RecordFetch.inspect(
+            reader,
+            source,
+            offset,
+            STEP_BYTES,
+            IsolationLevel.READ_UNCOMMITTED,
+            fetched -> add(source.partition(), offset, fetched) < fetched.highWatermark())
         .thenCompose(
-            fetched -> {
-              long next = add(source.partition(), offset, fetched);
-              return next == offset || next >= fetched.highWatermark() || steps == 1
+            hasMore -> {
+              long next = position(source.partition());
+              return !hasMore || next == offset || steps == 1
                   ? CompletableFuture.completedFuture(null)
                   : readOn(source, next, steps - 1);
             });

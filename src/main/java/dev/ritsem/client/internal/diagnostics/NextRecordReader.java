@@ -231,17 +231,17 @@ final class NextRecordReader {
     if (topic == null || leader == ClusterState.NONE) {
       return CompletableFuture.completedFuture(new NextRecord(Kind.SEARCHING, offset, null));
     }
-    return RecordFetch.read(
+    return RecordFetch.inspect(
             reader,
             new RecordFetch.Source(topic.name(), topic.id(), partition.partition(), leader),
             offset,
             STEP_BYTES.get(step),
-            committedOnly ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED)
-        .thenCompose(
+            committedOnly ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED,
             fetched ->
                 // A group behind the start of an open transaction reads uncommitted records.
                 committedOnly && offset > fetched.lastStableOffset()
                     ? fetch(state, partition, offset, step, false)
-                    : CompletableFuture.completedFuture(NextRecord.of(offset, fetched)));
+                    : CompletableFuture.completedFuture(NextRecord.of(offset, fetched)))
+        .thenCompose(found -> found);
   }
 }

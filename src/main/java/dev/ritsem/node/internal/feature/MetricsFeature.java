@@ -65,7 +65,10 @@ public final class MetricsFeature implements Feature {
     MetricsRoutes.of(
             node.metrics(),
             new ClusterReader(
-                node.cluster().brokers(), node.nodeId(), IdleThreads.of("ritsem-metrics", 1)),
+                node.cluster().brokers(),
+                node.nodeId(),
+                IdleThreads.of("ritsem-metrics", 1),
+                node.memory()),
             node.clock())
         .forEach(http::add);
     List<Path> directories = LogSettings.directories(node.settings());

@@ -159,7 +159,7 @@ final class NodeServiceContext implements ServiceContext {
 
   @Override
   public ClusterMonitor newMonitor(Executor threads) {
-    return new ClusterMonitor(new ClusterReader(brokers(), nodeId(), threads), clock());
+    return new ClusterMonitor(new ClusterReader(brokers(), nodeId(), threads, memory()), clock());
   }
 
   @Override

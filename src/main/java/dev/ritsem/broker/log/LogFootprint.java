@@ -188,6 +188,10 @@ public final class LogFootprint {
     isMemoryShort = isShort;
   }
 
+  boolean isMemoryShort() {
+    return isMemoryShort;
+  }
+
   private long logEndOffset() {
     return log.published().logEndOffset();
   }

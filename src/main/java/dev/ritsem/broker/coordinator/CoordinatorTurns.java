@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -20,11 +21,19 @@ import java.util.function.Consumer;
  * all partitions of the loop: it gets one turn at a time, each behind everything else that the loop
  * has to do. Its partitions take turns, and so do its entities within a partition.
  *
- * <p>The loop is never left idle, so an account that queues by chance loses little. For one actor.
+ * <p>Only after a {@link #LONG_TURN}, such as a huge assignment, does the account have to rest, so
+ * that others can take many steps before the next one. Otherwise the loop is never left idle, and
+ * an account that queues by chance loses little. For one actor.
  */
 final class CoordinatorTurns {
   /** How long work goes on before other work has a turn. */
   static final Duration TURN = Duration.ofMillis(50);
+
+  /** An account rests for twice the time by which its turn exceeded this. */
+  static final Duration LONG_TURN = Duration.ofMillis(200);
+
+  /** The turn may have been long because the whole process was paused. */
+  private static final Duration REST_MAX = Duration.ofSeconds(2);
 
   /** Leaves places in the partition's queue for the other accounts and entities. */
   static final int WAITING_MAX = CoordinatorHandle.REQUESTS_MAX / 2;
@@ -35,6 +44,7 @@ final class CoordinatorTurns {
   private final Clock clock;
   private final Limiter<String> loopTurns;
   private final Executor loop;
+  private final BiConsumer<Duration, Runnable> later;
   private final Consumer<String> onTurn;
 
   /** By account. */
@@ -56,12 +66,19 @@ final class CoordinatorTurns {
 
   /**
    * @param loopTurns shared by the partitions of the loop
+   * @param later runs something on the loop after a delay, even if the coordinator has stopped
    * @param onTurn called on any thread with an account; {@link #next} has to follow
    */
-  CoordinatorTurns(Clock clock, Limiter<String> loopTurns, Executor loop, Consumer<String> onTurn) {
+  CoordinatorTurns(
+      Clock clock,
+      Limiter<String> loopTurns,
+      Executor loop,
+      BiConsumer<Duration, Runnable> later,
+      Consumer<String> onTurn) {
     this.clock = clock;
     this.loopTurns = loopTurns;
     this.loop = loop;
+    this.later = later;
     this.onTurn = onTurn;
   }
 
@@ -80,7 +97,12 @@ final class CoordinatorTurns {
       waitingCount++;
       return;
     }
-    spentNanos += run(work);
+    long nanos = run(work);
+    if (nanos > LONG_TURN.toNanos()) {
+      Callbacks.onSuccess(
+          loopTurns.acquireWhenFree(account, 1, Runnable::run), () -> endTurn(account, nanos));
+    }
+    spentNanos += nanos;
     if (spentNanos >= TURN.toNanos()) {
       spentNanos = 0;
       lines.computeIfAbsent(account, first -> queue(account, new LinkedHashMap<>()));
@@ -100,7 +122,16 @@ final class CoordinatorTurns {
       // Even with nothing left: what arrives next must not run right after this turn.
       lines.put(account, queue(account, entities));
     }
-    loopTurns.release(account, 1);
+    endTurn(account, nanos);
+  }
+
+  private void endTurn(String account, long nanos) {
+    long restNanos = Math.min(REST_MAX.toNanos(), 2 * (nanos - LONG_TURN.toNanos()));
+    if (restNanos > 0) {
+      later.accept(Duration.ofNanos(restNanos), () -> loopTurns.release(account, 1));
+    } else {
+      loopTurns.release(account, 1);
+    }
   }
 
   /** The coordinator stops. */

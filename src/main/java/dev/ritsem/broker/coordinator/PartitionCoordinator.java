@@ -233,6 +233,11 @@ final class PartitionCoordinator<
             shared.clock(),
             shared.loopTurns().computeIfAbsent(loop, first -> new Limiter<>()),
             loop,
+            (delay, action) ->
+                context
+                    .getSystem()
+                    .scheduler()
+                    .scheduleOnce(delay, action, context.getExecutionContext()),
             account -> self.tell(new NextTurn(account)));
     this.shared = shared;
     this.leadership = leadership;

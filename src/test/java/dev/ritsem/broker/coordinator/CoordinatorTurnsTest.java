@@ -16,6 +16,7 @@ class CoordinatorTurnsTest {
   private final ManualClock clock = new ManualClock(0);
   private final Limiter<String> loopTurns = new Limiter<>();
   private final Queue<Runnable> loop = new ArrayDeque<>();
+  private final Queue<Runnable> resting = new ArrayDeque<>();
   private final List<String> done = new ArrayList<>();
   private final List<String> abandoned = new ArrayList<>();
   private final Host partition = new Host();
@@ -85,6 +86,27 @@ class CoordinatorTurnsTest {
   }
 
   @Test
+  void anAccountRestsInAllPartitionsAfterEachLongTurn() {
+    partition.offer("eve", "huge-a", 1);
+    new Host().offer("eve", "huge-b", 1);
+    new Host().offer("eve", "huge-c", 1);
+    runLoop();
+    partition.offer("bob", "quick", 1);
+    assertThat(done).containsExactly("huge-a1", "quick1");
+
+    partition.stop();
+    for (String next : List.of("huge-b1", "huge-c1")) {
+      resting.remove().run();
+      runLoop();
+      assertThat(done).endsWith(next);
+    }
+
+    resting.remove().run();
+    runLoop();
+    assertThat(loopTurns.total()).isZero();
+  }
+
+  @Test
   void aFloodOfOneEntityLeavesPlacesForOthers() {
     for (int i = 0; i <= CoordinatorTurns.WAITING_MAX; i++) {
       assertThat(partition.turns.isFull("eve", "slow")).isFalse();
@@ -132,7 +154,8 @@ class CoordinatorTurnsTest {
   /** Stands for a partition's actor. */
   private final class Host {
     private final CoordinatorTurns turns =
-        new CoordinatorTurns(clock, loopTurns, loop::add, this::onTurn);
+        new CoordinatorTurns(
+            clock, loopTurns, loop::add, (delay, action) -> resting.add(action), this::onTurn);
     private boolean isStopped;
 
     void offer(String account, String entity, int number) {
@@ -140,6 +163,7 @@ class CoordinatorTurnsTest {
           () -> {
             done.add(entity + number);
             clock.advanceMs(entity.startsWith("slow") ? CoordinatorTurns.TURN.toMillis() : 0);
+            clock.advanceMs(entity.startsWith("huge") ? 1_000 : 0);
           };
       turns.offer(account, entity, new Work(action, () -> abandoned.add(entity + number)));
     }

@@ -10,25 +10,25 @@ import java.util.stream.Stream;
  * Short substitutes for names that clients choose, in the same order. Names may be long and have
  * equal hashes; an assignor that works with their aliases takes the same time for all names.
  */
-public final class Aliases {
+final class Aliases {
   /** Gives all aliases the same number of digits. */
   private static final int FIRST = 10_000_000;
 
   private final List<String> names;
   private final Map<String, String> byName = new HashMap<>();
 
-  public Aliases(Stream<String> all) {
+  Aliases(Stream<String> all) {
     names = all.distinct().sorted().toList();
     names.forEach(name -> byName.put(name, Integer.toString(FIRST + byName.size())));
   }
 
   /** The alias of one of the names. */
-  public String of(String name) {
+  String of(String name) {
     return Objects.requireNonNull(byName.get(name), name);
   }
 
   /** The name behind an alias. */
-  public String name(String alias) {
+  String name(String alias) {
     return names.get(Integer.parseInt(alias) - FIRST);
   }
 }

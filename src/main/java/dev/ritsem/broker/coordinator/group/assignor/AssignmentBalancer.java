@@ -3,17 +3,16 @@ package dev.ritsem.broker.coordinator.group.assignor;
 import dev.ritsem.base.TopicId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
-import java.util.SortedSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,27 +24,57 @@ import org.jspecify.annotations.Nullable;
  * <p>The search is limited to {@link #STEPS}; a huge group may keep a less balanced assignment.
  */
 final class AssignmentBalancer {
-  /** Maximum number of examined member-topic pairs; about a second of work. */
+  /** Maximum number of examined member-topic pairs; a fraction of a second. */
   static final long STEPS = 20_000_000;
 
-  /** What it counts to move a partition, or to sort a member among the others. */
-  private static final int SLOW_STEP = 10;
+  /** What it counts to sort a member among the others. */
+  private static final int SORT_STEPS = 10;
 
-  private static final Comparator<Subscriber> BY_LOAD =
-      Comparator.comparingInt(member -> member.load);
+  /** What it counts to move a partition. */
+  private static final int MOVE_STEPS = 50;
 
-  private final GroupSubscription group;
+  private static final Comparator<Subscriber> LIGHTEST_FIRST =
+      (a, b) -> a.load == b.load ? a.number - b.number : a.load - b.load;
+
+  private static final Comparator<Subscriber> HEAVIEST_FIRST =
+      (a, b) -> a.load == b.load ? a.number - b.number : b.load - a.load;
+
   private final AssignmentDraft draft;
-  private final Map<TopicId, List<Subscriber>> subscribers = new HashMap<>();
+
+  /** In the order of their IDs. */
+  private final List<SharedTopic> topics = new ArrayList<>();
+
   private final List<Subscriber> members = new ArrayList<>();
   private long stepsLeft = STEPS;
   private int searches;
 
+  private static final class SharedTopic {
+    final int number;
+    final TopicId id;
+    final int partitions;
+    final List<Subscriber> subscribers = new ArrayList<>();
+
+    /** The last search that has offered it to its subscribers. */
+    int search;
+
+    SharedTopic(int number, TopicId id, int partitions) {
+      this.number = number;
+      this.id = id;
+      this.partitions = partitions;
+    }
+  }
+
   /** A member with all that a step of the search reads, so that it looks nothing up. */
   private static final class Subscriber {
+    final int number;
     final String id;
-    final List<TopicId> topics;
-    final Map<TopicId, SortedSet<Integer>> partitions;
+
+    /** The numbers of its topics, in order. */
+    final int[] topics;
+
+    /** How many partitions it has of each. */
+    final int[] held;
+
     int load;
 
     /** The last search that has reached it. */
@@ -54,29 +83,38 @@ final class AssignmentBalancer {
     /** How that search has reached it; null if it began here. */
     @Nullable Step reachedBy;
 
-    Subscriber(MemberSubscription member, AssignmentDraft draft) {
-      id = member.memberId();
-      topics = member.topics().stream().sorted().toList();
-      partitions = draft.of(id);
-      load = draft.load(id);
+    Subscriber(int number, String id, int[] topics) {
+      this.number = number;
+      this.id = id;
+      this.topics = topics;
+      this.held = new int[topics.length];
     }
 
-    SortedSet<Integer> of(TopicId topic) {
-      return partitions.getOrDefault(topic, Collections.emptySortedSet());
+    void count(SharedTopic topic, int more) {
+      held[Arrays.binarySearch(topics, topic.number)] += more;
+      load += more;
     }
   }
 
-  private record Step(Subscriber giver, TopicId topic) {}
+  private record Step(Subscriber giver, SharedTopic topic) {}
 
   AssignmentBalancer(GroupSubscription group, AssignmentDraft draft) {
-    this.group = group;
     this.draft = draft;
+    group
+        .partitions()
+        .forEach((id, count) -> topics.add(new SharedTopic(topics.size(), id, count)));
+    Map<TopicId, SharedTopic> byId = new HashMap<>();
+    topics.forEach(topic -> byId.put(topic.id, topic));
+    Function<TopicId, SharedTopic> find = id -> Objects.requireNonNull(byId.get(id));
     for (MemberSubscription subscription : group.members()) {
-      Subscriber member = new Subscriber(subscription, draft);
+      int[] numbers =
+          subscription.topics().stream().mapToInt(id -> find.apply(id).number).sorted().toArray();
+      Subscriber member = new Subscriber(members.size(), subscription.memberId(), numbers);
       members.add(member);
-      for (TopicId topic : member.topics) {
-        subscribers.computeIfAbsent(topic, id -> new ArrayList<>()).add(member);
+      for (int number : numbers) {
+        topics.get(number).subscribers.add(member);
       }
+      draft.of(member.id).forEach((id, kept) -> member.count(find.apply(id), kept.size()));
     }
   }
 
@@ -98,22 +136,18 @@ final class AssignmentBalancer {
    * first.
    */
   private void assignUnowned() {
-    List<TopicId> topics = new ArrayList<>(subscribers.keySet());
-    topics.sort(
-        Comparator.<TopicId>comparingInt(topic -> subscribersOf(topic).size())
-            .thenComparing(topic -> topic));
-    for (TopicId topic : topics) {
-      assignUnowned(topic);
-    }
+    topics.stream()
+        .filter(topic -> !topic.subscribers.isEmpty())
+        .sorted(Comparator.comparingInt(topic -> topic.subscribers.size()))
+        .forEach(this::assignUnowned);
   }
 
-  private void assignUnowned(TopicId topic) {
-    Queue<Subscriber> lightest = new PriorityQueue<>(BY_LOAD.thenComparing(member -> member.id));
-    int count = group.partitions().getOrDefault(topic, 0);
-    for (int partition = 0; partition < count; partition++) {
-      if (!draft.isOwned(topic, partition)) {
+  private void assignUnowned(SharedTopic topic) {
+    Queue<Subscriber> lightest = new PriorityQueue<>(LIGHTEST_FIRST);
+    for (int partition = 0; partition < topic.partitions; partition++) {
+      if (!draft.isOwned(topic.id, partition)) {
         if (lightest.isEmpty()) {
-          lightest.addAll(subscribersOf(topic));
+          lightest.addAll(topic.subscribers);
         }
         Subscriber member = lightest.remove();
         give(member, topic, partition);
@@ -123,8 +157,8 @@ final class AssignmentBalancer {
   }
 
   private List<Subscriber> heaviestFirst() {
-    stepsLeft -= (long) SLOW_STEP * members.size();
-    members.sort(BY_LOAD.reversed().thenComparing(member -> member.id));
+    stepsLeft -= (long) SORT_STEPS * members.size();
+    members.sort(HEAVIEST_FIRST);
     return members;
   }
 
@@ -136,18 +170,18 @@ final class AssignmentBalancer {
     int enough = heavy.load - 2;
     heavy.search = ++searches;
     heavy.reachedBy = null;
-    Set<TopicId> spread = new HashSet<>();
     Deque<Subscriber> open = new ArrayDeque<>(List.of(heavy));
     while (!open.isEmpty()) {
       Subscriber giver = open.remove();
-      for (TopicId topic : giver.topics) {
+      for (int i = 0; i < giver.topics.length; i++) {
         stepsLeft--;
-        if (spread.contains(topic) || giver.of(topic).isEmpty()) {
+        if (giver.held[i] == 0 || topics.get(giver.topics[i]).search == searches) {
           continue;
         }
-        spread.add(topic);
+        SharedTopic topic = topics.get(giver.topics[i]);
+        topic.search = searches;
         Step step = new Step(giver, topic);
-        for (Subscriber taker : subscribersOf(topic)) {
+        for (Subscriber taker : topic.subscribers) {
           stepsLeft--;
           if (taker.search == searches) {
             continue;
@@ -168,21 +202,17 @@ final class AssignmentBalancer {
   private void moveAlong(Subscriber end) {
     Subscriber taker = end;
     for (Step step = end.reachedBy; step != null; step = taker.reachedBy) {
-      stepsLeft -= SLOW_STEP;
-      int partition = step.giver.of(step.topic).last();
-      draft.take(step.giver.id, step.topic, partition);
-      step.giver.load--;
+      stepsLeft -= MOVE_STEPS;
+      int partition = Objects.requireNonNull(draft.of(step.giver.id).get(step.topic.id)).last();
+      draft.take(step.giver.id, step.topic.id, partition);
+      step.giver.count(step.topic, -1);
       give(taker, step.topic, partition);
       taker = step.giver;
     }
   }
 
-  private void give(Subscriber member, TopicId topic, int partition) {
-    draft.give(member.id, topic, partition);
-    member.load++;
-  }
-
-  private List<Subscriber> subscribersOf(TopicId topic) {
-    return subscribers.getOrDefault(topic, List.of());
+  private void give(Subscriber member, SharedTopic topic, int partition) {
+    draft.give(member.id, topic.id, partition);
+    member.count(topic, 1);
   }
 }

@@ -4,6 +4,7 @@ import dev.ritsem.base.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,7 @@ public record GroupSubscription(
     ordered.sort(Comparator.comparing(MemberSubscription::memberId));
     members = List.copyOf(ordered);
     partitions = new TreeMap<>(partitions);
-    if (!topicSets(members).stream().allMatch(partitions.keySet()::containsAll)) {
+    if (!topicSets(members).stream().allMatch(new HashSet<>(partitions.keySet())::containsAll)) {
       throw new IllegalArgumentException("a member subscribes to a topic that does not exist");
     }
   }

@@ -18,9 +18,8 @@ import java.util.SortedSet;
  * moves nothing.
  */
 final class RangeAssignor implements PartitionAssignor {
-  private static final Comparator<MemberSubscription> ORDER =
-      Comparator.comparingInt(RangeAssignor::lowestPrevious)
-          .thenComparing(member -> member.instanceId() == null ? 1 : 0)
+  private static final Comparator<MemberSubscription> BY_NAME =
+      Comparator.<MemberSubscription>comparingInt(member -> member.instanceId() == null ? 1 : 0)
           .thenComparing(
               member -> member.instanceId() == null ? member.memberId() : member.instanceId())
           .thenComparing(MemberSubscription::memberId);
@@ -33,8 +32,7 @@ final class RangeAssignor implements PartitionAssignor {
   @Override
   public Map<String, Map<TopicId, SortedSet<Integer>>> assign(GroupSubscription group) {
     AssignmentDraft draft = new AssignmentDraft(group);
-    List<MemberSubscription> members = new ArrayList<>(group.members());
-    members.sort(ORDER);
+    List<MemberSubscription> members = ordered(group.members());
     Map<TopicId, List<MemberSubscription>> byTopic = new HashMap<>();
     if (!members.isEmpty() && group.homogeneous()) {
       members.get(0).topics().forEach(topic -> byTopic.put(topic, members));
@@ -53,6 +51,16 @@ final class RangeAssignor implements PartitionAssignor {
       }
     }
     return draft.finish();
+  }
+
+  /** Reads each previous assignment once, not for each comparison. */
+  private static List<MemberSubscription> ordered(List<MemberSubscription> members) {
+    return members.stream()
+        .sorted(BY_NAME)
+        .map(member -> Map.entry(lowestPrevious(member), member))
+        .sorted(Map.Entry.comparingByKey())
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   private static void giveRanges(

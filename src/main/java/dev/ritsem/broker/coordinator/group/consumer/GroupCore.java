@@ -197,12 +197,15 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
   void updateTargets(long nowMs, StateMachineOutput<GroupEvent> output) {
     long sinceMs = nowMs - assignedAtMs;
     boolean isEarly =
-        state().assignmentEpoch() > 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs.getAsInt();
+        state().assignmentEpoch() > 0
+            && ((sinceMs >= 0 && sinceMs < assignmentIntervalMs.getAsInt())
+                || pause().remainingMs(nowMs) > 0);
     if (state().assignmentEpoch() < state().epoch()
         && !isEarly
         && output.hasMemory(SUBSCRIBED_TOPIC_BYTES * subscriptions().unsharedMatches())) {
       assignedAtMs = nowMs;
       TargetAssignment next = TargetAssignment.of(state(), subscriptions(), assignorName());
+      pause().begin(next.size(), nowMs);
       // A member needs a first epoch, and its join has just been admitted.
       if (state().assignmentEpoch() == 0 || hasMemoryFor(next.changed(), Member::target, output)) {
         next.events(groupId(), nowMs).forEach(output::append);

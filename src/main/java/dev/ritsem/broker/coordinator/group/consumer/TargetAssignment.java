@@ -19,9 +19,11 @@ import java.util.TreeMap;
 /**
  * The target assignment of a group's members, computed for its present epoch.
  *
+ * @param size how many members, subscribed topics and partitions it covers
  * @param changed the members with a new target
  */
-record TargetAssignment(int epoch, SortedMap<String, Map<TopicId, SortedSet<Integer>>> changed) {
+record TargetAssignment(
+    int epoch, long size, SortedMap<String, Map<TopicId, SortedSet<Integer>>> changed) {
 
   static TargetAssignment of(
       ConsumerGroupState state, GroupSubscriptions subscriptions, String assignorName) {
@@ -36,7 +38,9 @@ record TargetAssignment(int epoch, SortedMap<String, Map<TopicId, SortedSet<Inte
           new MemberSubscription(
               member.id(), member.instanceId(), subscriptions.topicIds(member), member.target()));
     }
+    long size = members.size();
     for (Set<TopicId> topics : GroupSubscription.topicSets(members)) {
+      size += topics.size();
       topics.forEach(topic -> partitions.computeIfAbsent(topic, subscriptions::partitions));
     }
     Map<String, Map<TopicId, SortedSet<Integer>>> targets =
@@ -48,7 +52,8 @@ record TargetAssignment(int epoch, SortedMap<String, Map<TopicId, SortedSet<Inte
         changed.put(member.id(), target);
       }
     }
-    return new TargetAssignment(state.epoch(), changed);
+    size += partitions.values().stream().mapToLong(count -> count).sum();
+    return new TargetAssignment(state.epoch(), size, changed);
   }
 
   /** Its events: first the members, then the epoch that makes them valid. */

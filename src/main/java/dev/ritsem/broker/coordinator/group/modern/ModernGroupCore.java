@@ -27,6 +27,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   private final String groupId;
   private final MemberTimers timers;
   private final HeartbeatIntervals intervals = new HeartbeatIntervals();
+  private final AssignmentPause pause = new AssignmentPause();
   private final S blank;
   private S state;
 
@@ -61,6 +62,10 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
 
   public HeartbeatIntervals intervals() {
     return intervals;
+  }
+
+  public AssignmentPause pause() {
+    return pause;
   }
 
   public void replay(GroupEvent event) {

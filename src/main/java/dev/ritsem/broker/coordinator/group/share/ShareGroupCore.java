@@ -87,6 +87,9 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
     if (!output.hasMemory(TOPIC_BYTES_MIN * unassignedTopics(subscriptions, partitions.keySet()))) {
       return;
     }
+    if (!partitions.isEmpty()) {
+      pause().begin(sizeOf(subscriptions.values()) + sizeOf(partitions.values()), nowMs);
+    }
     Map<String, Map<TopicId, SortedSet<Integer>>> targets =
         SimpleAssignor.assign(subscriptions, partitions, before);
     if (state().assignmentEpoch() > 0 && !hasMemoryFor(targets, ShareMember::target, output)) {
@@ -101,12 +104,16 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
     output.append(new ShareGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
   }
 
+  private static long sizeOf(Collection<? extends Collection<?>> all) {
+    return all.stream().mapToLong(Collection::size).sum();
+  }
+
   /**
    * If the subscriptions differ, each member gets a part of each of its topics. Returns how many
    * more of such parts there would be.
    */
   private long unassignedTopics(Map<String, Set<TopicId>> subscriptions, Set<TopicId> assignable) {
-    if (new HashSet<>(subscriptions.values()).size() <= 1) {
+    if (SimpleAssignor.areEqual(subscriptions.values())) {
       return 0;
     }
     return subscriptions.values().stream().flatMap(Set::stream).filter(assignable::contains).count()

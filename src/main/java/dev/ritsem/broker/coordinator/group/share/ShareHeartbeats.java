@@ -126,10 +126,15 @@ final class ShareHeartbeats {
         : Math.min(interval, HeartbeatIntervals.NOTICE_MS);
   }
 
-  /** An assignment without partitions is replaced at once. */
+  /** An assignment without partitions is replaced without the configured interval. */
   private long waitBeforeAssignmentMs(long nowMs) {
     boolean isFirst = core.state().members().stream().allMatch(member -> member.target().isEmpty());
-    return isFirst ? 0 : core.state().assignedAtMs() + assignmentIntervalMs.getAsInt() - nowMs;
+    long waitMs =
+        isFirst ? 0 : core.state().assignedAtMs() + assignmentIntervalMs.getAsInt() - nowMs;
+    // A member needs a first epoch.
+    return core.state().assignmentEpoch() == 0
+        ? waitMs
+        : Math.max(waitMs, core.pause().remainingMs(nowMs));
   }
 
   private ShareGroupMemberMetadata metadata(ShareHeartbeat request, @Nullable ShareMember before) {

@@ -3,14 +3,14 @@ package dev.ritsem.broker.coordinator.group.share;
 import dev.ritsem.base.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,12 +23,48 @@ import java.util.TreeSet;
 final class SimpleAssignor {
   static final String NAME = "simple";
 
-  private SimpleAssignor() {}
+  private static final Comparator<Place> FEWEST_READERS_FIRST =
+      Comparator.<Place>comparingInt(place -> place.readers)
+          .thenComparingInt(place -> place.number);
+
+  /** The partitions that are shared evenly, in order. */
+  private final List<Place> places = new ArrayList<>();
+
+  private final List<Reader> readers = new ArrayList<>();
 
   /** A partition that can be assigned. */
-  private record Place(TopicId topic, int partition) {
-    static final Comparator<Place> ORDER =
-        Comparator.comparing(Place::topic).thenComparingInt(Place::partition);
+  private static final class Place {
+    final TopicId topic;
+    final int partition;
+    final int number;
+    int readers;
+
+    Place(TopicId topic, int partition, int number) {
+      this.topic = topic;
+      this.partition = partition;
+      this.number = number;
+    }
+  }
+
+  /** A member with its assignments so far and from now on. */
+  private record Subscriber(
+      Map<TopicId, SortedSet<Integer>> before, Map<TopicId, SortedSet<Integer>> assigned) {}
+
+  /** A member's part of the places. */
+  private static final class Reader {
+    final Subscriber member;
+    final List<Place> had = new ArrayList<>();
+    final List<Place> has = new ArrayList<>();
+    long quota;
+
+    Reader(Subscriber member) {
+      this.member = member;
+    }
+
+    /** Places have several readers only if no member gets more than two. */
+    boolean reads(Place place) {
+      return place.readers > 0 && has.contains(place);
+    }
   }
 
   /**
@@ -42,152 +78,129 @@ final class SimpleAssignor {
       Map<String, Set<TopicId>> subscriptions,
       Map<TopicId, ? extends Collection<Integer>> partitions,
       Map<String, Map<TopicId, SortedSet<Integer>>> before) {
-    Map<String, Set<Place>> assigned = new TreeMap<>();
-    subscriptions.keySet().forEach(member -> assigned.put(member, new HashSet<>()));
-    // Members with equal subscriptions share all their topics evenly, others topic by topic.
-    if (Set.copyOf(subscriptions.values()).size() == 1) {
-      Set<TopicId> topics = subscriptions.values().iterator().next();
-      assign(List.copyOf(assigned.keySet()), places(topics, partitions), before, assigned);
-    } else {
-      for (TopicId topic : new TreeSet<>(partitions.keySet())) {
-        List<String> members =
-            assigned.keySet().stream()
-                .filter(member -> subscriptions.getOrDefault(member, Set.of()).contains(topic))
-                .toList();
-        assign(members, places(Set.of(topic), partitions), before, assigned);
+    Map<String, Map<TopicId, SortedSet<Integer>>> result = new HashMap<>();
+    List<Subscriber> members = new ArrayList<>();
+    Map<TopicId, List<Subscriber>> byTopic = new HashMap<>();
+    boolean areEqual = areEqual(subscriptions.values());
+    for (Map.Entry<String, Set<TopicId>> one : new TreeMap<>(subscriptions).entrySet()) {
+      Subscriber member =
+          new Subscriber(before.getOrDefault(one.getKey(), Map.of()), new HashMap<>());
+      result.put(one.getKey(), member.assigned());
+      members.add(member);
+      for (TopicId topic : areEqual ? Set.<TopicId>of() : one.getValue()) {
+        byTopic.computeIfAbsent(topic, first -> new ArrayList<>()).add(member);
       }
     }
-    Map<String, Map<TopicId, SortedSet<Integer>>> result = new HashMap<>();
-    assigned.forEach((member, places) -> result.put(member, byTopic(places)));
+    // Members with equal subscriptions share all their topics evenly, others topic by topic.
+    if (areEqual && !members.isEmpty()) {
+      new SimpleAssignor(members, subscriptions.values().iterator().next(), partitions).share();
+    }
+    byTopic.forEach((topic, its) -> new SimpleAssignor(its, Set.of(topic), partitions).share());
     return result;
   }
 
-  private static List<Place> places(
-      Set<TopicId> topics, Map<TopicId, ? extends Collection<Integer>> partitions) {
-    List<Place> places = new ArrayList<>();
-    for (TopicId topic : new TreeSet<>(topics)) {
-      if (partitions.containsKey(topic)) {
-        new TreeSet<>(partitions.get(topic))
-            .forEach(partition -> places.add(new Place(topic, partition)));
-      }
-    }
-    return places;
+  static boolean areEqual(Collection<Set<TopicId>> subscriptions) {
+    Set<TopicId> first = subscriptions.stream().findFirst().orElse(Set.of());
+    return subscriptions.stream().allMatch(first::equals);
   }
 
-  private static void assign(
-      List<String> members,
-      List<Place> places,
-      Map<String, Map<TopicId, SortedSet<Integer>>> before,
-      Map<String, Set<Place>> assigned) {
-    if (members.isEmpty() || places.isEmpty()) {
+  private SimpleAssignor(
+      List<Subscriber> members,
+      Set<TopicId> topics,
+      Map<TopicId, ? extends Collection<Integer>> partitions) {
+    members.forEach(member -> readers.add(new Reader(member)));
+    for (TopicId topic : new TreeSet<>(topics)) {
+      Collection<Integer> numbers = partitions.get(topic);
+      if (numbers != null) {
+        addPlaces(topic, numbers);
+      }
+    }
+  }
+
+  private void addPlaces(TopicId topic, Collection<Integer> partitions) {
+    SortedMap<Integer, Place> added = new TreeMap<>();
+    for (int partition : new TreeSet<>(partitions)) {
+      Place place = new Place(topic, partition, places.size());
+      places.add(place);
+      added.put(partition, place);
+    }
+    for (Reader reader : readers) {
+      for (int had : reader.member.before().getOrDefault(topic, Collections.emptySortedSet())) {
+        Place place = added.get(had);
+        if (place != null) {
+          reader.had.add(place);
+        }
+      }
+    }
+  }
+
+  private void share() {
+    if (places.isEmpty()) {
       return;
     }
-    int sharing = (members.size() + places.size() - 1) / places.size();
+    int sharing = (readers.size() + places.size() - 1) / places.size();
     long total = (long) sharing * places.size();
-    Map<Place, Integer> readers = new HashMap<>();
-    Map<String, Integer> counts = new HashMap<>();
-    Map<String, Integer> keptCounts = new HashMap<>();
-    members.forEach(member -> keptCounts.put(member, kept(member, places, before).size()));
     // The members with the most partitions keep the larger counts.
-    List<String> ordered =
-        members.stream()
-            .sorted(
-                Comparator.comparingInt((String member) -> -keptCounts.getOrDefault(member, 0))
-                    .thenComparing(Comparator.naturalOrder()))
-            .toList();
-    List<Integer> quotas = quotas(members.size(), total);
+    List<Reader> ordered = new ArrayList<>(readers);
+    ordered.sort(Comparator.comparingInt(reader -> -reader.had.size()));
     for (int i = 0; i < ordered.size(); i++) {
-      String member = ordered.get(i);
-      int quota = quotas.get(i);
-      counts.put(member, quota);
-      for (Place place : kept(member, places, before)) {
-        if (quota > 0 && readers.getOrDefault(place, 0) < sharing) {
-          placesOf(member, assigned).add(place);
-          readers.merge(place, 1, Integer::sum);
-          quota--;
+      Reader reader = ordered.get(i);
+      reader.quota = total / readers.size() + (i < total % readers.size() ? 1 : 0);
+      for (Place place : reader.had) {
+        if (reader.has.size() < reader.quota && place.readers < sharing) {
+          reader.has.add(place);
+          place.readers++;
         }
       }
-      counts.put(member, quota);
     }
-    NavigableSet<Place> open =
-        new TreeSet<>(
-            Comparator.comparingInt((Place place) -> readers.getOrDefault(place, 0))
-                .thenComparing(Place.ORDER));
-    places.stream().filter(place -> readers.getOrDefault(place, 0) < sharing).forEach(open::add);
-    for (String member : ordered) {
-      for (int missing = counts.getOrDefault(member, 0); missing > 0; missing--) {
-        Place fewest = fewestReaders(open, placesOf(member, assigned));
+    fill(ordered, sharing);
+    for (Reader reader : readers) {
+      Map<TopicId, SortedSet<Integer>> assigned = reader.member.assigned();
+      for (Place place : reader.has) {
+        assigned.computeIfAbsent(place.topic, first -> new TreeSet<>()).add(place.partition);
+      }
+    }
+  }
+
+  /** Gives each member what it lacks, until each place has so many readers. */
+  private void fill(List<Reader> ordered, int sharing) {
+    NavigableSet<Place> open = new TreeSet<>(FEWEST_READERS_FIRST);
+    places.stream().filter(place -> place.readers < sharing).forEach(open::add);
+    for (Reader reader : ordered) {
+      while (reader.has.size() < reader.quota) {
+        Place fewest = fewestReaders(open, reader);
         open.remove(fewest);
-        if (readers.merge(fewest, 1, Integer::sum) < sharing) {
+        reader.has.add(reader.reads(fewest) ? exchange(fewest, reader) : fewest);
+        if (++fewest.readers < sharing) {
           open.add(fewest);
         }
-        addOne(member, fewest, places, assigned);
       }
     }
-  }
-
-  /** How many partitions each member gets, the larger numbers first. */
-  private static List<Integer> quotas(int members, long total) {
-    List<Integer> quotas = new ArrayList<>();
-    for (int i = 0; i < members; i++) {
-      quotas.add((int) (total / members + (i < total % members ? 1 : 0)));
-    }
-    return quotas;
-  }
-
-  private static List<Place> kept(
-      String member, List<Place> places, Map<String, Map<TopicId, SortedSet<Integer>>> before) {
-    Map<TopicId, SortedSet<Integer>> had = before.getOrDefault(member, Map.of());
-    return places.stream()
-        .filter(
-            place ->
-                had.containsKey(place.topic())
-                    && had.get(place.topic()).contains(place.partition()))
-        .toList();
   }
 
   /** The first of the partitions that need a reader; if possible, one that the member lacks. */
-  private static Place fewestReaders(NavigableSet<Place> open, Set<Place> mine) {
-    return open.stream().filter(place -> !mine.contains(place)).findFirst().orElseGet(open::first);
+  private static Place fewestReaders(NavigableSet<Place> open, Reader reader) {
+    for (Place place : open) {
+      if (!reader.reads(place)) {
+        return place;
+      }
+    }
+    return open.first();
   }
 
-  /**
-   * Gives a member another partition. If it has this one already, it changes one with another
-   * member.
-   */
-  private static void addOne(
-      String member, Place fewest, List<Place> places, Map<String, Set<Place>> assigned) {
-    Set<Place> mine = placesOf(member, assigned);
-    if (mine.add(fewest)) {
-      return;
-    }
+  /** Gives a partition that the member has already to another one, and returns one of that. */
+  private Place exchange(Place twice, Reader reader) {
     // A partition with all its readers has one that does not read the other partition.
-    for (Set<Place> other : assigned.values()) {
-      if (!other.contains(fewest)) {
-        for (Place place : places) {
-          if (other.contains(place) && !mine.contains(place)) {
-            other.remove(place);
-            other.add(fewest);
-            mine.add(place);
-            return;
+    for (Reader other : readers) {
+      if (!other.reads(twice)) {
+        other.has.sort(Comparator.comparingInt(place -> place.number));
+        for (int i = 0; i < other.has.size(); i++) {
+          if (!reader.reads(other.has.get(i))) {
+            return other.has.set(i, twice);
           }
         }
       }
     }
-    throw new IllegalStateException("no partition is left for " + member);
-  }
-
-  private static Set<Place> placesOf(String member, Map<String, Set<Place>> assigned) {
-    return Objects.requireNonNull(assigned.get(member), member);
-  }
-
-  private static Map<TopicId, SortedSet<Integer>> byTopic(Set<Place> places) {
-    Map<TopicId, SortedSet<Integer>> byTopic = new HashMap<>();
-    places.forEach(
-        place ->
-            byTopic
-                .computeIfAbsent(place.topic(), first -> new TreeSet<>())
-                .add(place.partition()));
-    return byTopic;
+    throw new IllegalStateException("no partition is left for a member");
   }
 }

@@ -1,23 +1,21 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
-import dev.ritsem.broker.coordinator.group.record.TaskId;
+import dev.ritsem.broker.coordinator.group.streams.TaskDraft.Instance;
+import dev.ritsem.broker.coordinator.group.streams.TaskDraft.Slot;
+import dev.ritsem.broker.coordinator.group.streams.TaskDraft.Task;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -40,35 +38,33 @@ import org.jspecify.annotations.Nullable;
 final class StickyTaskAssignor {
   static final String NAME = "sticky";
 
-  /** A task is offered to so many of the members with the fewest tasks. */
+  /** A task is offered to at most so many of the members with the fewest tasks. */
   private static final int CANDIDATES_MAX = 100;
 
-  /** How many tags are compared to find racks for all standby tasks; under a second of work. */
-  private static final long RACK_STEPS = 5_000_000;
+  /** How many offers are made for all active tasks, and how many for all standby tasks. */
+  private static final int OFFERS_MAX = 1_000_000;
+
+  /** How many tags are compared for these offers. */
+  private static final long RACK_STEPS = 20_000_000;
 
   private static final Comparator<Slot> LEAST_LOADED_FIRST =
-      Comparator.comparingInt(Slot::load).thenComparing(slot -> slot.member.id());
+      (a, b) -> compare(a.actives + a.standbys, b.actives + b.standbys, a.number, b.number);
 
   private static final Comparator<Instance> FEWEST_STANDBYS_FIRST =
-      Comparator.<Instance>comparingInt(process -> process.standbys / process.slots.size())
-          .thenComparing(process -> process.slots.get(0).member.processId());
+      (a, b) -> compare(a.standbys / a.members, b.standbys / b.members, a.number, b.number);
 
   private static final Comparator<Slot> LIGHTEST_FIRST =
-      Comparator.<Slot>comparingInt(slot -> slot.active.size())
-          .thenComparing(slot -> slot.member.id());
+      (a, b) -> compare(a.actives, b.actives, a.number, b.number);
 
-  private final TaskAssignmentInput input;
-  private final List<Slot> slots = new ArrayList<>();
-  private final SortedMap<String, Instance> processes = new TreeMap<>();
+  private final TaskDraft draft;
 
-  /** The members while active tasks are placed. */
+  /** The members while active tasks are placed: all, and those of each process. */
   private final SortedSet<Slot> lightest = new TreeSet<>(LIGHTEST_FIRST);
 
-  /** The processes that had a copy of each task. */
-  private final Map<TaskId, List<Instance>> previousHolders = new HashMap<>();
+  private final List<NavigableSet<Slot>> lightestOfProcess;
 
-  /** The tasks that were restored to move. */
-  private final Set<TaskId> warmups = new HashSet<>();
+  /** So many members are offered an active task. */
+  private final int candidatesMax;
 
   /** Active tasks that each member has at least. */
   private final int share;
@@ -76,91 +72,13 @@ final class StickyTaskAssignor {
   /** How many more members may have one task more than the others. */
   private int extras;
 
-  /** A member and its new tasks. */
-  private static final class Slot {
-    final TaskAssignmentInput.Member member;
-    final Instance process;
-    final Set<TaskId> active = new TreeSet<>();
-    final Set<TaskId> standby = new TreeSet<>();
-
-    /** The number of active tasks by subtopology. */
-    final Map<String, Integer> kinds = new HashMap<>();
-
-    Slot(TaskAssignmentInput.Member member, Instance process) {
-      this.member = member;
-      this.process = process;
-    }
-
-    int load() {
-      return active.size() + standby.size();
-    }
-
-    void addActive(TaskId task) {
-      active.add(task);
-      kinds.merge(task.subtopologyId(), 1, Integer::sum);
-    }
-
-    void removeActive(TaskId task) {
-      active.remove(task);
-      kinds.merge(task.subtopologyId(), -1, Integer::sum);
-    }
-
-    /** How many active tasks it has of the same subtopology. */
-    int likeIt(TaskId task) {
-      return kinds.getOrDefault(task.subtopologyId(), 0);
-    }
-  }
-
-  /** An application instance, whose members share one state directory. */
-  private static final class Instance {
-    final List<Slot> slots = new ArrayList<>();
-    final SortedSet<Slot> lightest = new TreeSet<>(LIGHTEST_FIRST);
-
-    /** The members while standby tasks are placed. */
-    final NavigableSet<Slot> leastLoaded = new TreeSet<>(LEAST_LOADED_FIRST);
-
-    final Set<TaskId> before = new HashSet<>();
-    final Set<TaskId> copies = new HashSet<>();
-    int standbys;
-
-    /** For each rack tag, a number that stands for its value. */
-    final int[] tags;
-
-    Instance(int[] tags) {
-      this.tags = tags;
-    }
-  }
-
-  private StickyTaskAssignor(TaskAssignmentInput input) {
-    this.input = input;
-    Map<@Nullable String, Integer> tagValues = new HashMap<>();
-    for (TaskAssignmentInput.Member member :
-        input.members().stream()
-            .sorted(Comparator.comparing(TaskAssignmentInput.Member::id))
-            .toList()) {
-      Instance process =
-          processes.computeIfAbsent(
-              member.processId(), id -> new Instance(tagsOf(member, tagValues)));
-      Slot slot = new Slot(member, process);
-      process.slots.add(slot);
-      member.previous().all().forEach(process.before::add);
-      warmups.addAll(member.previous().warmup());
-      slots.add(slot);
-    }
-    for (Instance process : processes.values()) {
-      process.before.forEach(
-          task -> previousHolders.computeIfAbsent(task, id -> new ArrayList<>(1)).add(process));
-    }
-    int tasks = input.tasks().values().stream().mapToInt(Integer::intValue).sum();
-    this.share = tasks / Math.max(1, slots.size());
-    this.extras = tasks % Math.max(1, slots.size());
-  }
-
-  private int[] tagsOf(TaskAssignmentInput.Member member, Map<@Nullable String, Integer> values) {
-    return input.rackTags().stream()
-        .mapToInt(
-            tag -> values.computeIfAbsent(member.clientTags().get(tag), first -> values.size()))
-        .toArray();
+  private StickyTaskAssignor(TaskDraft draft) {
+    this.draft = draft;
+    this.lightestOfProcess = setForEachProcess(LIGHTEST_FIRST);
+    int tasks = draft.tasks.size();
+    this.candidatesMax = Math.min(CANDIDATES_MAX, divideUp(OFFERS_MAX, Math.max(1, tasks)));
+    this.share = tasks / draft.slots.size();
+    this.extras = tasks % draft.slots.size();
   }
 
   /** The tasks of each member, by member id. */
@@ -168,69 +86,58 @@ final class StickyTaskAssignor {
     if (input.members().isEmpty()) {
       return Map.of();
     }
-    AliasedInput aliased = new AliasedInput(input);
-    TaskAssignmentInput shortened = aliased.input();
-    return aliased.named(
-        WarmupTasks.delayMoves(shortened, new StickyTaskAssignor(shortened).assign()));
+    TaskDraft draft = new TaskDraft(input);
+    new StickyTaskAssignor(draft).placeAll(input.standbyReplicas());
+    WarmupTasks.delayMoves(draft, input.warmups());
+    return draft.finish();
   }
 
-  private Map<String, AssignedTasks> assign() {
-    List<TaskId> tasks = input.taskIds();
-    Set<TaskId> open = new HashSet<>(tasks);
-    slots.forEach(slot -> keepActive(slot, open));
-    slots.forEach(this::rank);
+  private void placeAll(int standbyReplicas) {
+    // Those of equal partitions together, so that subtopologies are spread evenly.
+    List<Task> tasks =
+        draft.tasks.stream().sorted(Comparator.comparingInt(task -> task.id.partition())).toList();
+    List<Task> stateful = tasks.stream().filter(task -> task.isStateful).toList();
+    draft.slots.forEach(this::keepActive);
+    draft.slots.forEach(this::rank);
     // stateful tasks choose first, because only they care where they run
-    tasks.stream()
-        .filter(open::contains)
-        .sorted(Comparator.comparing(task -> !input.isStateful(task)))
-        .forEach(this::placeActive);
-    placeStandbys(tasks.stream().filter(input::isStateful).toList());
-    Map<String, AssignedTasks> assignment = new HashMap<>();
-    for (Slot slot : slots) {
-      assignment.put(slot.member.id(), AssignedTasks.of(slot.active, slot.standby, Set.of()));
+    stateful.forEach(this::placeActive);
+    tasks.forEach(this::placeActive);
+    int replicas = Math.min(standbyReplicas, draft.processes.size() - 1);
+    if (replicas > 0 && !stateful.isEmpty()) {
+      new Standbys(stateful, replicas).placeAll();
     }
-    return assignment;
   }
 
   /** Keeps the member's active tasks, except for those that others should have. */
-  private void keepActive(Slot slot, Set<TaskId> open) {
-    for (TaskId task : slot.member.previous().active()) {
-      if (open.contains(task)) {
-        slot.addActive(task);
-      }
-    }
+  private void keepActive(Slot slot) {
+    slot.previousActive.stream().filter(task -> task.active == null).forEach(slot::addActive);
     int most = share;
-    if (slot.active.size() > share && extras > 0) {
+    if (slot.actives > share && extras > 0) {
       extras--;
       most++;
     }
     // First those that another member restores already.
-    giveUp(slot, most, warmups::contains);
+    giveUp(slot, most, task -> task.wasWarmup);
     giveUp(slot, most, task -> true);
-    open.removeAll(slot.active);
-    slot.process.copies.addAll(slot.active);
   }
 
   /**
    * Removes some of these tasks until the member has no more than it may keep: each from the
    * subtopology of which it has most, so that the kinds stay mixed.
    */
-  private static void giveUp(Slot slot, int most, Predicate<TaskId> among) {
-    Map<String, Deque<TaskId>> bySubtopology = new HashMap<>();
-    slot.active.stream()
-        .filter(among)
-        .forEach(
-            task ->
-                bySubtopology
-                    .computeIfAbsent(task.subtopologyId(), id -> new ArrayDeque<>())
-                    .add(task));
-    Comparator<TaskId> order =
-        Comparator.comparingInt(slot::likeIt).thenComparing(Comparator.naturalOrder());
-    Queue<Deque<TaskId>> kinds =
-        new PriorityQueue<>(Comparator.comparing(Deque::getLast, order.reversed()));
+  private static void giveUp(Slot slot, int most, Predicate<Task> among) {
+    Map<Integer, Deque<Task>> bySubtopology = new HashMap<>();
+    for (Task task : slot.previousActive) {
+      if (slot.equals(task.active) && among.test(task)) {
+        bySubtopology.computeIfAbsent(task.subtopology, first -> new ArrayDeque<>()).add(task);
+      }
+    }
+    Comparator<Task> mostFirst =
+        (a, b) -> compare(slot.likeIt(b), slot.likeIt(a), b.subtopology, a.subtopology);
+    Queue<Deque<Task>> kinds = new PriorityQueue<>(Comparator.comparing(Deque::getLast, mostFirst));
     kinds.addAll(bySubtopology.values());
-    while (slot.active.size() > most && !kinds.isEmpty()) {
-      Deque<TaskId> kind = kinds.remove();
+    while (slot.actives > most && !kinds.isEmpty()) {
+      Deque<Task> kind = kinds.remove();
       slot.removeActive(kind.removeLast());
       if (!kind.isEmpty()) {
         kinds.add(kind);
@@ -240,209 +147,199 @@ final class StickyTaskAssignor {
 
   private void rank(Slot slot) {
     lightest.add(slot);
-    slot.process.lightest.add(slot);
+    lightestOfProcess.get(slot.process.number).add(slot);
   }
 
-  /** Members with room for an active task: if it has state, preferably those with a copy. */
-  private List<Slot> candidates(TaskId task) {
-    List<Slot> withCopy = new ArrayList<>();
-    if (input.isStateful(task)) {
-      previousHolders
-          .getOrDefault(task, List.of())
-          .forEach(process -> withCopy.addAll(withRoom(process.lightest)));
+  /** Finds an owner unless it has one: if the task has state, preferably one with a copy. */
+  private void placeActive(Task task) {
+    if (task.active != null) {
+      return;
     }
-    return withCopy.isEmpty() ? withRoom(lightest) : withCopy;
-  }
-
-  private List<Slot> withRoom(SortedSet<Slot> members) {
-    int most = share + (extras > 0 ? 1 : 0);
-    return members.stream()
-        .limit(CANDIDATES_MAX)
-        .filter(slot -> slot.active.size() < most)
-        .toList();
-  }
-
-  private void placeActive(TaskId task) {
-    Slot best =
-        candidates(task).stream()
-            .min(
-                Comparator.<Slot>comparingInt(slot -> slot.active.size())
-                    .thenComparingInt(slot -> slot.likeIt(task))
-                    .thenComparingInt(
-                        slot -> slot.process.copies.size() / slot.process.slots.size())
-                    .thenComparing(slot -> slot.member.id()))
-            .orElseThrow();
-    if (best.active.size() == share) {
+    Slot best = null;
+    if (task.isStateful) {
+      for (Instance process : task.previousHolders) {
+        best = bestOf(lightestOfProcess.get(process.number), best, task);
+      }
+    }
+    if (best == null) {
+      best = Objects.requireNonNull(bestOf(lightest, null, task));
+    }
+    if (best.actives == share) {
       extras--;
     }
     lightest.remove(best);
-    best.process.lightest.remove(best);
+    lightestOfProcess.get(best.process.number).remove(best);
     best.addActive(task);
     rank(best);
-    best.process.copies.add(task);
   }
 
-  private void placeStandbys(List<TaskId> tasks) {
-    int replicas = Math.min(input.standbyReplicas(), processes.size() - 1);
-    int perSlot = divideUp(tasks.size() * replicas, slots.size());
-    if (replicas > 0 && !tasks.isEmpty()) {
-      new Standbys(tasks, replicas, perSlot).placeAll();
-    }
-    Placement now = new Placement(slot -> slot.standby, perSlot);
-    Placement before = new Placement(slot -> slot.member.previous().standby(), perSlot);
-    if (before.isWhole(tasks, replicas) && before.compareTo(now) <= 0) {
-      for (Slot slot : slots) {
-        slot.standby.clear();
-        slot.standby.addAll(slot.member.previous().standby());
+  /** The best so far, unless one of these members has room for the task and suits it better. */
+  private @Nullable Slot bestOf(SortedSet<Slot> members, @Nullable Slot soFar, Task task) {
+    int most = share + (extras > 0 ? 1 : 0);
+    int offers = 0;
+    Slot best = soFar;
+    for (Slot slot : members) {
+      if (offers++ == candidatesMax || slot.actives >= most) {
+        break;
+      }
+      if (best == null || suitsBetter(slot, best, task)) {
+        best = slot;
       }
     }
+    return best;
   }
 
-  /** A placement of all standby tasks, to compare the previous one with a new one. */
-  private final class Placement implements Comparable<Placement> {
-    private final Map<TaskId, List<Instance>> holders = new TreeMap<>();
-    private int overload;
-
-    Placement(Function<Slot, Set<TaskId>> standbys, int perSlot) {
-      for (Instance process : processes.values()) {
-        int standbysOfProcess = 0;
-        for (Slot slot : process.slots) {
-          slot.active.forEach(task -> hold(task, process));
-          standbys.apply(slot).forEach(task -> hold(task, process));
-          standbysOfProcess += standbys.apply(slot).size();
-        }
-        overload = Math.max(overload, standbysOfProcess - perSlot * process.slots.size());
-      }
-    }
-
-    private void hold(TaskId task, Instance process) {
-      holders.computeIfAbsent(task, id -> new ArrayList<>()).add(process);
-    }
-
-    /** Whether each of these tasks, and no other one, has its copies in different processes. */
-    boolean isWhole(Collection<TaskId> tasks, int replicas) {
-      Set<TaskId> replicated = new HashSet<>(tasks);
-      return holders.entrySet().stream()
-          .allMatch(
-              task ->
-                  task.getValue().size() == (replicated.contains(task.getKey()) ? 1 + replicas : 1)
-                      && new HashSet<>(task.getValue()).size() == task.getValue().size());
-    }
-
-    /** In how many tags copies of one task are alike. */
-    private int sharedTags() {
-      int shared = 0;
-      for (List<Instance> copies : holders.values()) {
-        for (int i = 1; i < copies.size(); i++) {
-          shared += StickyTaskAssignor.sharedTags(copies.get(i), copies.subList(0, i));
-        }
-      }
-      return shared;
-    }
-
-    /** The better one first: with copies in more racks, then with more even processes. */
-    @Override
-    public int compareTo(Placement other) {
-      int racks = Integer.compare(sharedTags(), other.sharedTags());
-      return racks == 0 ? Integer.compare(overload, other.overload) : racks;
-    }
+  private static boolean suitsBetter(Slot one, Slot other, Task task) {
+    int order = compare(one.actives, other.actives, one.likeIt(task), other.likeIt(task));
+    int ofProcess = one.process.actives / one.process.members;
+    int ofOtherProcess = other.process.actives / other.process.members;
+    return (order == 0 ? compare(ofProcess, ofOtherProcess, one.number, other.number) : order) < 0;
   }
 
   /** Places the standby tasks, without visiting each member for each of them. */
   private final class Standbys {
-    private final List<TaskId> tasks;
+    private final List<Task> tasks;
     private final int replicas;
     private final int perSlot;
 
     /** So many processes are asked for another rack; in all but huge groups that is each one. */
-    private final long candidatesMax;
+    private final long offersMax;
 
     private final SortedSet<Instance> fewest = new TreeSet<>(FEWEST_STANDBYS_FIRST);
-    private final Map<TaskId, List<Instance>> holders = new HashMap<>();
-    private final Map<TaskId, List<Slot>> previous = new HashMap<>();
+    private final List<NavigableSet<Slot>> leastLoaded = setForEachProcess(LEAST_LOADED_FIRST);
 
-    /** A process, and in how many tags it is like those with a copy. */
-    private record Offer(Instance process, int sharedTags) {}
-
-    Standbys(List<TaskId> tasks, int replicas, int perSlot) {
-      this.tasks = tasks;
-      this.replicas = replicas;
-      this.perSlot = perSlot;
-      long steps = (long) tasks.size() * replicas * replicas * Math.max(1, input.rackTags().size());
-      this.candidatesMax = Math.max(1, RACK_STEPS / steps);
-      fewest.addAll(processes.values());
-      for (Slot slot : slots) {
-        slot.process.leastLoaded.add(slot);
-        slot.active.forEach(task -> holdersOf(task).add(slot.process));
-        for (TaskId task : slot.member.previous().standby()) {
-          previous.computeIfAbsent(task, id -> new ArrayList<>(1)).add(slot);
+    /** A process, in how many tags it is like those with a copy, and whether it had one. */
+    private record Offer(Instance process, int sharedTags, boolean isFull, boolean hadCopy) {
+      boolean isBetterThan(Offer other) {
+        if (sharedTags != other.sharedTags) {
+          return sharedTags < other.sharedTags;
+        } else if (isFull != other.isFull) {
+          return other.isFull;
         }
+        return hadCopy == other.hadCopy
+            ? FEWEST_STANDBYS_FIRST.compare(process, other.process) < 0
+            : hadCopy;
       }
     }
 
-    private List<Instance> holdersOf(TaskId task) {
-      return holders.computeIfAbsent(task, id -> new ArrayList<>(1));
+    Standbys(List<Task> tasks, int replicas) {
+      this.tasks = tasks;
+      this.replicas = replicas;
+      this.perSlot = divideUp(tasks.size() * replicas, draft.slots.size());
+      long tags = (long) replicas * Math.max(1, draft.processes.get(0).tags.length);
+      this.offersMax = Math.min(OFFERS_MAX, RACK_STEPS / tags) / tasks.size() / replicas;
+      fewest.addAll(draft.processes);
+      draft.slots.forEach(slot -> leastLoaded.get(slot.process.number).add(slot));
     }
 
     void placeAll() {
       for (int replica = 0; replica < replicas; replica++) {
         tasks.forEach(this::place);
       }
+      if (tasks.stream().allMatch(this::hadAllStandbys) && !isBetterThanBefore()) {
+        for (Task task : tasks) {
+          task.standbys.clear();
+          task.standbys.addAll(task.previousStandbys);
+        }
+      }
     }
 
-    private void place(TaskId task) {
+    private void place(Task task) {
       Instance process = processFor(task);
+      NavigableSet<Slot> members = leastLoaded.get(process.number);
       Slot slot =
-          previous.getOrDefault(task, List.of()).stream()
-              .filter(one -> one.process.equals(process) && one.standby.size() < perSlot)
+          task.previousStandbys.stream()
+              .filter(one -> one.process.equals(process) && one.standbys < perSlot)
               .min(LEAST_LOADED_FIRST)
-              .orElseGet(process.leastLoaded::first);
+              .orElseGet(members::first);
       fewest.remove(process);
-      process.leastLoaded.remove(slot);
-      slot.standby.add(task);
+      members.remove(slot);
+      task.standbys.add(slot);
+      slot.standbys++;
       process.standbys++;
-      process.leastLoaded.add(slot);
+      members.add(slot);
       fewest.add(process);
-      process.copies.add(task);
-      holdersOf(task).add(process);
     }
 
-    private Instance processFor(TaskId task) {
-      return offers(task).stream()
-          .min(
-              Comparator.comparingInt(Offer::sharedTags)
-                  .thenComparing(
-                      offer -> offer.process.standbys >= perSlot * offer.process.slots.size())
-                  .thenComparing(offer -> !offer.process.before.contains(task))
-                  .thenComparing(Offer::process, FEWEST_STANDBYS_FIRST))
-          .orElseThrow()
-          .process();
-    }
-
-    /** Those with the fewest standby tasks up to one in another rack, and those that had a copy. */
-    private List<Offer> offers(TaskId task) {
-      List<Instance> others = holdersOf(task);
-      List<Offer> offers = new ArrayList<>();
+    /** Asks those with the fewest standby tasks up to one in another rack, and previous holders. */
+    private Instance processFor(Task task) {
+      List<Instance> others = holders(task, task.standbys);
+      Offer best = null;
+      int offers = 0;
       for (Instance process : fewest) {
         if (!others.contains(process)) {
-          Offer offer = new Offer(process, sharedTags(process, others));
-          offers.add(offer);
-          if (offer.sharedTags() == 0 || offers.size() >= candidatesMax) {
+          best = better(best, process, task, others);
+          if (best.sharedTags() == 0 || ++offers >= offersMax) {
             break;
           }
         }
       }
-      for (Instance process : previousHolders.getOrDefault(task, List.of())) {
+      for (Instance process : task.previousHolders) {
         if (!others.contains(process)) {
-          offers.add(new Offer(process, sharedTags(process, others)));
+          best = better(best, process, task, others);
         }
       }
-      return offers;
+      return Objects.requireNonNull(best).process();
+    }
+
+    private Offer better(@Nullable Offer best, Instance process, Task task, List<Instance> others) {
+      Offer offer =
+          new Offer(
+              process,
+              sharedTags(process, others),
+              process.standbys >= perSlot * process.members,
+              task.previousHolders.contains(process));
+      return best == null || offer.isBetterThan(best) ? offer : best;
+    }
+
+    /** Whether its previous standby tasks are enough, and all copies in different processes. */
+    private boolean hadAllStandbys(Task task) {
+      return task.previousStandbys.size() == replicas
+          && holders(task, task.previousStandbys).stream().distinct().count() == 1 + replicas;
+    }
+
+    /** Whether copies are in more racks now, or else the processes are more even. */
+    private boolean isBetterThanBefore() {
+      Function<Task, List<Slot>> now = task -> task.standbys;
+      Function<Task, List<Slot>> before = task -> task.previousStandbys;
+      return compare(alikeTags(now), alikeTags(before), overload(now), overload(before)) < 0;
+    }
+
+    /** In how many tags copies of one task are alike. */
+    private int alikeTags(Function<Task, List<Slot>> standbys) {
+      int shared = 0;
+      for (Task task : tasks) {
+        List<Instance> copies = holders(task, standbys.apply(task));
+        for (int i = 1; i < copies.size(); i++) {
+          shared += sharedTags(copies.get(i), copies.subList(0, i));
+        }
+      }
+      return shared;
+    }
+
+    /** The most standby tasks that a process has beyond its part. */
+    private int overload(Function<Task, List<Slot>> standbys) {
+      int[] counts = new int[draft.processes.size()];
+      int overload = 0;
+      for (Task task : tasks) {
+        for (Slot slot : standbys.apply(task)) {
+          int count = ++counts[slot.process.number];
+          overload = Math.max(overload, count - perSlot * slot.process.members);
+        }
+      }
+      return overload;
     }
   }
 
+  private static List<Instance> holders(Task task, List<Slot> standbys) {
+    List<Instance> holders = new ArrayList<>(1 + standbys.size());
+    holders.add(task.owner().process);
+    standbys.forEach(slot -> holders.add(slot.process));
+    return holders;
+  }
+
   /** In how many tags the candidate has the same value as a process with a copy. */
-  private static int sharedTags(Instance candidate, Collection<Instance> holders) {
+  private static int sharedTags(Instance candidate, List<Instance> holders) {
     int shared = 0;
     for (Instance holder : holders) {
       for (int tag = 0; tag < candidate.tags.length; tag++) {
@@ -450,6 +347,15 @@ final class StickyTaskAssignor {
       }
     }
     return shared;
+  }
+
+  private List<NavigableSet<Slot>> setForEachProcess(Comparator<Slot> order) {
+    return draft.processes.stream().<NavigableSet<Slot>>map(one -> new TreeSet<>(order)).toList();
+  }
+
+  /** Compares the first two numbers, and if they are equal the other two. */
+  private static int compare(int one, int other, int thenOne, int thenOther) {
+    return one == other ? Integer.compare(thenOne, thenOther) : Integer.compare(one, other);
   }
 
   private static int divideUp(int amount, int parts) {

@@ -167,7 +167,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
 
   /** Why the next assignment has to wait; null if it does not. */
   @Nullable String assignmentDelay(long nowMs) {
-    if (!lacksAssignment() || assignmentTimeMs() <= nowMs) {
+    if (!lacksAssignment() || waitMs(nowMs) <= 0) {
       return null;
     }
     return "Assignment delayed due to the configured %s."
@@ -191,16 +191,18 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     if (!lacksAssignment()) {
       return;
     }
-    long waitMs = assignmentTimeMs() - nowMs;
+    long waitMs = waitMs(nowMs);
     if (waitMs > 0) {
       output.schedule(ASSIGNMENT_TIMER, waitMs);
       return;
     }
     startedMs = null;
-    if (!output.hasMemory(TASK_BYTES_MIN * unassignedTasks())) {
+    long copies = wantedCopies();
+    if (!output.hasMemory(TASK_BYTES_MIN * (copies - assignedCopies()))) {
       // Spares the event loop an assignment that would be refused.
       return;
     }
+    pause().begin(copies + state().size(), nowMs);
     Map<String, AssignedTasks> targets =
         isReady() ? StickyTaskAssignor.assign(assignmentInput()) : Map.of();
     if (!hasMemoryFor(targets, StreamsMember::target, output)) {
@@ -216,6 +218,10 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     intervals().changed(nowMs);
   }
 
+  private long waitMs(long nowMs) {
+    return Math.max(assignmentTimeMs() - nowMs, pause().remainingMs(nowMs));
+  }
+
   private long assignmentTimeMs() {
     StreamsGroupOptions now = options();
     StreamsGroupTargetAssignmentMetadata last = state().assignment();
@@ -226,26 +232,42 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
         : Math.min(firstMs + now.initialDelayMs(), joinedMs + now.initialDelayMs() / QUIET_PART);
   }
 
-  private long unassignedTasks() {
+  /** How many active and standby tasks an assignment has. */
+  private long wantedCopies() {
     ResolvedTopology now = resolved();
-    long all = now == null ? 0 : now.tasks().values().stream().mapToLong(count -> count).sum();
-    return all - state().members().stream().mapToLong(one -> one.target().active().size()).sum();
+    if (now == null || !now.isReady()) {
+      return 0;
+    }
+    long processes = state().members().stream().map(StreamsMember::processId).distinct().count();
+    long standbys = Math.min(options().standbyReplicas(), processes - 1);
+    Set<String> stateful = stateful();
+    return now.tasks().entrySet().stream()
+        .mapToLong(its -> its.getValue() * (stateful.contains(its.getKey()) ? 1 + standbys : 1))
+        .sum();
+  }
+
+  private long assignedCopies() {
+    return state().members().stream()
+        .mapToLong(one -> (long) one.target().active().size() + one.target().standby().size())
+        .sum();
+  }
+
+  private Set<String> stateful() {
+    StreamsTopology topology = state().topology();
+    return topology == null
+        ? Set.of()
+        : topology.subtopologies().stream()
+            .filter(Subtopology::hasState)
+            .map(Subtopology::id)
+            .collect(Collectors.toSet());
   }
 
   private TaskAssignmentInput assignmentInput() {
-    StreamsTopology topology = state().topology();
     ResolvedTopology now = resolved();
-    Set<String> stateful =
-        topology == null
-            ? Set.of()
-            : topology.subtopologies().stream()
-                .filter(Subtopology::hasState)
-                .map(Subtopology::id)
-                .collect(Collectors.toSet());
     StreamsGroupOptions current = options();
     return new TaskAssignmentInput(
         now == null ? new TreeMap<>() : now.tasks(),
-        stateful,
+        stateful(),
         current.standbyReplicas(),
         current.rackTags(),
         current.warmupReplicas(),

@@ -2,8 +2,6 @@ package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,21 +38,4 @@ record TaskAssignmentInput(
       AssignedTasks previous,
       boolean reportsPositions,
       Set<TaskId> restored) {}
-
-  /** All tasks: those of equal partitions together, so that subtopologies are spread evenly. */
-  List<TaskId> taskIds() {
-    List<TaskId> all = new ArrayList<>();
-    tasks.forEach(
-        (subtopology, count) -> {
-          for (int partition = 0; partition < count; partition++) {
-            all.add(new TaskId(subtopology, partition));
-          }
-        });
-    all.sort(Comparator.comparingInt(TaskId::partition).thenComparing(TaskId::subtopologyId));
-    return all;
-  }
-
-  boolean isStateful(TaskId task) {
-    return stateful.contains(task.subtopologyId());
-  }
 }

@@ -120,6 +120,7 @@ class ConsumerGroupCommitTest {
     TopicId topic = group.topic("wide", 40_000);
     group.join("a", "wide");
     group.topic("other", 1);
+    group.log.advanceMs(1_000); // the pause of a large group
     group.tell(
         ConsumerGroupDriver.Heartbeat.of("a", 2).subscribing(List.of("wide", "other"), null));
     group.join("b", "wide");

@@ -74,6 +74,7 @@ class ExpensiveConsumersTest {
     ConsumerHeartbeatResult joined = group.join("a", "wide");
     int epoch = joined.memberEpoch();
     group.beat("a", epoch, ConsumerGroupDriver.owned(group.described("a").assigned()));
+    group.log.advanceMs(1_000); // the pause of a large group
     long owning = HeapSize.of(group.log.machine());
     group.tell(Heartbeat.of("a", epoch).subscribing(List.of("none"), null)).response();
 
@@ -81,6 +82,20 @@ class ExpensiveConsumersTest {
 
     assertThat(group.described("a").owned()).isEmpty();
     assertThat(HeapSize.of(group.log.machine())).isLessThan(owning / 10);
+  }
+
+  @Test
+  void aLargeGroupPausesBetweenAssignments() {
+    group.topic("wide", PARTITIONS);
+    group.join("a", "wide");
+    int assigned = group.describe().group().assignmentEpoch();
+
+    int epoch = group.join("b", "wide").memberEpoch();
+
+    assertThat(group.describe().group().assignmentEpoch()).isEqualTo(assigned);
+    group.log.advanceMs(1_000);
+    group.beat("b", epoch, null);
+    assertThat(group.describe().group().assignmentEpoch()).isGreaterThan(assigned);
   }
 
   @Test

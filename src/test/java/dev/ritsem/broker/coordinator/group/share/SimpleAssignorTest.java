@@ -71,6 +71,13 @@ class SimpleAssignorTest {
     assertThat(assign(100_000, 2, Map.of()).values()).allMatch(topics -> count(topics) == 50_000);
   }
 
+  @Test
+  @Timeout(value = 8, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void manyPartitionsAreNotSearchedForEachMember() {
+    assertThat(assign(100_000, 10_000, assign(100_000, 10_000, Map.of())).values())
+        .allMatch(topics -> count(topics) == 10);
+  }
+
   private static int count(Map<TopicId, SortedSet<Integer>> topics) {
     return topics.values().stream().mapToInt(Set::size).sum();
   }

@@ -40,6 +40,12 @@ class ExpensiveTaskAssignmentsTest {
   }
 
   @Test
+  @Timeout(value = 8, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theLargestTopologyIsAssignedQuicklyToMembersOfOneRack() {
+    assertAllAssigned(1_000, 2, List.of("rack"), 100, 40);
+  }
+
+  @Test
   void positionsOfMembersWithEqualHashesAreDescribedQuickly() {
     TaskPositions positions = new TaskPositions();
     for (int i = 0; i < 60_000; i++) {

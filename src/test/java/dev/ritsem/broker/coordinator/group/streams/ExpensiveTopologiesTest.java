@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
@@ -13,6 +15,7 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -56,6 +59,41 @@ class ExpensiveTopologiesTest {
     group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
 
     assertThat(HeapSize.of(group.log.machine())).isLessThan(before + PARTITIONS);
+  }
+
+  @Test
+  void aLargeAssignmentThatTheLogRefusesIsNotRepeatedAtOnce() {
+    group.topic("in", PARTITIONS);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)));
+    group.log.holdAppends();
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+    group.log.releaseAppends();
+
+    group.beat("m", 1, null);
+
+    assertThat(group.described("m").target().active().size()).isZero();
+    group.log.advanceMs(1_000);
+    assertThat(group.described("m").target().active().size()).isEqualTo(PARTITIONS);
+  }
+
+  @Test
+  void standbyTasksNeedMemoryBeforeTheyAreAssigned() {
+    StreamsGroupDriver copied = new StreamsGroupDriver(Map.of("streams.num.standby.replicas", "2"));
+    copied.topics(PARTITIONS);
+    List.of("a", "b", "c").forEach(copied::join);
+    // Leaves room for the active tasks only.
+    MemoryBudget memory = copied.log.memory();
+    MemoryBudget.Charge others = memory.charge(MemoryBudget.NODE, MemoryUse.GROUPS);
+    others.resize(memory.accountLimit() - (25 << 20));
+    copied.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    assertThat(copied.described("a").target().isEmpty()).isTrue();
+    others.resize(0);
+
+    copied.beat("a", 1, null);
+
+    // After a computation the group would pause.
+    assertThat(copied.described("a").target().isEmpty()).isFalse();
   }
 
   @Test

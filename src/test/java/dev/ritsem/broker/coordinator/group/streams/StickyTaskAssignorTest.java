@@ -166,7 +166,12 @@ class StickyTaskAssignorTest {
                 (stateless + stateful) / members.size(),
                 (stateless + stateful + members.size() - 1) / members.size());
       }
-      assertThat(active).containsExactlyInAnyOrderElementsOf(input.taskIds());
+      List<TaskId> all = new ArrayList<>();
+      input
+          .tasks()
+          .forEach(
+              (id, count) -> IntStream.range(0, count).forEach(i -> all.add(new TaskId(id, i))));
+      assertThat(active).containsExactlyInAnyOrderElementsOf(all);
       copies.values().forEach(tasks -> assertThat(tasks).doesNotHaveDuplicates());
       int expected = Math.min(replicas, copies.size() - 1);
       assertThat(standbys).hasSize(expected == 0 ? 0 : stateful);

@@ -69,6 +69,26 @@ class LargeShareGroupTest {
         .isLessThan(200L * TOPICS * MEMBERS);
   }
 
+  @Test
+  void aGroupWithManySubscribedTopicsPausesBeyondItsInterval() {
+    List<String> names = IntStream.range(0, 1_000).mapToObj(i -> "t" + i).toList();
+    for (int i = 0; i < names.size(); i++) {
+      image = GroupDriver.with(image, names.get(i), new TopicId(4, i));
+    }
+    driver.topics(image);
+    IntStream.range(0, MEMBERS).forEach(i -> join("m" + i, names));
+    driver.tell(
+        new ShareStateInitialized(
+            GROUP, Map.of(new TopicId(4, 0), Set.of(0)), Map.of(), new Answer<>()));
+    int epoch = join("m0", names).memberEpoch();
+    driver.advanceMs(1_000);
+
+    assertThat(join("new", names).memberEpoch()).isEqualTo(epoch);
+
+    driver.advanceMs(1_000);
+    assertThat(join("new", names).memberEpoch()).isGreaterThan(epoch);
+  }
+
   /** Thousands of them may wait for one write. */
   @Test
   void responsesShareAnUnchangedAssignment() {

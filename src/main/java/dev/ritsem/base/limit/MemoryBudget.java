@@ -35,12 +35,6 @@ public final class MemoryBudget {
   /** The account of state whose author is not known. */
   public static final String NODE = "(replayed or replicated)";
 
-  /** The accounts of what delayed records add to their targets. Any user can fill them. */
-  public static final String DELIVERIES = "(deliveries)";
-
-  /** Like {@link #DELIVERIES}, for targets that roll often. */
-  public static final String SMALL_DELIVERIES = "(deliveries into small segments)";
-
   /** Transient holdings always have this part of the budget. */
   private static final int TRANSIENT_PART = 5;
 
@@ -323,16 +317,7 @@ public final class MemoryBudget {
       return (unowned + bytes) / timesTheRest <= rest - reserved;
     }
     long own = afterFailover(owner) + bytes;
-    if (isSmall(own)) {
-      return true;
-    }
-    // Deliveries must not give a user further shares of the room, before or after its own.
-    boolean isDelivery = owner.equals(DELIVERIES) || owner.equals(SMALL_DELIVERIES);
-    if (isDelivery && (durableLimit - rest) / TIMES_THE_REST_IN_USE > rest) {
-      return false;
-    }
-    long delivered = isDelivery ? 0 : afterFailover(DELIVERIES) + afterFailover(SMALL_DELIVERIES);
-    return (own + unowned + delivered) / timesTheRest <= rest - reserved;
+    return isSmall(own) || (own + unowned) / timesTheRest <= rest - reserved;
   }
 
   /**

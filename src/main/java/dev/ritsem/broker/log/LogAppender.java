@@ -19,6 +19,7 @@ import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 
 /** Appends batches to the active segment of a log. For the log's writer. */
 final class LogAppender {
@@ -35,6 +36,9 @@ final class LogAppender {
 
   /** The base offset of a segment that has got nothing but markers; -1 if none is known. */
   private long markersOnlyBase = -1;
+
+  /** The same for one that has got nothing but markers and delayed records. */
+  private long brokersOnlyBase = -1;
 
   private boolean isReplicating;
 
@@ -81,8 +85,8 @@ final class LogAppender {
   }
 
   /**
-   * Markers and replicated records are never refused, so they must not be a way to fill the memory
-   * with segments.
+   * Markers, delayed records and replicated ones are never refused, so they must not be a way to
+   * fill the memory with segments.
    */
   private boolean mayOverfill(ByteBuffer batches, long lastOffset) {
     if (log.footprint().defersRollOfReplica()
@@ -91,7 +95,8 @@ final class LogAppender {
     }
     return log.footprint().isEarlyToRoll()
         && chain.active().fits(batches.remaining(), lastOffset)
-        && areMarkers(batches);
+        && (areMarkers(batches)
+            || (areOfBrokers(batches) && log.footprint().defersRollOfDeliveries()));
   }
 
   /** The log is a leader's from now on. */
@@ -104,14 +109,30 @@ final class LogAppender {
     return isReplicating;
   }
 
-  /** Whether the active segment is empty, or is known to have nothing but markers. */
+  /**
+   * Whether the active segment is empty, or is known to have nothing but markers, and delayed
+   * records that may not add a segment now.
+   */
   boolean activeLacksRecords() {
-    return chain.active().sizeInBytes() == 0 || chain.active().baseOffset() == markersOnlyBase;
+    return activeIsEmptyOr(markersOnlyBase)
+        || (activeIsEmptyOr(brokersOnlyBase) && log.footprint().defersRollOfDeliveries());
+  }
+
+  private boolean activeIsEmptyOr(long baseOffset) {
+    return chain.active().sizeInBytes() == 0 || chain.active().baseOffset() == baseOffset;
   }
 
   private static boolean areMarkers(ByteBuffer batches) {
+    return areAll(batches, RecordBatch::isControl);
+  }
+
+  private static boolean areOfBrokers(ByteBuffer batches) {
+    return areAll(batches, batch -> batch.isControl() || batch.isDelivered());
+  }
+
+  private static boolean areAll(ByteBuffer batches, Predicate<RecordBatch> kind) {
     for (RecordBatch batch : BatchIterator.over(batches.duplicate())) {
-      if (!batch.isControl()) {
+      if (!kind.test(batch)) {
         return false;
       }
     }
@@ -180,7 +201,10 @@ final class LogAppender {
     if (hasGaps) {
       markGaps(active);
     }
-    markersOnlyBase = activeLacksRecords() && areMarkers(buffer) ? active.baseOffset() : -1;
+    markersOnlyBase =
+        activeIsEmptyOr(markersOnlyBase) && areMarkers(buffer) ? active.baseOffset() : -1;
+    brokersOnlyBase =
+        activeIsEmptyOr(brokersOnlyBase) && areOfBrokers(buffer) ? active.baseOffset() : -1;
     int position = active.sizeInBytes();
     DiskFile file = openActiveFile(active);
     try {

@@ -5,6 +5,7 @@ import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.broker.log.segment.RecentFiles;
 import dev.ritsem.broker.log.segment.RollRule;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.util.function.BooleanSupplier;
 
 /**
  * What an open log holds in memory and in open files: how much it is, whether an append would add
@@ -38,6 +39,9 @@ public final class LogFootprint {
 
   /** The {@link #localSegments} when memory became short. The writer's own. */
   private int segmentsAtShortage;
+
+  /** The writer's own. */
+  private BooleanSupplier isMemoryCrowded = () -> false;
 
   LogFootprint(
       Log log,
@@ -172,6 +176,19 @@ public final class LogFootprint {
         && localSegments()
             >= Math.max(segmentsAtShortage, WORKING_SEGMENTS)
                 + chain.sizeInBytes() / LARGE_SEGMENT_BYTES;
+  }
+
+  /**
+   * Whether delayed records may not add a segment that needs admission. A second one is allowed, so
+   * that records still expire. For the writer's thread.
+   */
+  public boolean defersRollOfDeliveries() {
+    return segmentsInMemory() > 1 && isMemoryCrowded.getAsBoolean();
+  }
+
+  /** Says when delayed records have to do without more segments. For the writer's thread. */
+  public void memoryIsCrowdedWhen(BooleanSupplier isCrowded) {
+    isMemoryCrowded = isCrowded;
   }
 
   /** Whether the next segment needs admission. For the writer's thread. */

@@ -30,19 +30,6 @@ class MemoryBudgetTest {
     return budget.admit(owner, MemoryUse.GROUPS, STEP).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aUserAndItsDeliveriesLeaveRoomForOthers(boolean deliveriesComeFirst) {
-    List<String> accounts = List.of("(deliveries into small segments)", "(deliveries)");
-    if (deliveriesComeFirst) {
-      accounts.forEach(this::fill);
-    }
-    fill("mallory");
-    accounts.forEach(this::fill);
-
-    assertThat(budget.roomFor(MemoryUse.METADATA)).isGreaterThanOrEqualTo(48_000);
-  }
-
   @Test
   void aFollowerThatIsShortStopsOnlyLargeAccountsInItsPartitions() {
     MemoryBudget follower = new MemoryBudget(100_000);

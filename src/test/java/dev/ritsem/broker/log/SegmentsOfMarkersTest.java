@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.wire.record.ControlRecordType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Markers are never refused, so they must not be a way to fill the memory with segments. */
+/** Markers and deliveries are never refused, so they must not fill the memory with segments. */
 class SegmentsOfMarkersTest extends LogFixture {
   private static final int MINUTE_MS = 60_000;
 
@@ -53,6 +55,41 @@ class SegmentsOfMarkersTest extends LogFixture {
     abortOften();
 
     assertThat(log.footprint().segmentsInMemory()).isEqualTo(9);
+  }
+
+  private void deliverOften() {
+    for (int i = 0; i < 30; i++) {
+      log.appendAsLeader(TestBatches.delivered(clock.nowMs()), 0);
+      log.advanceHighWatermark(Long.MAX_VALUE);
+      checkRetentionLater();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, false, 9", "1, false, 9", "-1, true, 2", "1, true, 2"})
+  void timeClosesOnlyAFewWithDeliveriesWhileMemoryIsCrowded(
+      long retentionMs, boolean isShort, int segments) {
+    configure(retentionMs);
+    log.footprint().memoryIsCrowdedWhen(() -> true);
+    log.footprint().memoryIsShort(isShort);
+
+    deliverOften();
+    assertThat(log.footprint().segmentsInMemory()).isEqualTo(segments);
+
+    log.footprint().memoryIsCrowdedWhen(() -> false);
+    checkRetentionLater();
+    assertThat(log.footprint().segmentsInMemory()).isEqualTo(segments + 1);
+  }
+
+  @Test
+  void theFirstRecordAfterDeliveriesCountsAsANewSegmentWhileMemoryIsCrowded() {
+    configure(-1);
+    log.footprint().memoryIsCrowdedWhen(() -> true);
+    deliverOften();
+    log.roll();
+    log.appendAsLeader(TestBatches.delivered(clock.nowMs()), 0);
+
+    assertThat(log.footprint().wouldRollEarly(TestBatches.of(clock.nowMs(), "a"))).isTrue();
   }
 
   @Test

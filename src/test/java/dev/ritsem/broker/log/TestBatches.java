@@ -19,6 +19,16 @@ public final class TestBatches {
     return validated(build(new BatchBuilder(Compression.NONE), timestampMs, values), timestampMs);
   }
 
+  /** A batch of a delayed delivery. */
+  public static ValidatedBatches delivered(long timestampMs) {
+    BatchBuilder batch =
+        new BatchBuilder(Compression.NONE)
+            .producer(
+                RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
+    return BatchValidator.validate(
+        build(batch, timestampMs, "a"), BatchRules.INTERNAL, timestampMs, Origin.COORDINATOR);
+  }
+
   /** A batch of an idempotent producer. */
   public static ValidatedBatches idempotent(
       long producerId, int epoch, int sequence, long timestampMs, int records) {

@@ -89,6 +89,12 @@ final class LogMemory {
       return Optional.empty();
     }
     String account = accountOf(request);
+    // The log puts off their segments instead, so that no user can hold back those of another.
+    if (request.firstBatch().isDelivered()) {
+      segmentPayer =
+          footprint.isEarlyToRoll() && footprint.defersRollOfDeliveries() ? segmentPayer : account;
+      return Optional.empty();
+    }
     if (!footprint.wouldRollEarly(request.batches())) {
       segmentPayer = footprint.isEarlyToRoll() ? segmentPayer : account;
       return Optional.empty();
@@ -123,6 +129,7 @@ final class LogMemory {
 
   /** The log was opened or truncated. Its files also have producers that had expired early. */
   void restored(Log log) {
+    log.footprint().memoryIsCrowdedWhen(budget::isCrowded);
     replayed(log);
     log.producers().expireEarly(/* isCrowded= */ budget.isOverfull());
     follow(log);

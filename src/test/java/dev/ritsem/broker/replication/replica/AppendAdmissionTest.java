@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogAttachment;
 import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.manifest.OpenState;
@@ -23,12 +24,6 @@ import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
-import dev.ritsem.wire.record.BatchBuilder;
-import dev.ritsem.wire.record.BatchRules;
-import dev.ritsem.wire.record.BatchValidator;
-import dev.ritsem.wire.record.Compression;
-import dev.ritsem.wire.record.Origin;
-import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -43,6 +38,7 @@ import org.junit.jupiter.api.Test;
 /** What a leader takes from its clients when memory is limited. */
 class AppendAdmissionTest extends LogOwnerFixture {
   private static final int PRODUCERS = 500;
+  private static final String DELIVERIES = "(deliveries)";
 
   /** Each append begins a segment, and none expires. */
   private static final LogConfig ROLLING =
@@ -119,7 +115,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
   @Test
   void aHugeDelayedRecordIsDelivered() {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
-    ValidatedBatches batches = delivered();
+    ValidatedBatches batches = TestBatches.delivered(0);
     AppendAdmission ofSmallHeap = new AppendAdmission(partition, List::of, 10);
 
     Log log = open(new SimulatedDisk(), OpenState.UNKNOWN);
@@ -263,26 +259,39 @@ class AppendAdmissionTest extends LogOwnerFixture {
   }
 
   @Test
-  void deliveredRecordsNeedRoomForASegment() {
-    memory.followerIsShort(OTHER, false);
+  void deliveriesGoOnWhenTheirAccountIsFull() {
     ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
-    partition.append(request(Batches.of("a")), answers);
-    assertThat(answers.next().isStored()).isTrue();
-    memory.charge("mallory", MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
+    memory.charge(DELIVERIES, MemoryUse.SEGMENTS).resize(memory.accountLimit() + 1_000);
 
-    partition.append(
-        AppendRequest.ofDelivery(delivered(), 30_000, EPOCH.value(), "mallory"), answers);
+    deliver(partition, 20);
 
-    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(partition.view().leaderLog(-1).logEndOffset()).isEqualTo(20);
+    assertThat(memory.used(MemoryUse.SEGMENTS)).isLessThan(memory.accountLimit() + 5_000);
   }
 
-  private static ValidatedBatches delivered() {
-    BatchBuilder batch =
-        new BatchBuilder(Compression.NONE)
-            .producer(
-                RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
-    batch.append(0, null, ByteBuffer.allocate(1), List.of());
-    return BatchValidator.validate(batch.build(), BatchRules.INTERNAL, 0, Origin.COORDINATOR);
+  @Test
+  void aUserAndItsDeliveriesLeaveRoomForOthers() {
+    ReplicaHandle partition = leading(ROLLING, AT_ONCE, SELF);
+
+    deliver(partition, 50);
+    assertThat(memory.used(MemoryUse.SEGMENTS)).as("half of the room").isBetween(40_000L, 43_000L);
+    memory.followerIsShort(OTHER, false);
+    for (int i = 0; i < 50; i++) {
+      partition.append(request(Batches.of("a")), answers);
+      answers.next();
+    }
+    deliver(partition, 50);
+
+    assertThat(memory.roomFor(MemoryUse.METADATA)).isBetween(4_800L, 12_000L);
+  }
+
+  private void deliver(ReplicaHandle partition, int batches) {
+    for (int i = 0; i < batches; i++) {
+      partition.append(
+          AppendRequest.ofDelivery(TestBatches.delivered(0), 30_000, EPOCH.value(), DELIVERIES),
+          answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+    }
   }
 
   /** A snapshot has no batches of a producer between two transactions. */

@@ -49,8 +49,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Delivers into a real log, from a delay partition of which each fetch returns one record. */
 class DelayedPartitionTest {
@@ -134,25 +132,15 @@ class DelayedPartitionTest {
     assertThat(partition.failed(new TimeoutException())).isEqualTo(1_000);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "retention.ms, 1000000, (deliveries)",
-    "segment.ms, 1, (deliveries into small segments)",
-    "segment.jitter.ms, 604800000, (deliveries into small segments)",
-    "segment.bytes, 1048576, (deliveries into small segments)",
-    "segment.index.bytes, 1024, (deliveries into small segments)"
-  })
-  void deliveriesHaveAccountsOfTheirOwn(String setting, String value, String payer) {
+  @Test
+  void deliveriesHaveAccountsOfTheirOwn() {
     DelayedPartition partition = leading(-RECORDS);
-    target.configure(
-        LogConfig.of(
-            Map.of("ritsem.delayed.delivery.enable", "true", setting, value), Settings.defaults()));
 
     while (delivered().isEmpty()) {
       step(partition);
     }
 
-    assertThat(target.lastPayer()).isEqualTo(payer);
+    assertThat(target.lastPayer()).isEqualTo("(deliveries)");
     assertThat(payerOfState).isEqualTo("(positions of delay topics)");
   }
 

@@ -256,14 +256,24 @@ public final class MemoryBudget {
   /** The same for state that these followers will have too. */
   public synchronized Optional<Refusal> admit(
       String owner, MemoryUse use, long bytes, List<BrokerId> followers) {
+    return refusalByFollower(owner, use, bytes, followers).or(() -> admit(owner, use, bytes));
+  }
+
+  /** Like {@link #admitInUse(String, MemoryUse, long)}, if these followers will have it too. */
+  public synchronized Optional<Refusal> admitInUse(
+      String owner, MemoryUse use, long bytes, List<BrokerId> followers) {
+    return refusalByFollower(owner, use, bytes, followers).or(() -> admitInUse(owner, use, bytes));
+  }
+
+  private Optional<Refusal> refusalByFollower(
+      String owner, MemoryUse use, long bytes, List<BrokerId> followers) {
     if (isSmall(afterFailover(owner) + bytes)) {
-      return admit(owner, use, bytes);
+      return Optional.empty();
     }
     return followers.stream()
         .filter(follower -> shortFollowers.contains(follower) || hasMissedMuch(follower))
         .findFirst()
-        .map(follower -> refuse(owner, use, follower))
-        .or(() -> admit(owner, use, bytes));
+        .map(follower -> refuse(owner, use, follower));
   }
 
   private boolean hasMissedMuch(BrokerId follower) {

@@ -17,8 +17,11 @@ public final class LogFootprint {
   /** The disk limits the number of such segments, so they need no admission. */
   static final int LARGE_SEGMENT_BYTES = 64 << 20;
 
-  /** A log stays open if it has many segments, and they are smaller than this on average. */
-  private static final int TINY_SEGMENT_BYTES = 1 << 20;
+  /**
+   * The upload of a smaller segment needs admission. A log stays open if it has many segments, and
+   * they are smaller than this on average.
+   */
+  public static final int TINY_SEGMENT_BYTES = 1 << 20;
 
   /** A compacted segment, one that waits for compaction, and the active one. */
   private static final int WORKING_SEGMENTS = 3;
@@ -125,11 +128,8 @@ public final class LogFootprint {
     return producers.size();
   }
 
-  /**
-   * How many segments take memory, with deleted and remote ones. A segment and its remote copy
-   * count as one, because uploads are never refused. For the writer's thread.
-   */
-  public int segmentsInMemory() {
+  /** With deleted and remote ones. A segment and its remote copy count as one. */
+  private int segmentsInMemory() {
     PublishedView view = log.published();
     int remote = view.remote().segmentCount();
     if (remote == 0) {
@@ -139,7 +139,8 @@ public final class LogFootprint {
     return localSegments() + Math.max(0, remote - copied);
   }
 
-  private int localSegments() {
+  /** How many local segments take memory, with deleted ones. For the writer's thread. */
+  public int localSegments() {
     return chain.list().size() + chain.deleted().size();
   }
 

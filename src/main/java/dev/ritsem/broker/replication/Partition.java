@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.LogTiering;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.read.RemoteLog;
@@ -14,6 +15,7 @@ import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -140,6 +142,21 @@ public interface Partition {
    * opened again.
    */
   default void serveRemote(RemoteLog remote) {}
+
+  /**
+   * Decides whether all replicas have the memory for the remote copy of a segment; empty if so.
+   *
+   * @param self this node
+   */
+  default Optional<MemoryBudget.Refusal> admitUpload(int sizeInBytes, BrokerId self) {
+    return Optional.empty();
+  }
+
+  /**
+   * Charges the remote segments that the node knows, in place of the last number, also after the
+   * replica has ended. For one thread.
+   */
+  default void chargeRemote(int segments) {}
 
   /** What tiered storage needs of the log; null if the replica is offline. */
   default @Nullable LogTiering tiering() {

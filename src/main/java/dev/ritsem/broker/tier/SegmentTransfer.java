@@ -78,6 +78,11 @@ final class SegmentTransfer {
     this.waits = waits;
   }
 
+  /** The node that copies. */
+  BrokerId self() {
+    return self;
+  }
+
   /** The plugin's metadata of a segment is larger than allowed, and so would be that of others. */
   static final class CustomMetadataException extends RemoteStorageException {
     private static final long serialVersionUID = 1L;

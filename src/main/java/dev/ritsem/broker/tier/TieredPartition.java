@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.ClosedSegment;
 import dev.ritsem.broker.log.IndexCrcs;
 import dev.ritsem.broker.log.LogTiering;
@@ -247,6 +248,22 @@ final class TieredPartition {
   boolean awaitsListing(long nowMs) {
     Upload last = unlisted;
     return last != null && nowMs - last.finishedMs() < UNLISTED_MS_MAX;
+  }
+
+  /** Why the leader's upload must wait for memory. A follower's only repairs, and never waits. */
+  Optional<MemoryBudget.Refusal> refusalOf(ClosedSegment segment) {
+    return partition.view().role() == Role.LEADER
+        ? partition.admitUpload(segment.sizeInBytes(), transfer.self())
+        : Optional.empty();
+  }
+
+  /**
+   * Charges the segments in memory. The metadata has them long before the next {@link #refresh},
+   * and also has those of other tiered epochs. Does not block; for the timer's thread.
+   */
+  void charge() {
+    int read = metadata instanceof SegmentHistory history ? history.segmentCount(name) : 0;
+    partition.chargeRemote(Math.max(read, log.segmentCount()));
   }
 
   /** Copies a segment; returns whether the metadata is still loaded afterwards. */

@@ -265,6 +265,7 @@ public final class TieredStorage {
     }
     endWithout(present);
     deletedTopics.check(parts.replicas().all());
+    work.values().forEach(UploadScheduler::charge);
     work.values().forEach(UploadScheduler::runDue);
     List<TieredLog> active =
         work.values().stream().flatMap(one -> one.activeLog().stream()).toList();
@@ -294,7 +295,10 @@ public final class TieredStorage {
             copyLimit,
             parts.settings(),
             parts.sources());
-    work.put(partition.id(), begun);
+    UploadScheduler replaced = work.put(partition.id(), begun);
+    if (replaced != null && replaced.partition() != partition) {
+      replaced.partition().chargeRemote(0);
+    }
     partition.serveRemote(log);
     return begun;
   }
@@ -327,5 +331,6 @@ public final class TieredStorage {
   private void forget(UploadScheduler ended) {
     parts.metadata().onStopPartitions(Set.of(ended.name()));
     scans.retain(ended.name(), List.of());
+    ended.partition().chargeRemote(0);
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.ClosedSegment;
@@ -142,6 +143,11 @@ final class UploadScheduler {
     return true;
   }
 
+  /** See {@link TieredPartition#charge}. */
+  void charge() {
+    tiered.charge();
+  }
+
   /** Starts the task that is due. */
   void runDue() {
     long now = sources.clock().nanoTime();
@@ -230,6 +236,13 @@ final class UploadScheduler {
       Optional<ClosedSegment> next = tiered.nextToCopy(sources.clock().nowMs());
       if (next.isEmpty()) {
         noneIsDue();
+        return intervalMs();
+      }
+      Optional<MemoryBudget.Refusal> refusal = tiered.refusalOf(next.get());
+      if (refusal.isPresent()) {
+        delay.because(
+            refusal.get().message(),
+            "Raise segment.ms and segment.bytes, and shorten the retention or delete records");
         return intervalMs();
       }
       long waitMs = copyLimit.begin(next.get().sizeInBytes());

@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogTiering;
 import dev.ritsem.broker.log.producer.ProducerListing;
@@ -19,6 +20,7 @@ import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +34,9 @@ final class LeaderOfLog implements Partition {
   private final Log log;
   private final Role role;
   private boolean refusesDeletions;
+
+  volatile Optional<MemoryBudget.Refusal> uploadRefusal = Optional.empty();
+  volatile int chargedSegments;
 
   LeaderOfLog(Log log) {
     this(log, Role.LEADER);
@@ -77,6 +82,16 @@ final class LeaderOfLog implements Partition {
   @Override
   public LogTiering tiering() {
     return log.tiering();
+  }
+
+  @Override
+  public Optional<MemoryBudget.Refusal> admitUpload(int sizeInBytes, BrokerId self) {
+    return uploadRefusal;
+  }
+
+  @Override
+  public void chargeRemote(int segments) {
+    chargedSegments = segments;
   }
 
   // Not used by tiered storage.

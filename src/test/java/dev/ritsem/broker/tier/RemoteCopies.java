@@ -335,6 +335,11 @@ final class RemoteCopies {
     }
 
     @Override
+    public int segmentCount(TopicIdPartition partition) {
+      return known.size();
+    }
+
+    @Override
     public Optional<String> waitsFor(TopicIdPartition partition) {
       return Optional.empty();
     }

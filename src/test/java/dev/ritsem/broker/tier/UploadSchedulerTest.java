@@ -3,12 +3,16 @@ package dev.ritsem.broker.tier;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.read.RemoteLogState;
 import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.testing.Seeds;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +69,58 @@ class UploadSchedulerTest extends TieredPartitionInMemory {
     } finally {
       threads.close();
       log.close();
+    }
+  }
+
+  @Test
+  void uploadsWaitForMemory(@TempDir Path directory) {
+    TierThreads threads = new TierThreads(() -> settings);
+    Log log = fill(directory);
+    try {
+      TieredPartition partition = lead(log, 1);
+      LeaderOfLog replica = (LeaderOfLog) partition.partition();
+      MemoryBudget.Refusal refusal =
+          new MemoryBudget.Refusal("mallory", MemoryUse.SEGMENTS, new BrokerId(2), false);
+      replica.uploadRefusal = Optional.of(refusal);
+      UploadScheduler work = start(partition, threads);
+
+      CompletableFuture.runAsync(work::runDue, threads.timer()).join();
+      awaitIdle(work, threads);
+
+      assertThat(work.state().segments()).isZero();
+      assertThat(work.state().delay())
+          .extracting(RemoteLogState.Delay::reason)
+          .isEqualTo(refusal.message());
+
+      replica.uploadRefusal = Optional.empty();
+      clock.advanceMs(60_000);
+      CompletableFuture.runAsync(work::runDue, threads.timer()).join();
+      awaitIdle(work, threads);
+
+      assertThat(work.state().toCopy().segments()).isZero();
+    } finally {
+      threads.close();
+      log.close();
+    }
+  }
+
+  @Test
+  void aFollowerIsChargedForUploadsBeforeItLooksThemUp(@TempDir Path one, @TempDir Path other)
+      throws Exception {
+    Log led = fill(one);
+    Log followed = fill(other);
+    try {
+      TieredPartition follower = follow(followed, 2);
+      work(lead(led, 1));
+
+      follower.charge();
+
+      assertThat(((LeaderOfLog) follower.partition()).chargedSegments)
+          .isPositive()
+          .isEqualTo(led.view().remote().segmentCount());
+    } finally {
+      led.close();
+      followed.close();
     }
   }
 

@@ -18,6 +18,9 @@ public interface RemoteLog {
   /** The remote log of a partition whose remote segments are not known yet, or that has none. */
   RemoteLog UNKNOWN = new UnknownRemoteLog();
 
+  /** The heap that each replica needs for a remote segment, with the longest topic name. */
+  long SEGMENT_HEAP_BYTES = 1_200;
+
   /**
    * The end of the copied records: every local record below it has a copy in the remote storage.
    * Older records can be missing there. 0 if nothing was copied, or that is not known.

@@ -7,6 +7,7 @@ import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogFootprint;
 import dev.ritsem.broker.log.producer.ProducerListing;
+import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.wire.record.RecordBatch;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * The charges for the producers and the segments of one log. The log does not know who has added
  * them, so all accounts shrink in proportion when some expire. An idle log keeps its charges,
  * because any consumer can open it. Used by the log's owner, and by the supervisor while there is
- * none.
+ * none; tiered storage uses the methods for remote segments.
  */
 final class LogMemory {
   private static final long PRODUCER_BYTES = 350;
@@ -34,10 +35,16 @@ final class LogMemory {
   /** Producers that have only markers. The user that writes the first record of one pays for it. */
   private final Counted withoutRecords = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
 
+  /** Belongs to the timer's thread of tiered storage, which also releases it. */
+  private final Counted remote = new Counted(MemoryUse.SEGMENTS, RemoteLog.SEGMENT_HEAP_BYTES);
+
   private String lastWriter = MemoryBudget.NODE;
 
   /** Pays for new segments, whoever closes them: the last account that was admitted for one. */
-  private String segmentPayer = MemoryBudget.NODE;
+  private volatile String segmentPayer = MemoryBudget.NODE;
+
+  /** Pays for new remote segments: the last account that was admitted for an upload. */
+  private volatile String uploadPayer = MemoryBudget.NODE;
 
   /** The newest timestamp of the producers of an idle log. */
   private long newestProducerMs;
@@ -123,6 +130,28 @@ final class LogMemory {
         : Optional.empty();
   }
 
+  /**
+   * Decides whether a segment may be uploaded; empty if it may. Every follower holds each remote
+   * segment, although it may have put the records into far fewer local ones. Only tiny segments
+   * wait: the upload of others frees much more than it takes, once they are deleted. Any thread.
+   */
+  Optional<MemoryBudget.Refusal> admitUpload(int sizeInBytes, List<BrokerId> followers) {
+    String payer = segmentPayer;
+    Optional<MemoryBudget.Refusal> refusal =
+        sizeInBytes < LogFootprint.TINY_SEGMENT_BYTES
+            ? budget.admitInUse(payer, MemoryUse.SEGMENTS, RemoteLog.SEGMENT_HEAP_BYTES, followers)
+            : Optional.empty();
+    if (refusal.isEmpty()) {
+      uploadPayer = payer;
+    }
+    return refusal;
+  }
+
+  /** The node holds the metadata of so many remote segments. */
+  void followRemote(int count) {
+    remote.follow(count, uploadPayer);
+  }
+
   private static String accountOf(AppendRequest request) {
     return Objects.requireNonNullElse(request.account(), MemoryBudget.NODE);
   }
@@ -139,6 +168,7 @@ final class LogMemory {
   void replayed(Log log) {
     lastWriter = MemoryBudget.NODE;
     segmentPayer = MemoryBudget.NODE;
+    uploadPayer = MemoryBudget.NODE;
     follow(log);
   }
 
@@ -153,7 +183,7 @@ final class LogMemory {
     int onlyMarkers = log.producers().countWithoutRecords();
     withoutRecords.follow(onlyMarkers, MemoryBudget.NODE);
     producers.follow(log.footprint().producerCount() - onlyMarkers, lastWriter);
-    followSegments(log.footprint().segmentsInMemory(), log.footprint().indexBytes());
+    followSegments(log.footprint().localSegments(), log.footprint().indexBytes());
     log.footprint().memoryIsShort(budget.isShort());
   }
 

@@ -155,9 +155,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   }
 
   private List<BrokerId> followers() {
-    return partition.status().replicas().stream()
-        .filter(id -> !id.equals(parts.node().self()))
-        .toList();
+    return partition.followersOf(parts.node().self());
   }
 
   /** The log, if it is open and has not failed. */

@@ -590,6 +590,21 @@ public final class ReplicaHandle implements Partition {
   }
 
   @Override
+  public Optional<MemoryBudget.Refusal> admitUpload(int sizeInBytes, BrokerId self) {
+    return logMemory.admitUpload(sizeInBytes, followersOf(self));
+  }
+
+  @Override
+  public void chargeRemote(int segments) {
+    logMemory.followRemote(segments);
+  }
+
+  /** The replicas on other nodes. */
+  List<BrokerId> followersOf(BrokerId self) {
+    return status().replicas().stream().filter(other -> !other.equals(self)).toList();
+  }
+
+  @Override
   public @Nullable LogTiering tiering() {
     Log open = status().log();
     return open == null ? null : open.tiering();

@@ -296,6 +296,12 @@ final class MetadataProgress {
         .map(TrackedPartition::segments);
   }
 
+  /** See {@link SegmentHistory#segmentCount}. */
+  synchronized int segmentCount(TopicIdPartition id) {
+    TrackedPartition partition = tracked.get(id);
+    return partition == null ? 0 : partition.segments().size();
+  }
+
   synchronized boolean isTracked(TopicIdPartition id) {
     return tracked.containsKey(id);
   }

@@ -168,6 +168,11 @@ final class PartitionSegments {
     return deletedUpTo;
   }
 
+  /** How many segments are not deleted. */
+  synchronized int size() {
+    return segments.size();
+  }
+
   /** A copy of all segments that are not deleted. */
   synchronized List<RemoteLogSegmentMetadata> all() {
     return List.copyOf(segments.values());

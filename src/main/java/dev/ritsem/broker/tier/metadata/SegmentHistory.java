@@ -16,4 +16,7 @@ public interface SegmentHistory {
 
   /** What the metadata of a partition waits for at the moment, for operators; empty if nothing. */
   Optional<String> waitsFor(TopicIdPartition partition);
+
+  /** How many segments of a partition are in memory, also while it is not ready. */
+  int segmentCount(TopicIdPartition partition);
 }

@@ -170,6 +170,11 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
         : progress.waitsFor(partition);
   }
 
+  @Override
+  public int segmentCount(TopicIdPartition partition) {
+    return progress.segmentCount(partition);
+  }
+
   // ---- Writes
 
   @Override

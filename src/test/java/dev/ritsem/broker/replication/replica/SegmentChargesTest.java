@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.ClosedLog;
@@ -11,7 +12,6 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.replication.role.AppendRequest;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +22,7 @@ class SegmentChargesTest extends LogFixture {
   private static final int SEGMENT_BYTES = 2_500;
   private static final int FULLY_INDEXED_BYTES = 40_000;
   private static final long MINUTE_MS = 60_000;
+  private static final BrokerId FOLLOWER = new BrokerId(2);
 
   private final MemoryBudget budget = new MemoryBudget(1_000_000);
   private final LogMemory memory = new LogMemory(budget);
@@ -100,19 +101,46 @@ class SegmentChargesTest extends LogFixture {
   }
 
   @Test
-  void remoteCopiesDoNotRaiseTheCharge() {
+  void uploadsOfTinySegmentsStopWithinTheRoom() {
+    while (write("mallory", 1)) {
+      clock.advanceMs(5);
+    }
+    long local = charged();
+
+    int uploaded = upload(log.footprint().localSegments());
+
+    assertThat(uploaded).as("they can free local segments").isPositive();
+    assertThat(charged()).isEqualTo(local + uploaded * RemoteLog.SEGMENT_HEAP_BYTES);
+    assertThat(budget.isOverfull()).isFalse();
+    assertThat(budget.admit("alice", MemoryUse.SEGMENTS, SEGMENT_BYTES)).isEmpty();
+    memory.followRemote(0);
+    assertThat(charged()).isEqualTo(local);
+  }
+
+  @Test
+  void aShortFollowerStopsOnlyTinyUploadsOfLargeAccounts() {
     addSegments(20, 1);
-    long before = charged();
-    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
-    log.reconfigure(config);
+    budget.followerIsShort(FOLLOWER, true);
 
-    log.serveRemote(copies(19, 19));
-    memory.follow(log);
-    assertThat(charged()).isEqualTo(before);
+    assertThat(upload(19)).isZero();
+    assertThat(memory.admitUpload(1 << 20, List.of(FOLLOWER))).isEmpty();
 
-    log.serveRemote(copies(24, 19));
-    memory.follow(log);
-    assertThat(charged()).as("five are only remote").isEqualTo(before + 5 * SEGMENT_BYTES);
+    clock.advanceMs(5);
+    assertThat(write("alice", 1)).isTrue();
+    assertThat(upload(1)).isOne();
+  }
+
+  /** After a restart every user is small. */
+  @Test
+  void aUserPaysForTheUploadsOfReplayedSegments() {
+    addSegments(50, 1);
+    memory.release();
+    memory.restored(log);
+    budget.followerIsShort(FOLLOWER, true);
+    clock.advanceMs(5);
+    assertThat(write("mallory", 1)).isTrue();
+
+    assertThat(upload(50)).isBetween(1, 15);
   }
 
   /** Each compaction can add as many as the log has segments. */
@@ -133,18 +161,13 @@ class SegmentChargesTest extends LogFixture {
     assertThat(log.removeDeletedFiles()).isEqualTo(19);
   }
 
-  private static RemoteLog copies(int count, long endOffset) {
-    return (RemoteLog)
-        Proxy.newProxyInstance(
-            RemoteLog.class.getClassLoader(),
-            new Class<?>[] {RemoteLog.class},
-            (proxy, method, arguments) ->
-                switch (method.getName()) {
-                  case "segmentCount" -> count;
-                  case "endOffset" -> endOffset;
-                  case "endEpoch", "tieredEpoch" -> 0;
-                  default -> throw new UnsupportedOperationException(method.getName());
-                });
+  /** Returns how many were admitted. */
+  private int upload(int count) {
+    int uploaded = 0;
+    while (uploaded < count && memory.admitUpload(100, List.of(FOLLOWER)).isEmpty()) {
+      memory.followRemote(++uploaded);
+    }
+    return uploaded;
   }
 
   private void addSegments(int count, int bytes) {

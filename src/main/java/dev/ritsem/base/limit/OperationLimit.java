@@ -36,6 +36,10 @@ public enum OperationLimit {
   KEY_PAGES(8),
   /** An index of a remote segment. */
   REMOTE_INDEX(16),
+  /** The remote segments of the metadata partitions that are read from their beginning at once. */
+  REMOTE_HISTORY(16),
+  /** The remote segments of deleted topics that one search holds. Ten may run by default. */
+  LEFT_SEGMENTS(128),
   /** The objects of a forwarded request, while it is decoded. */
   FORWARDED_REQUEST(8),
   /** The response to a forwarded request, while it is copied into its envelope. */

@@ -3,8 +3,10 @@ package dev.ritsem.broker.tier;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -157,11 +159,25 @@ final class DeletedTieredTopics {
   private boolean deleteLeft(int partition, LogView log)
       throws RemoteStorageException, IOException, InterruptedException {
     TopicsImage image = TopicsImage.of(images.current());
-    List<RemoteLogSegmentMetadata> left =
-        LeftSegments.in(
-            log,
-            partition,
-            owner -> !TopicImage.isTiered(image.find(WireIds.topicId(owner.topicId()))));
+    boolean complete = true;
+    long offset = log.logStartOffset();
+    while (offset < log.highWatermark()) {
+      LeftSegments.Page page =
+          LeftSegments.in(
+              log,
+              partition,
+              owner -> !TopicImage.isTiered(image.find(WireIds.topicId(owner.topicId()))),
+              offset,
+              OperationLimit.LEFT_SEGMENTS.bytes() / RemoteLog.SEGMENT_HEAP_BYTES);
+      complete &= delete(page.segments(), image);
+      offset = page.next();
+    }
+    return complete;
+  }
+
+  /** Returns false if some must be deleted later. */
+  private boolean delete(List<RemoteLogSegmentMetadata> left, TopicsImage image)
+      throws RemoteStorageException, IOException, InterruptedException {
     if (left.isEmpty()) {
       return true;
     }

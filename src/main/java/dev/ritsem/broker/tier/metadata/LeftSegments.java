@@ -21,7 +21,7 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
 
 /**
  * The segments that some user partitions have left in the remote storage, read from a partition of
- * the metadata topic by its leader. Needs memory only for those that are not deleted.
+ * the metadata topic by its leader. Holds a limited number of them at a time.
  */
 public final class LeftSegments {
   private static final int READ_BYTES = 1 << 20;
@@ -29,22 +29,34 @@ public final class LeftSegments {
   private final Predicate<TopicIdPartition> wanted;
   private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> left = new LinkedHashMap<>();
 
+  /** Segments whose copies begin from this offset on are left to the next page. */
+  private long nextPage = Long.MAX_VALUE;
+
+  /**
+   * Some of the segments.
+   *
+   * @param next the offset at which the search goes on; {@link Long#MAX_VALUE} if it has ended
+   */
+  public record Page(List<RemoteLogSegmentMetadata> segments, long next) {}
+
   private LeftSegments(Predicate<TopicIdPartition> wanted) {
     this.wanted = wanted;
   }
 
   /**
-   * Reads the whole log. Blocks.
+   * Finds the first segments whose copies begin from an offset on. Blocks.
    *
    * @param partition the number of the log's partition
    * @param wanted which user partitions count
+   * @param segmentsMax how many it holds, besides those of one batch
    */
-  public static List<RemoteLogSegmentMetadata> in(
-      LogView log, int partition, Predicate<TopicIdPartition> wanted) throws IOException {
+  public static Page in(
+      LogView log, int partition, Predicate<TopicIdPartition> wanted, long start, long segmentsMax)
+      throws IOException {
     LeftSegments segments = new LeftSegments(wanted);
     MetadataBatches batches = new MetadataBatches();
-    long offset = log.logStartOffset();
-    while (offset < log.highWatermark()) {
+    long offset = start;
+    while (offset < log.highWatermark() && !segments.isPageDeleted()) {
       long from = offset;
       for (RecordBatch batch : BatchIterator.over(read(log, from))) {
         // Gaps are accepted: a segment that this search misses is not deleted.
@@ -55,12 +67,23 @@ public final class LeftSegments {
         }
         batches.decode(partition, batch).forEach(one -> segments.apply(one.metadata()));
         offset = batch.nextOffset();
+        if (segments.left.size() >= segmentsMax) {
+          segments.nextPage = Math.min(segments.nextPage, offset);
+        }
       }
       if (offset <= from) {
         throw new IOException("no records can be read at offset " + from);
       }
     }
-    return new ArrayList<>(segments.left.values());
+    return new Page(new ArrayList<>(segments.left.values()), segments.nextPage);
+  }
+
+  private boolean isPageFull() {
+    return nextPage < Long.MAX_VALUE;
+  }
+
+  private boolean isPageDeleted() {
+    return isPageFull() && left.isEmpty();
   }
 
   private static ByteBuffer read(LogView log, long offset) throws IOException {
@@ -73,7 +96,9 @@ public final class LeftSegments {
       return;
     }
     if (metadata instanceof RemoteLogSegmentMetadata started) {
-      left.put(started.remoteLogSegmentId(), started);
+      if (!isPageFull()) {
+        left.put(started.remoteLogSegmentId(), started);
+      }
     } else if (metadata instanceof RemoteLogSegmentMetadataUpdate update) {
       if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
         left.remove(update.remoteLogSegmentId());

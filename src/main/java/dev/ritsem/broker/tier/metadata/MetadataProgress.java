@@ -1,8 +1,11 @@
 package dev.ritsem.broker.tier.metadata;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.broker.log.read.RemoteLog;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +56,10 @@ final class MetadataProgress {
     private Cursor(int partition) {
       this.partition = partition;
     }
+
+    private long segmentCount() {
+      return members.values().stream().mapToLong(member -> member.segments().size()).sum();
+    }
   }
 
   /**
@@ -78,7 +85,17 @@ final class MetadataProgress {
 
   private int partitions;
 
+  private final long segmentsBehindMax;
+
   MetadataProgress() {
+    this(OperationLimit.REMOTE_HISTORY.bytes() / RemoteLog.SEGMENT_HEAP_BYTES);
+  }
+
+  /**
+   * @param segmentsBehindMax with more, the cursors that are behind take turns
+   */
+  MetadataProgress(long segmentsBehindMax) {
+    this.segmentsBehindMax = segmentsBehindMax;
     for (Phase phase : Phase.values()) {
       phases.put(phase, new TreeMap<>());
     }
@@ -178,14 +195,31 @@ final class MetadataProgress {
     return cursor.members.remove(id) != null && cursor.members.isEmpty();
   }
 
-  /** All cursors of a phase. */
+  /** The cursors of a phase that may be read now. */
   synchronized List<Position> positions(Phase phase) {
+    Cursor only = phase == Phase.BEHIND ? aloneBehind() : null;
     return phase(phase).values().stream()
+        .filter(one -> only == null || one.equals(only) || one.failures > 0)
         .map(
             one ->
                 new Position(
                     one, one.partition, one.next, one.lastEpoch, one.failures, one.notBeforeNanos))
         .toList();
+  }
+
+  /**
+   * The cursor for which the others wait; null if none. Each partition of the topic may once have
+   * had as many segments as fit into the node, so they must not all pass that time at once.
+   */
+  private @Nullable Cursor aloneBehind() {
+    Collection<Cursor> behind = phase(Phase.BEHIND).values();
+    if (behind.stream().mapToLong(Cursor::segmentCount).sum() <= segmentsBehindMax) {
+      return null;
+    }
+    return behind.stream()
+        .filter(one -> one.failures == 0)
+        .max(Comparator.comparingLong(Cursor::segmentCount))
+        .orElse(null);
   }
 
   private @Nullable Phase phaseOf(Cursor cursor) {

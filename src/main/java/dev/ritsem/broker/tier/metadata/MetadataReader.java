@@ -93,6 +93,9 @@ final class MetadataReader {
         BrokerId leader = image.leader(position.partition());
         if (leader == null) {
           progress.failed(position.cursor(), "has no leader", clock.nanoTime());
+          if (position.failures() == 0) {
+            wake(); // others may have waited for it
+          }
         } else if (running.add(new Loop(phase, leader))) {
           executor.execute(() -> step(new Loop(phase, leader)));
         }

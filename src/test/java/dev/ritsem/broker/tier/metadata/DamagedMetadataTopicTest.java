@@ -98,7 +98,7 @@ class DamagedMetadataTopicTest {
     bytes[RecordBatch.HEADER_BYTES + 20] ^= 1;
     Files.write(file, bytes);
 
-    assertThatThrownBy(() -> LeftSegments.in(log.view(), 0, partition -> true))
+    assertThatThrownBy(() -> LeftSegments.in(log.view(), 0, partition -> true, 0, 10))
         .hasMessageContaining("damaged");
     log.abandon();
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
@@ -106,5 +107,32 @@ class MetadataProgressTest {
     assertThat(progress.stop(Set.of(ORDERS))).containsExactly(third);
     assertThat(progress.whenRead(ORDERS, 3)).isCompleted();
     assertThat(progress.positions(Phase.CURRENT)).isEmpty();
+  }
+
+  @Test
+  void longHistoriesAreReadOneAfterTheOther() {
+    MetadataProgress small = new MetadataProgress(0);
+    small.assign(
+        IntStream.range(0, 20)
+            .mapToObj(index -> new TopicIdPartition(ORDERS.topicId(), index, ORDERS.topic()))
+            .toList());
+    small.setTopic(new TopicId(1, 1), 2);
+    assertThat(small.positions(Phase.BEHIND)).hasSize(2);
+    Position first = small.positions(Phase.BEHIND).get(MetadataTopic.partitionOf(ORDERS, 2));
+    small.located(first.cursor(), 0, 2);
+
+    small.read(first.cursor(), 0, List.of(new OffsetMetadata(0, segment)), 1, 0);
+
+    assertThat(small.segmentCount(ORDERS)).isOne();
+    assertThat(small.positions(Phase.BEHIND))
+        .extracting(Position::partition)
+        .containsExactly(first.partition());
+    small.failed(first.cursor(), "has no leader", 0);
+    assertThat(small.positions(Phase.BEHIND)).as("a failure stops no other").hasSize(2);
+    small.succeeded(first.cursor());
+    small.read(first.cursor(), 1, List.of(), 2, 0);
+    assertThat(small.positions(Phase.BEHIND))
+        .extracting(Position::partition)
+        .containsExactly(1 - first.partition());
   }
 }

@@ -19,7 +19,7 @@ public interface RemoteLog {
   RemoteLog UNKNOWN = new UnknownRemoteLog();
 
   /** The heap that each replica needs for a remote segment, with the longest topic name. */
-  long SEGMENT_HEAP_BYTES = 1_200;
+  long SEGMENT_HEAP_BYTES = 1_500;
 
   /**
    * The end of the copied records: every local record below it has a copy in the remote storage.

@@ -10,10 +10,12 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>when a disk or an event loop takes over a second for a small task, for three seconds on
  *       end, and ten times as long as on the median of the other brokers;
- *   <li>when most of the brokers that follow it cannot connect to it;
+ *   <li>when most of the brokers that follow it cannot connect to it, or all followers of one
+ *       partition, if they are several and could go on without it;
  *   <li>when a log directory is full, unless another broker is down: then offset commits and its
  *       other directories may need it in their ISRs.
  * </ul>
@@ -61,7 +64,19 @@ final class DemotionCore {
   private ClusterImage image = ClusterImage.EMPTY;
 
   /** By leader; computed when they are first needed for an image. */
-  private @Nullable Map<BrokerId, Set<BrokerId>> followers;
+  private @Nullable Map<BrokerId, Following> followers;
+
+  /**
+   * Who follows one leader.
+   *
+   * @param brokers the replicas of all its partitions
+   * @param successors the replicas of each partition that has an in-sync follower
+   */
+  private record Following(Set<BrokerId> brokers, Set<List<BrokerId>> successors) {
+    Following() {
+      this(new HashSet<>(), new HashSet<>());
+    }
+  }
 
   /** One registration of a broker. */
   private static final class Patient {
@@ -252,25 +267,41 @@ final class DemotionCore {
     Set<BrokerId> witnesses = new HashSet<>(patients.keySet());
     witnesses.remove(id);
     if (!isDemoted(id)) {
-      witnesses.retainAll(followersOf(id));
+      witnesses.retainAll(followersOf(id).brokers());
     }
     complaining.retainAll(witnesses);
-    return complaining.size() > witnesses.size() / 2;
+    return complaining.size() > witnesses.size() / 2
+        || followersOf(id).successors().stream()
+            .anyMatch(replicas -> missOnlyTheirLeader(replicas, id, complaining));
   }
 
-  private Set<BrokerId> followersOf(BrokerId leader) {
-    Map<BrokerId, Set<BrokerId>> known = followers;
+  /** Such a partition takes no writes, however many other brokers reach its leader. */
+  private boolean missOnlyTheirLeader(
+      List<BrokerId> replicas, BrokerId leader, Set<BrokerId> complaining) {
+    List<BrokerId> active =
+        replicas.stream().filter(one -> !one.equals(leader) && patients.containsKey(one)).toList();
+    return active.size() > 1
+        && complaining.containsAll(active)
+        && active.stream()
+            .map(one -> Objects.requireNonNull(patients.get(one)).condition.unreachable())
+            .allMatch(missed -> Collections.disjoint(missed, active));
+  }
+
+  private Following followersOf(BrokerId leader) {
+    Map<BrokerId, Following> known = followers;
     if (known == null) {
       known = new HashMap<>();
       for (TopicImage topic : TopicsImage.of(image).all()) {
         for (PartitionRegistration partition : topic.partitions()) {
-          known
-              .computeIfAbsent(partition.leader(), first -> new HashSet<>())
-              .addAll(partition.replicas());
+          Following following = known.computeIfAbsent(partition.leader(), first -> new Following());
+          following.brokers().addAll(partition.replicas());
+          if (partition.isr().size() > 1) {
+            following.successors().add(partition.replicas());
+          }
         }
       }
       followers = known;
     }
-    return known.getOrDefault(leader, Set.of());
+    return known.computeIfAbsent(leader, idle -> new Following());
   }
 }

@@ -12,10 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers, of which 0 leads a partition. The controller carries out what the core asks. */
+/**
+ * Three brokers or five, of which 0 leads a partition. The controller carries out what the core
+ * asks.
+ */
 class DemotionCoreTest {
   private static final int STEP_MS = 250;
   private static final BrokerCondition STALLED =
@@ -25,7 +29,8 @@ class DemotionCoreTest {
   private static final BrokerCondition MISSES_0 =
       new BrokerCondition(0, 0, false, Set.of(new BrokerId(0)), NodeRoom.UNLIMITED);
 
-  private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
+  private int brokers = 3;
+  private ClusterFixture cluster = ClusterFixture.ofBrokers(brokers);
   private final Map<Integer, BrokerCondition> conditions = new HashMap<>();
   private final Map<Integer, SymptomHistory> histories = new HashMap<>();
   private DemotionCore core = newController();
@@ -41,7 +46,7 @@ class DemotionCoreTest {
     for (int ms = 0; ms < 1_000 * seconds; ms += STEP_MS) {
       now += TimeUnit.MILLISECONDS.toNanos(STEP_MS);
       core.imageChanged(cluster.image);
-      for (int id = 0; id < 3; id++) {
+      for (int id = 0; id < brokers; id++) {
         core.received(
             new SessionHeartbeat(
                 new BrokerId(id),
@@ -79,7 +84,10 @@ class DemotionCoreTest {
   }
 
   private List<Integer> demoted() {
-    return List.of(0, 1, 2).stream().filter(id -> cluster.broker(id).isDemoted()).toList();
+    return IntStream.range(0, brokers)
+        .filter(id -> cluster.broker(id).isDemoted())
+        .boxed()
+        .toList();
   }
 
   private PartitionRegistration partition(String topic) {
@@ -171,6 +179,53 @@ class DemotionCoreTest {
     conditions.put(2, MISSES_0);
     run(2);
     assertThat(demoted()).containsExactly(0);
+  }
+
+  @Test
+  void allFollowersOfOnePartitionCanAccuseItsLeader() {
+    useFiveBrokers();
+    conditions.putAll(Map.of(1, MISSES_0, 3, MISSES_0));
+    run(10);
+    assertThat(demoted()).isEmpty();
+
+    conditions.clear();
+    conditions.putAll(Map.of(1, MISSES_0, 2, MISSES_0));
+    run(2);
+    assertThat(demoted()).containsExactly(0);
+    assertThat(partition("replicated").leader()).isEqualTo(new BrokerId(1));
+  }
+
+  @Test
+  void followersThatMissEachOtherTooCouldDoNoBetter() {
+    useFiveBrokers();
+    conditions.put(1, MISSES_0);
+    conditions.put(
+        2,
+        new BrokerCondition(
+            0, 0, false, Set.of(new BrokerId(0), new BrokerId(1)), NodeRoom.UNLIMITED));
+    run(10);
+
+    assertThat(demoted()).isEmpty();
+  }
+
+  @Test
+  void followersThatAreOutOfSyncCouldNotTakeOver() {
+    useFiveBrokers();
+    for (int follower : List.of(1, 2)) {
+      cluster.fence(follower);
+      cluster.unfence(cluster.broker(follower));
+      conditions.put(follower, MISSES_0);
+    }
+    run(10);
+
+    assertThat(demoted()).isEmpty();
+  }
+
+  private void useFiveBrokers() {
+    brokers = 5;
+    cluster = ClusterFixture.ofBrokers(brokers);
+    cluster.assigned("replicated", 0, 1, 2);
+    cluster.assigned("other", 0, 3, 4);
   }
 
   @Test

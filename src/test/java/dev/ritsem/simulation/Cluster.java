@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +129,18 @@ final class Cluster {
     return processes.keySet().stream()
         .filter(id -> process(id).control().singleton().isRunning())
         .toList();
+  }
+
+  /** The brokers that one cannot connect to. A connection needs both directions. */
+  Set<BrokerId> unreachableFrom(BrokerId self) {
+    return brokers.stream()
+        .filter(other -> !other.equals(self))
+        .filter(
+            other ->
+                !network.isListening(other.value())
+                    || network.isCut(self.value(), other.value())
+                    || network.isCut(other.value(), self.value()))
+        .collect(Collectors.toSet());
   }
 
   IdSource ids() {

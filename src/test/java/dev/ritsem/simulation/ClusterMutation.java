@@ -16,10 +16,12 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
+import dev.ritsem.broker.server.InProcessConnection;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,17 @@ class ClusterMutation {
 
   /** A broker has started in a process. */
   void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {}
+
+  /** The account of the connection on which a request has arrived. May add tags to it. */
+  String received(int address, ApiMessage request) {
+    return InProcessConnection.ACCOUNT;
+  }
+
+  /** A broker has responded on a connection with this account. */
+  void responded(String account, ApiMessage response) {}
+
+  /** A broker has logged this. */
+  void logged(String message) {}
 
   /** The clock of a broker's request handlers and coordinators. */
   Clock frontEndClock(BrokerProcess process) {

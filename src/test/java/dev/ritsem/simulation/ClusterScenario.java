@@ -230,14 +230,34 @@ record ClusterScenario(
         settings);
   }
 
+  ClusterScenario withDurableTopic(int brokerCount) {
+    return new ClusterScenario(
+        brokerCount,
+        partitions,
+        Replication.DURABLE,
+        flushBeforeAck,
+        segmentBytes,
+        cleanup,
+        tiered,
+        restMs,
+        transactions,
+        groups,
+        keyIndex,
+        logDirectories,
+        faults,
+        aim,
+        operations,
+        settings);
+  }
+
   /**
-   * With room for large batches, and more partitions than brokers, so that some share a connection.
-   * No retention by size, because the checker assumes that few bytes are uncommitted.
+   * With room for large batches. No retention by size, because the checker assumes that few bytes
+   * are uncommitted.
    */
-  ClusterScenario withLargeSegments(int bytes) {
+  ClusterScenario withLargeSegments(int bytes, int partitionCount) {
     return new ClusterScenario(
         brokers,
-        brokers + 1,
+        partitionCount,
         replication,
         flushBeforeAck,
         bytes,

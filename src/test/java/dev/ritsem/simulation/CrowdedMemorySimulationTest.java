@@ -1,8 +1,10 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogView;
@@ -13,6 +15,8 @@ import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.routing.PayerTag;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -23,6 +27,10 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +52,7 @@ class CrowdedMemorySimulationTest {
 
   private static final int LEVEL_MS_MAX = 2_500;
   private static final int WATCH_MS = 10;
+  private static final int OVERFILLED_BYTES = 2_000;
 
   /**
    * In place of an hour on the node's clocks. Timestamps must still be an hour old, so only {@link
@@ -56,7 +65,11 @@ class CrowdedMemorySimulationTest {
     PRODUCER_WITHOUT_RECORDS_SHED,
     REFUSED_FOR_SHORT_FOLLOWER,
     REFUSED_FOR_ABSENT_FOLLOWER,
-    STATE_IN_USE_REFUSED
+    STATE_IN_USE_REFUSED,
+    ROLL_DEFERRED,
+    DEFERRED_ROLL_MADE_UP,
+    RELAYED_BATCH_REFUSED_FOR_ITS_USER,
+    PARTITION_ADDED_FOR_A_USER
   }
 
   private static final class SmallBudgets extends ClusterMutation {
@@ -99,6 +112,38 @@ class CrowdedMemorySimulationTest {
       watchRefusals(process.machine(), memory, 0);
     }
 
+    /** Batches outside of transactions come as from the HTTP service of another node. */
+    @Override
+    String received(int address, ApiMessage request) {
+      if (address >= Workload.FIRST_ADDRESS
+          && request instanceof ProduceRequestData produce
+          && produce.transactionalId() == null) {
+        PayerTag.add(produce, InProcessConnection.ACCOUNT);
+        return Payers.NODE;
+      }
+      return Payers.accountOf(address, request);
+    }
+
+    @Override
+    void responded(String account, ApiMessage response) {
+      if (!account.equals(Payers.NODE)) {
+        return;
+      }
+      if (response instanceof ProduceResponseData produced
+          && produced.responses().stream()
+              .flatMap(topic -> topic.partitionResponses().stream())
+              .map(one -> String.valueOf(one.errorMessage()))
+              .anyMatch(message -> message.contains(InProcessConnection.ACCOUNT))) {
+        reached.add(Mechanism.RELAYED_BATCH_REFUSED_FOR_ITS_USER);
+      } else if (response instanceof AddPartitionsToTxnResponseData added
+          && added.resultsByTransaction().stream()
+              .flatMap(transaction -> transaction.topicResults().stream())
+              .flatMap(topic -> topic.resultsByPartition().stream())
+              .anyMatch(one -> one.partitionErrorCode() == ErrorCode.NONE.code())) {
+        reached.add(Mechanism.PARTITION_ADDED_FOR_A_USER);
+      }
+    }
+
     private void keep(BrokerProcess process, MemoryBudget.Charge others) {
       Machine machine = process.machine();
       Random random = process.cluster().random();
@@ -108,6 +153,7 @@ class CrowdedMemorySimulationTest {
             1 + random.nextInt(LEVEL_MS_MAX),
             () -> {
               lookForShedProducers(process);
+              lookForDeferredRolls(process);
               percents.put(
                   machine.id(),
                   hasFaults(machine)
@@ -123,6 +169,7 @@ class CrowdedMemorySimulationTest {
     }
 
     private void watchRefusals(Machine machine, MemoryBudget memory, long seen) {
+      Payers.checkThatTheNodePaysNothing(memory);
       long refusals = memory.refusals();
       memory.lastRefusal().filter(any -> refusals > seen).ifPresent(this::note);
       if (hasFaults(machine)) {
@@ -139,6 +186,26 @@ class CrowdedMemorySimulationTest {
       } else if (refusal.use() == MemoryUse.GROUPS
           && passing.stream().anyMatch(PassingProducers::wasOffsetRefused)) {
         reached.add(Mechanism.STATE_IN_USE_REFUSED);
+      }
+    }
+
+    /** Markers can overfill a segment too, but not by that much. */
+    private void lookForDeferredRolls(BrokerProcess process) {
+      SimulatedDisk disk = process.machine().disk();
+      ClusterScenario scenario = process.cluster().scenario();
+      if (scenario.faults().stream().anyMatch(Fault::isDamage)) {
+        return;
+      }
+      List<Path> segments = disk.files().stream().filter(SegmentScanner::isSegment).toList();
+      for (Path segment : segments) {
+        if (disk.sizeOf(segment) > scenario.segmentBytes() + OVERFILLED_BYTES) {
+          reached.add(Mechanism.ROLL_DEFERRED);
+          if (segments.stream()
+              .filter(other -> other.getParent().equals(segment.getParent()))
+              .anyMatch(other -> other.compareTo(segment) > 0)) {
+            reached.add(Mechanism.DEFERRED_ROLL_MADE_UP);
+          }
+        }
       }
     }
 

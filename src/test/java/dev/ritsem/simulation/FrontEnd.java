@@ -161,9 +161,8 @@ final class FrontEnd {
     RequestContext context =
         new RequestContext(
             connection, ApiKeys.forId(request.apiKey()), version, 0, "client-" + from, false);
-    connection
-        .eventLoop()
-        .execute(() -> dispatcher.dispatch(context, request, new Responder(respond)));
+    Responder responder = new Responder(cluster.mutation().received(from, request), respond);
+    connection.eventLoop().execute(() -> dispatcher.dispatch(context, request, responder));
   }
 
   CompletionStage<ApiMessage> sendToBroker(
@@ -199,10 +198,12 @@ final class FrontEnd {
 
   /** All requests of the simulation are well-formed and need exactly one response. */
   private final class Responder implements Reply {
+    private final String account;
     private final Consumer<ApiMessage> respond;
     private boolean responded;
 
-    Responder(Consumer<ApiMessage> respond) {
+    Responder(String account, Consumer<ApiMessage> respond) {
+      this.account = account;
       this.respond = respond;
     }
 
@@ -212,12 +213,13 @@ final class FrontEnd {
         process.fail("responds twice: " + response);
       }
       responded = true;
+      cluster.mutation().responded(account, response);
       respond.accept(response);
     }
 
     @Override
     public String account() {
-      return InProcessConnection.ACCOUNT;
+      return account;
     }
 
     @Override

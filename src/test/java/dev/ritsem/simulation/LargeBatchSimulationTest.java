@@ -38,7 +38,8 @@ class LargeBatchSimulationTest {
 
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
-      return drawn.withLargeSegments(SEGMENT_BYTES);
+      // More partitions than brokers, so that some share a connection.
+      return drawn.withLargeSegments(SEGMENT_BYTES, drawn.brokers() + 1);
     }
 
     @Override

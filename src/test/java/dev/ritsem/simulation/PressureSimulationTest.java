@@ -17,6 +17,7 @@ import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,6 +26,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,7 @@ class PressureSimulationTest {
     HEAVIER_USER_SHED_INSTEAD,
     REFUSED_MEMBER_JOINED_AND_RELEASED,
     SHARE_STATE_REFUSED,
+    SHARE_STATE_CHARGED_TO_ITS_USER,
     PARTITION_REFUSED,
     REFUSED_PARTITION_CREATED_LATER,
     REFUSED_FOR_THE_SNAPSHOT,
@@ -109,6 +113,7 @@ class PressureSimulationTest {
     private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
     private final MetadataGrower grower = new MetadataGrower(reached);
     private final List<PassingMember> members = new ArrayList<>();
+    private boolean hasInitializedForUser;
 
     @Override
     boolean hasShareGroups() {
@@ -166,6 +171,14 @@ class PressureSimulationTest {
     }
 
     @Override
+    String received(int address, ApiMessage request) {
+      hasInitializedForUser |=
+          request instanceof InitializeShareGroupStateRequestData
+              && PayerTag.in(request).filter(InProcessConnection.ACCOUNT::equals).isPresent();
+      return Payers.accountOf(address, request);
+    }
+
+    @Override
     boolean chargesFetches() {
       return true;
     }
@@ -194,6 +207,10 @@ class PressureSimulationTest {
       long nowMs = machine.scheduler().nowMs();
       if (memory.lastRefusal().filter(one -> one.use() == MemoryUse.SHARE_STATE).isPresent()) {
         reached.add(Mechanism.SHARE_STATE_REFUSED);
+      }
+      Payers.checkThatTheNodePaysNothing(memory);
+      if (memory.used(MemoryUse.SHARE_STATE) > 0 && hasInitializedForUser) {
+        reached.add(Mechanism.SHARE_STATE_CHARGED_TO_ITS_USER);
       }
       if (nowMs >= Simulation.FAULTS_MS) {
         memory.heapIsNearlyFull(false);

@@ -1,11 +1,15 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.testing.SnappyBlocks;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -22,6 +26,9 @@ final class ProducedBatch {
   private static final int ONE_IN_UNIQUE = 6;
   private static final int ONE_IN_SHARED_TOMBSTONES = 7;
   private static final int ONE_IN_COMPRESSED = 4;
+
+  /** The other batches that need {@link PeakMemory} are one block of Snappy. */
+  private static final int ONE_IN_PLAIN = 4;
 
   /** In records; about a second. */
   private static final int DELETED_AFTER = 21 * ONE_IN_UNIQUE;
@@ -74,7 +81,10 @@ final class ProducedBatch {
                 ? List.of(new RecordHeader("padding", bytesOf("x".repeat(padding))))
                 : List.of());
       }
-      this.bytes = builder.build();
+      boolean isOneBlock = padding > PeakMemory.ORDINARY_BYTES_MAX && number % ONE_IN_PLAIN != 0;
+      this.bytes = isOneBlock ? SnappyBlocks.asOneBlock(builder.build()) : builder.build();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

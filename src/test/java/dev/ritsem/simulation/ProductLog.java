@@ -71,6 +71,7 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
       bug = bug == null && (isBug(cause) || isOfVoter(event, cause)) ? cause : bug;
     }
     cluster.trace().note(line.toString());
+    cluster.mutation().logged(event.getFormattedMessage());
     if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
       warnings.add(invariant -> invariant.warned(machine.id(), event.getFormattedMessage()));
     }

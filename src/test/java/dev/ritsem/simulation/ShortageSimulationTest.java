@@ -32,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -191,7 +190,7 @@ class ShortageSimulationTest {
                 probes.stream().mapToInt(ProgressProbe::delayMs).max().orElseThrow(),
                 shortage == Shortage.PROGRESS ? STALL_MS : 0,
                 !replicas.fullDirectories().isEmpty(),
-                unreachable(),
+                process.cluster().unreachableFrom(machine.id()),
                 NodeRoom.UNLIMITED));
         BrokerRegistration own =
             BrokersImage.of(process.control().images().current()).find(machine.id());
@@ -221,18 +220,6 @@ class ShortageSimulationTest {
         } else if (own.epoch() == demotedEpoch && !own.fenced() && !own.inControlledShutdown()) {
           reached.add(Mechanism.RESTORED);
         }
-      }
-
-      private Set<BrokerId> unreachable() {
-        SimulatedNetwork network = process.cluster().network();
-        BrokerId self = process.machine().id();
-        return process.cluster().brokers().stream()
-            .filter(other -> !other.equals(self))
-            .filter(
-                other ->
-                    !network.isListening(other.value())
-                        || network.isCut(self.value(), other.value()))
-            .collect(Collectors.toSet());
       }
 
       private boolean isChosen() {

@@ -21,6 +21,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One compaction of one log, from the first byte read to the last segment put in place. Begun by
@@ -45,6 +47,8 @@ public final class LogCompaction implements LogWork {
    * @param bytesAfter of their replacements
    */
   public record Result(long cleanedUpToOffset, long bytesBefore, long bytesAfter) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
 
   /** A step begins no further batch after this time: some are slow to compress. */
   private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -71,6 +75,7 @@ public final class LogCompaction implements LogWork {
   private @Nullable CleanedSegment replacing;
   private long bytesBefore;
   private long bytesAfter;
+  private boolean hasWaited;
 
   /**
    * Begins a compaction. For the writer's thread; does not block.
@@ -136,6 +141,11 @@ public final class LogCompaction implements LogWork {
     try (memory) {
       return isCurrent() ? work() : overtaken();
     } catch (PeakMemory.NoMemoryNow e) {
+      if (!hasWaited) {
+        hasWaited = true;
+        LOG.info(
+            "The compaction of {} waits for memory for a large batch", log.id().topicPartition());
+      }
       return new Later();
     } catch (NoSuchFileException e) {
       // Retention has deleted a segment.

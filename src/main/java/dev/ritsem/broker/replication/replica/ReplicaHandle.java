@@ -302,7 +302,7 @@ public final class ReplicaHandle implements Partition {
 
   @Override
   public void refused(RecordBatch batch, ErrorCode error) {
-    refusedBatches.add(batch, error);
+    refusedBatches.addEarly(batch, error);
     chargeRefusals();
   }
 

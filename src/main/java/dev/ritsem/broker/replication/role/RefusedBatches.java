@@ -30,6 +30,9 @@ public final class RefusedBatches {
     private final int sequence;
     private final ErrorCode error;
 
+    /** See {@link #addEarly}. */
+    private boolean early;
+
     /** Whether it was there at the last {@link #forgetOld}. */
     private boolean old;
 
@@ -44,6 +47,19 @@ public final class RefusedBatches {
   public void add(RecordBatch batch, ErrorCode error) {
     if (batch.hasProducerId()) {
       add(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), error);
+    }
+  }
+
+  /**
+   * The same for a batch that did not reach the log's thread. Earlier batches may still be on their
+   * way there, and must not be taken for repeats.
+   */
+  public synchronized void addEarly(RecordBatch batch, ErrorCode error) {
+    Refused before = newest.get(batch.producerId());
+    add(batch, error);
+    Refused added = newest.get(batch.producerId());
+    if (added != null && !added.equals(before)) {
+      added.early = true;
     }
   }
 
@@ -82,7 +98,8 @@ public final class RefusedBatches {
     if (last != null
         && last.epoch == batch.producerEpoch()
         && !isSequenceBefore(last.sequence, missing)) {
-      return isSequenceBefore(last.sequence, sequence)
+      boolean wasOvertaken = last.early && isSequenceBefore(sequence, last.sequence);
+      return isSequenceBefore(last.sequence, sequence) || wasOvertaken
           ? last.error
           : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     }

@@ -47,6 +47,15 @@ class RefusedBatchesTest {
   }
 
   @Test
+  void aRefusalMayOvertakeABatchOnItsWayToTheLog() {
+    refused.addEarly(batch(PRODUCER, 10), ErrorCode.REQUEST_TIMED_OUT);
+    refused.addEarly(batch(PRODUCER, 13), ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(answer(10, 11)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(answer(10, 12)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(answer(10, 11)).as("the producer has given 10 up").isEqualTo(OUT_OF_ORDER);
+  }
+
+  @Test
   void aBatchThatWasStoredSinceCountsNoLonger() {
     refused.add(batch(PRODUCER, 10), ErrorCode.NOT_ENOUGH_REPLICAS);
     assertThat(answer(20, 25)).isEqualTo(OUT_OF_ORDER);

@@ -100,7 +100,7 @@ class SegmentsOfFollowersTest extends LogFixture {
       replicateAndCheckRetention();
     }
 
-    assertThat(log.footprint().segmentsInMemory()).isEqualTo(3);
+    assertThat(log.footprint().localSegments()).isEqualTo(3);
   }
 
   @Test

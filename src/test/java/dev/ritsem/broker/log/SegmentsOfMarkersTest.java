@@ -45,7 +45,7 @@ class SegmentsOfMarkersTest extends LogFixture {
 
     abortOften();
 
-    assertThat(log.footprint().segmentsInMemory()).isEqualTo(9);
+    assertThat(log.footprint().localSegments()).isEqualTo(9);
   }
 
   @Test
@@ -54,7 +54,7 @@ class SegmentsOfMarkersTest extends LogFixture {
 
     abortOften();
 
-    assertThat(log.footprint().segmentsInMemory()).isEqualTo(9);
+    assertThat(log.footprint().localSegments()).isEqualTo(9);
   }
 
   private void deliverOften() {
@@ -74,11 +74,11 @@ class SegmentsOfMarkersTest extends LogFixture {
     log.footprint().memoryIsShort(isShort);
 
     deliverOften();
-    assertThat(log.footprint().segmentsInMemory()).isEqualTo(segments);
+    assertThat(log.footprint().localSegments()).isEqualTo(segments);
 
     log.footprint().memoryIsCrowdedWhen(() -> false);
     checkRetentionLater();
-    assertThat(log.footprint().segmentsInMemory()).isEqualTo(segments + 1);
+    assertThat(log.footprint().localSegments()).isEqualTo(segments + 1);
   }
 
   @Test
@@ -98,12 +98,12 @@ class SegmentsOfMarkersTest extends LogFixture {
     abortOften();
     log.roll();
     appendMarker();
-    int segments = log.footprint().segmentsInMemory();
+    int segments = log.footprint().localSegments();
 
     assertThat(log.footprint().wouldRollEarly(TestBatches.of(clock.nowMs(), "a"))).isTrue();
     append("a");
     assertThat(log.footprint().wouldRollEarly(TestBatches.of(clock.nowMs(), "b"))).isFalse();
     checkRetentionLater();
-    assertThat(log.footprint().segmentsInMemory()).isEqualTo(segments + 1);
+    assertThat(log.footprint().localSegments()).isEqualTo(segments + 1);
   }
 }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * four fifths. Logs do not say who wrote a record, so replayed state belongs to {@link #NODE} and
  * counts against every account; a small account may grow all the same.
  *
- * <p>Followers cannot refuse what they replicate, and may follow many leaders. So they say when
- * they are {@linkplain #isShort short}, and their leaders then admit it only for small accounts.
- * The same holds once a leader's logs have grown by a tenth of the room while a follower was away.
+ * <p>Followers may follow many leaders. So they say when they are {@linkplain #isShort short}, and
+ * their leaders then admit state only for small accounts. The same holds while a follower is away,
+ * once it has {@linkplain Backlog missed} a tenth of the room.
  *
  * <p>Thread-safe.
  */
@@ -72,8 +72,8 @@ public final class MemoryBudget {
   private final Set<BrokerId> shortFollowers = new HashSet<>();
   private final Set<BrokerId> presentFollowers = new HashSet<>();
 
-  /** What the logs held when state was first admitted without a follower that is still away. */
-  private final Map<BrokerId, Long> logBytesAtAbsence = new HashMap<>();
+  /** The sum of all backlogs of each follower. Without zeros. */
+  private final Map<BrokerId, Long> missedBytes = new HashMap<>();
 
   private int replicationFactor = 1;
 
@@ -125,10 +125,6 @@ public final class MemoryBudget {
 
     long of(MemoryUse use) {
       return bytes.getOrDefault(use, 0L);
-    }
-
-    long ofLogs() {
-      return of(MemoryUse.PRODUCERS) + of(MemoryUse.SEGMENTS);
     }
 
     long ofCoordinators() {
@@ -185,6 +181,48 @@ public final class MemoryBudget {
     }
   }
 
+  /**
+   * By how much one log that this node leads has grown without each of its followers. What expires
+   * makes room, because the follower forgets it too, but only in the same log. Thread-safe.
+   */
+  public final class Backlog {
+    /** Guarded by the budget, like all below. */
+    private List<BrokerId> followers = List.of();
+
+    private List<BrokerId> inSync = List.of();
+
+    /** Negative if the log has shrunk. Mostly empty, so it is replaced instead of changed. */
+    private Map<BrokerId, Long> growth = Map.of();
+
+    private Backlog() {}
+
+    /** Sets the log's followers and its ISR; no followers if this node does not lead it. */
+    public void followersAre(List<BrokerId> all, List<BrokerId> isr) {
+      synchronized (MemoryBudget.this) {
+        followers = all;
+        inSync = isr;
+        add(0);
+      }
+    }
+
+    /** The log's charges have changed by so much. */
+    public void add(long bytes) {
+      synchronized (MemoryBudget.this) {
+        Map<BrokerId, Long> next = new HashMap<>();
+        for (BrokerId follower : followers) {
+          if (!inSync.contains(follower) || !presentFollowers.contains(follower)) {
+            next.put(follower, growth.getOrDefault(follower, 0L) + bytes);
+          }
+        }
+        growth.forEach(
+            (follower, old) -> missedBytes.merge(follower, -Math.max(0, old), Long::sum));
+        next.forEach((follower, now) -> missedBytes.merge(follower, Math.max(0, now), Long::sum));
+        missedBytes.values().removeIf(sum -> sum == 0);
+        growth = Map.copyOf(next);
+      }
+    }
+  }
+
   public MemoryBudget(long limit) {
     this.limit = limit;
     this.durableLimit = limit - limit / TRANSIENT_PART;
@@ -207,6 +245,11 @@ public final class MemoryBudget {
   /** An empty charge. */
   public Charge charge(String owner, MemoryUse use) {
     return new Charge(owner, use);
+  }
+
+  /** The backlog of a log without followers. */
+  public Backlog backlog() {
+    return new Backlog();
   }
 
   /** Decides whether an account may add durable state; charges nothing. Empty if it may. */
@@ -277,14 +320,8 @@ public final class MemoryBudget {
   }
 
   private boolean hasMissedMuch(BrokerId follower) {
-    if (presentFollowers.contains(follower)) {
-      return false;
-    }
-    // What was replayed or replicated is not this leader's doing.
-    Account unowned = accounts.get(NODE);
-    long logBytes = total.ofLogs() - (unowned == null ? 0 : unowned.ofLogs());
-    return logBytes - logBytesAtAbsence.computeIfAbsent(follower, first -> logBytes)
-        > durableLimit / AWAY_PART;
+    return !presentFollowers.contains(follower)
+        && missedBytes.getOrDefault(follower, 0L) > durableLimit / AWAY_PART;
   }
 
   /** A follower's connection has ended. If it was short, it will be so again when it is back. */
@@ -295,7 +332,6 @@ public final class MemoryBudget {
   /** A connected follower has said whether it {@link #isShort}. */
   public synchronized void followerIsShort(BrokerId follower, boolean isShortNow) {
     presentFollowers.add(follower);
-    logBytesAtAbsence.remove(follower);
     if (isShortNow) {
       shortFollowers.add(follower);
     } else {
@@ -311,6 +347,11 @@ public final class MemoryBudget {
   /** Whether there is more durable state than was ever admitted, as after a replay. */
   public synchronized boolean isOverfull() {
     return total.held() > durableLimit;
+  }
+
+  /** Whether durable state exceeds even the whole budget, or the heap is nearly full. */
+  public synchronized boolean isExhausted() {
+    return heapIsNearlyFull || total.held() > limit;
   }
 
   private boolean isSmall(long accountBytes) {

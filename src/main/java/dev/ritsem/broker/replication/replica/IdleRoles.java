@@ -50,6 +50,7 @@ public final class IdleRoles {
 
   private void lead(ReplicaHandle partition, IdleState idle, Assignment assignment) {
     partition.assignedToLead(assignment.leaderEpoch());
+    partition.logMemory().leads(node.self(), assignment.leaderAndIsr());
     idle.show(Role.LEADER, assignment.leaderEpoch(), assignment.replicas());
     if (assignment.replicas().size() == 1) {
       idle.take(null);
@@ -71,6 +72,7 @@ public final class IdleRoles {
 
   private void follow(ReplicaHandle partition, IdleState idle, LeaderEpoch epoch, BrokerId leader) {
     partition.assignedToLead(LeaderEpoch.NONE);
+    partition.logMemory().leadsNot();
     idle.show(Role.FOLLOWER, epoch, List.of());
     if (!(idle.dutyIn(epoch) instanceof IdleFollower)) {
       IdleFollower follower = new IdleFollower(idle.log(), epoch, idle::need, timer);

@@ -7,15 +7,22 @@ import dev.ritsem.broker.log.ClosedLog;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogFootprint;
 import dev.ritsem.broker.log.producer.ProducerListing;
+import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.RemoteLog;
+import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendRequest.Requester;
+import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +36,7 @@ final class LogMemory {
   private static final long SEGMENT_BYTES = 2_500;
 
   private final MemoryBudget budget;
+  private final MemoryBudget.Backlog backlog;
   private final Counted producers = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
@@ -65,20 +73,79 @@ final class LogMemory {
     }
 
     void follow(int count, String account) {
+      if (count == known) {
+        return;
+      }
+      long before = admittedBytes();
       if (count > known) {
         MemoryBudget.Charge charge =
             byAccount.computeIfAbsent(account, first -> budget.charge(first, use));
         charge.resize(charge.bytes() + (count - known) * bytesEach);
-      } else if (count < known) {
+      } else {
         byAccount.values().forEach(charge -> charge.resize(charge.bytes() * count / known));
         byAccount.values().removeIf(charge -> charge.bytes() == 0);
       }
       known = count;
+      long more = admittedBytes() - before;
+      if (more != 0) {
+        backlog.add(more);
+      }
+    }
+
+    /** What was replayed or replicated is not this leader's doing. */
+    private long admittedBytes() {
+      long sum = 0;
+      for (Map.Entry<String, MemoryBudget.Charge> one : byAccount.entrySet()) {
+        sum += one.getKey().equals(MemoryBudget.NODE) ? 0 : one.getValue().bytes();
+      }
+      return sum;
     }
   }
 
   LogMemory(MemoryBudget budget) {
     this.budget = budget;
+    this.backlog = budget.backlog();
+  }
+
+  /** This node leads the log. Any thread. */
+  void leads(BrokerId self, LeaderAndIsr committed) {
+    backlog.followersAre(
+        committed.replicas().stream().filter(other -> !other.equals(self)).toList(),
+        committed.isr());
+  }
+
+  /** This node does not lead the log. Any thread. */
+  void leadsNot() {
+    backlog.followersAre(List.of(), List.of());
+  }
+
+  /**
+   * Whether a follower may append these records now. Its leaders only estimate what it has missed,
+   * so an overfull node stops catching up with logs that add many producers. Records that are not
+   * committed wait only if memory is exhausted and the follower is behind: a producer may be
+   * waiting for them.
+   */
+  boolean hasRoomFor(FollowerFetchResponse.Records response, Log log) throws IOException {
+    if (!budget.isShort() || !(budget.isOverfull() || budget.isExhausted())) {
+      return true;
+    }
+    ByteBuffer batches = response.records().toByteBuffer();
+    Set<Long> added = new HashSet<>();
+    long from = log.view().logEndOffset();
+    long to = from;
+    for (int at = batches.position(); RecordBatch.fits(batches, at); ) {
+      RecordBatch batch = RecordBatch.at(batches, at);
+      if (added.size() <= ProducerStates.FEW && log.producers().isNew(batch)) {
+        added.add(batch.producerId());
+      }
+      to = batch.nextOffset();
+      at += batch.sizeInBytes();
+    }
+    if (added.isEmpty() || log.footprint().producerCount() + added.size() <= ProducerStates.FEW) {
+      return true;
+    }
+    boolean keepsUp = to >= response.logEndOffset() && added.size() <= ProducerStates.FEW;
+    return from >= response.highWatermark() && (keepsUp || !budget.isExhausted());
   }
 
   /** Decides whether an append may add a producer or a segment; empty if it may. */
@@ -224,6 +291,7 @@ final class LogMemory {
 
   /** The replica has ended. */
   void release() {
+    leadsNot();
     releaseProducers();
     segments.follow(0, MemoryBudget.NODE);
   }

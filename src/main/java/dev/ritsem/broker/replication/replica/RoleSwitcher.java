@@ -17,6 +17,7 @@ import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.fetch.FollowedPartition;
+import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.replica.LogOwnerCommand.WakeExtension;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.IsrHandover;
@@ -24,6 +25,8 @@ import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.broker.replication.role.LeaderRole;
 import dev.ritsem.broker.replication.role.ReplicaRole;
 import dev.ritsem.broker.replication.role.VerificationGuards;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,9 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   private @Nullable IdleRole predecessor;
 
   private boolean wakePending;
+
+  /** Whether the last records from a leader were dropped for lack of memory. */
+  private boolean lacksMemory;
 
   /** Begins when the role has processed its message. */
   private @Nullable Runnable truncation;
@@ -103,6 +109,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
       log.advanceHighWatermark(startOffset);
       log.deleteRecordsBefore(startOffset);
     }
+    partition.logMemory().leads(parts.node().self(), committed);
     ReplicaStatus before = partition.status();
     assignedPartitionEpoch = committed.partitionEpoch();
     boolean sameEpoch = before.leaderEpoch().equals(committed.leaderEpoch());
@@ -240,6 +247,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
 
   private FollowerRole beginToFollow(Log log, LeaderEpoch leaderEpoch, BrokerId leader) {
     leave();
+    partition.logMemory().leadsNot();
     extension = beginExtension(log, null);
     IdleState fromIdle = partition.idle();
     predecessor = fromIdle == null ? null : fromIdle.handOver(leaderEpoch);
@@ -332,6 +340,30 @@ final class RoleSwitcher implements ReplicaRole.Owner {
         .home()
         .reserve()
         .take(isOfBrokers ? Writer.COORDINATOR : Writer.FOLLOWER, bytes);
+  }
+
+  @Override
+  public boolean hasMemoryFor(FollowerFetchResponse.Records response) {
+    Log log = actor.log();
+    if (log == null || SystemTopics.isManagedByBrokers(partition.id().topic())) {
+      return true;
+    }
+    boolean lacked = lacksMemory;
+    try {
+      lacksMemory = !partition.logMemory().hasRoomFor(response, log);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the records of a fetch response cannot be read", e);
+    }
+    if (lacksMemory && !lacked) {
+      logger.warn(
+          "{}: no memory for more producer IDs; this replica stays behind at offset {} until some"
+              + " expire. Delete unused topics, move replicas away, or increase the heap",
+          log.id().topicPartition(),
+          log.view().logEndOffset());
+      // Old records bring producers that have expired already.
+      partition.maintain(LogOwnerCommand.Maintenance.PRODUCER_EXPIRATION);
+    }
+    return !lacksMemory;
   }
 
   @Override

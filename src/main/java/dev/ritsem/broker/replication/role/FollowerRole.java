@@ -50,6 +50,10 @@ public final class FollowerRole implements ReplicaRole {
   /** The pause after a refused request or damaged records. */
   public static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(20), Duration.ofMillis(500));
 
+  /** Memory returns slowly, and each attempt transfers the records again. */
+  private static final Backoff MEMORY_BACKOFF =
+      Backoff.of(Duration.ofMillis(20), Duration.ofSeconds(5));
+
   private final Log log;
   private final LeaderEpoch leaderEpoch;
   private final int bytesMax;
@@ -234,14 +238,21 @@ public final class FollowerRole implements ReplicaRole {
   }
 
   private void pause() {
+    pause(BACKOFF);
+  }
+
+  private void pause(Backoff backoff) {
     pausing = true;
-    owner.wakeAfter(BACKOFF.pauseMs(++failures));
+    owner.wakeAfter(backoff.pauseMs(++failures));
   }
 
   private void apply(FollowerFetchResponse response) {
     OptionalLong damagedBatch = log.integrity().batchWithEpochAfter(leaderEpoch.value());
     if (damagedBatch.isPresent()) {
       replaceLastBatch(damagedBatch.getAsLong());
+    } else if (response instanceof FollowerFetchResponse.Records records && lacksMemory(records)) {
+      followOffsets(records.highWatermark(), records.logStartOffset(), records.logEndOffset());
+      pause(MEMORY_BACKOFF);
     } else if (response instanceof FollowerFetchResponse.Records records && !hasRoomFor(records)) {
       // The log start offset must still arrive: it frees space.
       followOffsets(records.highWatermark(), records.logStartOffset(), records.logEndOffset());
@@ -262,6 +273,10 @@ public final class FollowerRole implements ReplicaRole {
       truncate((FollowerFetchResponse.Diverging) response);
     }
     awaitsFlush = tooManyUnflushed();
+  }
+
+  private boolean lacksMemory(FollowerFetchResponse.Records response) {
+    return response.records().sizeInBytes() > 0 && !owner.hasMemoryFor(response);
   }
 
   private boolean hasRoomFor(FollowerFetchResponse.Records response) {

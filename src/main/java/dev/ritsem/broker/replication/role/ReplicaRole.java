@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
+import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 
 /**
  * The role of a replica: {@link LeaderRole} or {@link FollowerRole}. Single-threaded, without
@@ -35,6 +36,9 @@ public sealed interface ReplicaRole permits LeaderRole, FollowerRole {
 
     /** Whether the disk has room for so many bytes of a follower, which then count as written. */
     boolean takesCopies(int bytes);
+
+    /** Whether the node has memory for the producers that these records add to a follower. */
+    boolean hasMemoryFor(FollowerFetchResponse.Records response);
 
     /** Call {@link #timeReached} after a while; replaces an earlier request. */
     void wakeAfter(long delayMs);

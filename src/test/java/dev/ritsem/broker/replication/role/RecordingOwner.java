@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.role;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
+import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +103,11 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   @Override
   public void fail(String what, Throwable fault) {
     throw new IllegalStateException(what, fault);
+  }
+
+  @Override
+  public boolean hasMemoryFor(FollowerFetchResponse.Records response) {
+    return true;
   }
 
   @Override

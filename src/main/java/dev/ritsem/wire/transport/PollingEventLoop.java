@@ -1,5 +1,6 @@
 package dev.ritsem.wire.transport;
 
+import dev.ritsem.base.concurrent.UnorderedTask;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -9,16 +10,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop that polls its sockets between slow tasks. Netty's own looks at the time only after
- * every 64 tasks, and a task here can be an actor's whole mailbox.
+ * every 64 tasks, and a task here can be an actor's whole mailbox. Other tasks overtake a {@link
+ * LoopBacklog} of actors.
  */
 final class PollingEventLoop extends SingleThreadIoEventLoop {
   /** No further task begins after so much time without a look at the sockets. */
   static final long TASK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private final LoopBacklog backlog =
+      new LoopBacklog(super::execute, () -> ticker().nanoTime(), TASK_NANOS_MAX);
+
   private long tasksBeganNanos;
 
   PollingEventLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory sockets) {
     super(parent, thread, sockets);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (task instanceof UnorderedTask unordered) {
+      backlog.execute(unordered);
+    } else {
+      super.execute(task);
+    }
   }
 
   @Override

@@ -5,10 +5,12 @@ import akka.dispatch.ExecutorServiceConfigurator;
 import akka.dispatch.ExecutorServiceFactory;
 import akka.dispatch.MonitorableThreadFactory;
 import com.typesafe.config.Config;
+import dev.ritsem.base.concurrent.UnorderedTask;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,20 +72,23 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
       loops.use();
     }
 
+    /** Only a mailbox is a {@link ForkJoinTask}: Akka wraps all other tasks. */
+    @Override
+    public void execute(Runnable task) {
+      loop.execute(
+          task instanceof ForkJoinTask ? (UnorderedTask) () -> run(task) : () -> run(task));
+    }
+
     /**
      * An error such as OutOfMemoryError ends the actor system, as on Akka's own threads. The loop
      * would log it, and the actor would continue in an unknown state.
      */
-    @Override
-    public void execute(Runnable task) {
-      loop.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (Throwable e) {
-              onError.uncaughtException(Thread.currentThread(), e);
-            }
-          });
+    private void run(Runnable task) {
+      try {
+        task.run();
+      } catch (Throwable e) {
+        onError.uncaughtException(Thread.currentThread(), e);
+      }
     }
 
     @Override

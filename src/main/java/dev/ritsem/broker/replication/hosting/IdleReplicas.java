@@ -135,7 +135,7 @@ final class IdleReplicas {
   /**
    * Closes the logs that are not used.
    *
-   * @param replicas all that have an actor, without those that wait for a role or have failed
+   * @param replicas candidates that have an actor
    */
   void closeUnused(Stream<ReplicaEntityRef> replicas) {
     unused.clear();
@@ -143,7 +143,7 @@ final class IdleReplicas {
     closeNext();
   }
 
-  private boolean isUnused(ReplicaEntityRef replica) {
+  boolean isUnused(ReplicaEntityRef replica) {
     ReplicaHandle partition = replica.partition();
     ReplicaStatus status = partition.status();
     // It may have been deleted or moved since it was found.

@@ -140,6 +140,12 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private record MaintenanceDue(LogOwnerCommand.Maintenance task) implements Command {}
 
   /**
+   * @param unused the replicas whose logs were found unused before the round
+   */
+  private record MaintenanceEnded(LogOwnerCommand.Maintenance task, List<ReplicaEntityRef> unused)
+      implements Command, DeadLetterSuppression {}
+
+  /**
    * The parts that it needs.
    *
    * @param brokerEpoch of this broker's registration since it started; -1 before that
@@ -169,6 +175,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final TimerScheduler<Command> timers;
   private final ReplicaEntities replicas;
   private final IdleReplicas idle;
+  private final MaintenanceRounds rounds;
   private final SettlingReplicas settling = new SettlingReplicas();
   private final OfflineReplicas offline;
   private final DirectoryChanges directoryChanges;
@@ -190,6 +197,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     super(context);
     this.timers = timers;
     this.parts = parts;
+    this.rounds = new MaintenanceRounds(context.getSystem().dispatchers(), parts.eventLoops());
 
     Settings settings = parts.settings().get();
     every(
@@ -289,6 +297,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         .onMessage(ReplicaClosed.class, this::onReplicaClosed)
         .onMessage(ReplicaStopped.class, this::onReplicaStopped)
         .onMessage(MaintenanceDue.class, this::onMaintenanceDue)
+        .onMessage(MaintenanceEnded.class, this::onMaintenanceEnded)
         .onMessage(MoveReplica.class, this::onMoveReplica)
         .onMessage(CopyReady.class, this::onCopyReady)
         .onMessage(CopyInPlace.class, this::onCopyInPlace)
@@ -577,13 +586,32 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private Behavior<Command> onMaintenanceDue(MaintenanceDue due) {
     removeStrayReplicasOnce();
-    replicas.assigned().forEach(replica -> replica.partition().maintain(due.task()));
-    if (due.task() == LogOwnerCommand.Maintenance.RETENTION) {
-      idle.startExpired();
-      idle.closeUnused(replicas.assigned().stream());
-      dropDeletedTopics();
+    LogOwnerCommand.Maintenance task = due.task();
+    if (task == LogOwnerCommand.Maintenance.FLUSH) {
+      // It must not be late, and touches no file on an event loop.
+      replicas.assigned().forEach(replica -> replica.partition().maintain(task));
+    } else if (!rounds.defer(task)) {
+      List<ReplicaEntityRef> unused = replicas.assigned().stream().filter(idle::isUnused).toList();
+      getContext()
+          .pipeToSelf(
+              rounds.begin(task, replicas.assigned()),
+              (nothing, fault) -> new MaintenanceEnded(task, unused));
     }
     return this;
+  }
+
+  private Behavior<Command> onMaintenanceEnded(MaintenanceEnded ended) {
+    if (shutdown != null) {
+      return this;
+    }
+    if (ended.task() == LogOwnerCommand.Maintenance.RETENTION) {
+      idle.startExpired();
+      idle.closeUnused(
+          ended.unused().stream()
+              .filter(replica -> replicas.find(replica.partition().id()) == replica));
+      dropDeletedTopics();
+    }
+    return rounds.ended(ended.task()) ? onMaintenanceDue(new MaintenanceDue(ended.task())) : this;
   }
 
   private void dropDeletedTopics() {

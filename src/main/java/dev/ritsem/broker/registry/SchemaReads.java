@@ -1,5 +1,7 @@
 package dev.ritsem.broker.registry;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.broker.registry.SchemaIds.Registered;
 import dev.ritsem.wire.registryclient.RegistryException;
@@ -236,14 +238,14 @@ final class SchemaReads {
     return subject(session).all().stream()
         .filter(one -> session.call().isSet(DELETED) || !one.deleted())
         .filter(
-            one ->
-                IntStream.range(0, keys.size())
-                    .allMatch(
-                        i -> {
-                          session.deadline().check();
-                          return SubjectRules.property(one.content().metadata(), keys.get(i))
-                              .equals(values.get(i));
-                        }))
+            one -> {
+              session.deadline().check();
+              JsonFragment metadata = one.content().metadata();
+              JsonNode properties =
+                  metadata == null ? MissingNode.getInstance() : metadata.tree().path("properties");
+              return IntStream.range(0, keys.size())
+                  .allMatch(i -> properties.path(keys.get(i)).asText("").equals(values.get(i)));
+            })
         .reduce((before, after) -> after)
         .map(found -> RegistryReply.json(view(session, found)))
         .orElseThrow(() -> RegistryException.noSchema("no version has these properties"));

@@ -134,7 +134,7 @@ record SubjectRules(RegistryState state, String subject) {
   }
 
   /** A property of a schema's metadata; empty if it has none. */
-  static String property(@Nullable JsonFragment metadata, String name) {
+  private static String property(@Nullable JsonFragment metadata, String name) {
     return metadata == null ? "" : metadata.textAt("properties", name);
   }
 }

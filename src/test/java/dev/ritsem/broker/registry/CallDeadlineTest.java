@@ -65,6 +65,20 @@ class CallDeadlineTest {
   }
 
   @Test
+  void theMetadataOfAVersionAreParsedOnceForAllKeys() {
+    RegistryInMemory one = new RegistryInMemory();
+    String body =
+        "{\"metadata\":{\"properties\":{\"a\":\"1\",\"b\":\"2\"}},"
+            + RegistryInMemory.body(schema(1)).substring(1);
+    assertThat(one.post("/subjects/a/versions", body)).startsWith("200 ");
+    one.useClock(new TickingClock());
+    String path = "/subjects/a/metadata?key=a&value=1" + "&key=b&value=2&key=c&value=".repeat(20);
+
+    assertThat(one.get(path)).startsWith("200 ");
+    assertThat(one.get(path + "&key=a&value=2")).startsWith("404 ");
+  }
+
+  @Test
   void searchingTheMetadataOfAllVersionsTimesOut() {
     assertThat(registry.get("/subjects/a/metadata?key=owner&value=ada")).startsWith(TIMED_OUT);
   }

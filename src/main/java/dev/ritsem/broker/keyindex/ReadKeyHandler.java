@@ -36,8 +36,12 @@ public final class ReadKeyHandler {
     this.readers = FairExecutor.inOrder(readers);
   }
 
-  /** The caller has checked the ACL. */
-  public CompletionStage<KeyPage> read(KeyRead read, RequestContext context) {
+  /**
+   * The caller has checked the ACL.
+   *
+   * @param owner accounts take turns
+   */
+  public CompletionStage<KeyPage> read(KeyRead read, RequestContext context, String owner) {
     Partition partition = partitions.byName(read.topic(), read.partition());
     if (!partition.view().config().hasKeyIndex()) {
       throw new WireException(
@@ -45,7 +49,6 @@ public final class ReadKeyHandler {
           "Topic %s has no key index. Create a topic with %s=true."
               .formatted(read.topic(), KeySequences.TOPIC_CONFIG));
     }
-    Object owner = context.connection().owner();
     CompletionStage<Optional<KeyPage>> page =
         KeyIndexExtension.find(partition, read)
             .thenCompose(
@@ -61,7 +64,7 @@ public final class ReadKeyHandler {
                     inTime.orElseThrow(() -> new WireException(ErrorCode.REQUEST_TIMED_OUT))));
   }
 
-  private CompletionStage<Optional<KeyPage>> readInTurn(LocatedPage located, Object owner) {
+  private CompletionStage<Optional<KeyPage>> readInTurn(LocatedPage located, String owner) {
     CompletableFuture<Optional<KeyPage>> page = new CompletableFuture<>();
     Runnable refuse =
         () ->

@@ -60,8 +60,8 @@ public final class NodeRegistry {
   private static final int THREADS = 2;
 
   /**
-   * The calls of one user in flight to the leader. Responses on a connection arrive in order, so
-   * many large ones would delay all other users. {@link OpenCalls} bounds the calls that wait.
+   * The calls of one user in flight to the leader. With many users at a time, some share a
+   * connection, whose responses arrive in order. {@link OpenCalls} bounds the calls that wait.
    */
   static final int FORWARDED_OF_USER_MAX = 2;
 
@@ -322,7 +322,7 @@ public final class NodeRegistry {
   }
 
   /** The user, or the address of clients without a login. */
-  static Object ownerOf(RequestAccess user) {
+  private static Object ownerOf(RequestAccess user) {
     KafkaPrincipal principal = user.request().principal();
     return principal.equals(KafkaPrincipal.ANONYMOUS) ? user.request().clientAddress() : principal;
   }

@@ -98,14 +98,15 @@ final class PayloadReader {
    * Reads the records of a batch.
    *
    * @param used all schemas that it names
+   * @param owner accounts take turns
    */
   CompletionStage<List<RecordError>> read(
       ValidatedBatches batches,
       boolean keys,
       boolean values,
       List<NamedSchema> used,
-      RequestAccess client) {
-    Object owner = NodeRegistry.ownerOf(client);
+      RequestAccess client,
+      String owner) {
     Executor place = threads.of(owner);
     Map<NamedSchema, Known> parsed = new HashMap<>();
     CompletionStage<Long> length =

@@ -107,7 +107,8 @@ public final class RegisteredSchemas implements TopicSchemas {
       ValidatedBatches batches,
       @Nullable Set<NamedSchema> keys,
       @Nullable Set<NamedSchema> values,
-      RequestAccess client) {
+      RequestAccess client,
+      String payer) {
     return reader.read(
         batches,
         keys != null,
@@ -116,6 +117,7 @@ public final class RegisteredSchemas implements TopicSchemas {
             .flatMap(one -> one == null ? Stream.of() : one.stream())
             .distinct()
             .toList(),
-        client);
+        client,
+        payer);
   }
 }

@@ -144,7 +144,11 @@ final class RecordStream {
                         .thenApply(
                             state ->
                                 records.pager(
-                                    state, query, schemas.apply(call.access()), timersOf(stream))),
+                                    call.owner(),
+                                    state,
+                                    query,
+                                    schemas.apply(call.access()),
+                                    timersOf(stream))),
                     stream,
                     clock,
                     searches,

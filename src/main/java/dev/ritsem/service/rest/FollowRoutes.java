@@ -183,7 +183,7 @@ final class FollowRoutes {
             .filter(partition -> !known.containsKey(partition))
             .map(partition -> new TopicPartition(topic.name(), partition))
             .toList();
-    return find(others, from, LEADER_PAUSES_MAX)
+    return find(call.owner(), others, from, LEADER_PAUSES_MAX)
         .thenApply(
             offsets -> {
               SortedMap<Integer, Long> all = new TreeMap<>();
@@ -201,8 +201,8 @@ final class FollowRoutes {
 
   /** Waits for leaders, but not for long: a new topic gets them at once. */
   private CompletionStage<Map<TopicPartition, Long>> find(
-      List<TopicPartition> partitions, long from, int pausesLeft) {
-    return offsets(partitions, from)
+      String user, List<TopicPartition> partitions, long from, int pausesLeft) {
+    return offsets(user, partitions, from)
         .thenCompose(
             found -> {
               if (found.keySet().containsAll(partitions)) {
@@ -215,13 +215,13 @@ final class FollowRoutes {
               return Patterns.after(
                   Duration.ofMillis(LEADER_PAUSE_MS),
                   system,
-                  () -> find(partitions, from, pausesLeft - 1));
+                  () -> find(user, partitions, from, pausesLeft - 1));
             });
   }
 
   /** Partitions without a record from this time on begin at their end. */
   private CompletionStage<Map<TopicPartition, Long>> offsets(
-      List<TopicPartition> partitions, long from) {
+      String user, List<TopicPartition> partitions, long from) {
     if (partitions.isEmpty()) {
       return CompletableFuture.completedFuture(Map.of());
     }
@@ -229,7 +229,7 @@ final class FollowRoutes {
     return from == TopicReader.END
         ? ends
         : ends.thenCombine(
-            reader.offsets(partitions, from),
+            reader.offsets(user, partitions, from),
             (last, found) -> {
               Map<TopicPartition, Long> all = new HashMap<>(last);
               all.keySet().retainAll(found.keySet());

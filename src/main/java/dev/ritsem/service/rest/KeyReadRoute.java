@@ -8,9 +8,12 @@ import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.wire.calls.KeyRead;
+import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The endpoint that reads one page of a key's records, with a {@code ReadKey} call to the leader.
@@ -20,7 +23,7 @@ import java.util.concurrent.Executor;
  */
 record KeyReadRoute(
     ServiceContext node,
-    KeyReader reader,
+    BrokerClient leaders,
     UserTopics topics,
     UserQuotas quotas,
     UserMemory pending,
@@ -45,6 +48,7 @@ record KeyReadRoute(
 
   private CompletionStage<HttpReply> answer(HttpCall call) {
     KeyRead read = request(call);
+    KeyReader reader = new KeyReader(PayerTag.on(ApiKeys.ENVELOPE, leaders, call::owner), threads);
     KeyPageReply reply =
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()));
     return pending.during(

@@ -9,7 +9,6 @@ import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.broker.http.UserTurns;
 import dev.ritsem.client.internal.browse.TopicReader;
-import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.consume.HttpConsumer;
@@ -103,8 +102,7 @@ final class RestRoutes {
     this.appendToKey =
         new KeyAppendRoute(
             produce, new NodeConnector(keyLeaders, node.nodeId(), node.clock()), node.system());
-    this.readKey =
-        new KeyReadRoute(node, new KeyReader(keyLeaders, threads), topics, quotas, memory, threads);
+    this.readKey = new KeyReadRoute(node, keyLeaders, topics, quotas, memory, threads);
   }
 
   LocalConsumers consumers() {

@@ -43,6 +43,8 @@ public final class RequestDecoder {
   private static final Set<ApiKeys> WITH_PAYER =
       EnumSet.of(
           ApiKeys.PRODUCE,
+          ApiKeys.LIST_OFFSETS,
+          ApiKeys.ENVELOPE,
           ApiKeys.OFFSET_COMMIT,
           ApiKeys.ADD_PARTITIONS_TO_TXN,
           ApiKeys.INITIALIZE_SHARE_GROUP_STATE,

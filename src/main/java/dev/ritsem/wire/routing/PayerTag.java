@@ -10,7 +10,8 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * A tagged field (KIP-482) with which a broker names the account that pays for what its request
- * stores. Only believe it from a sender that may act for the cluster.
+ * stores, and in whose turn it is served. Only believe it from a sender that may act for the
+ * cluster.
  */
 public final class PayerTag {
   /** Far from the tags that Apache Kafka assigns. */
@@ -38,10 +39,10 @@ public final class PayerTag {
     return Optional.empty();
   }
 
-  /** The same brokers, with a payer in each produce request. Each may be sent only once. */
-  public static BrokerClient onProduce(BrokerClient brokers, Supplier<String> payer) {
+  /** The same brokers, with a payer in each request of one API. */
+  public static BrokerClient on(ApiKeys tagged, BrokerClient brokers, Supplier<String> payer) {
     return (broker, api, request, version) -> {
-      if (api == ApiKeys.PRODUCE) {
+      if (api == tagged && in(request).isEmpty()) {
         add(request, payer.get());
       }
       return brokers.send(broker, api, request, version);

@@ -76,14 +76,14 @@ class ReadKeyHandlerTest {
                 new Class<?>[] {Connection.class},
                 (proxy, method, arguments) ->
                     switch (method.getName()) {
-                      case "owner" -> user;
                       case "eventLoop" -> channel.eventLoop();
                       default -> null;
                     });
     return handler
         .read(
             new KeyRead("topic", 0, new byte[] {'a'}, 1, 1, 1, false),
-            new RequestContext(connection, ApiKeys.ENVELOPE, (short) 0, 1, user, false))
+            new RequestContext(connection, ApiKeys.ENVELOPE, (short) 0, 1, user, false),
+            user)
         .toCompletableFuture();
   }
 }

@@ -102,7 +102,7 @@ class RegisteredSchemasTest {
     List<NamedSchema> used =
         IntStream.rangeClosed(1, schemas).mapToObj(id -> new NamedSchema(id, null)).toList();
     return reader
-        .read(batch(records), false, true, used, ada)
+        .read(batch(records), false, true, used, ada, "ada")
         .handle(
             (errors, failure) ->
                 CompletionCause.ofNullable(failure) instanceof BatchRejected refusal
@@ -137,15 +137,16 @@ class RegisteredSchemasTest {
     NamedSchema ride = new NamedSchema(1, null);
     Set<NamedSchema> used = Set.of(ride);
     leader.reply = number -> avro("first", "boolean");
-    assertThat(get(schemas.read(batch(1), null, used, ada)).toString()).contains("neither 0 nor 1");
+    assertThat(get(schemas.read(batch(1), null, used, ada, "ada")).toString())
+        .contains("neither 0 nor 1");
 
     leader.reply = number -> "{\"1\":{\"problem\":\"\",\"guid\":\"first\"}}";
     get(schemas.find(rides, used, ada));
-    assertThat(get(schemas.read(batch(1), null, used, ada))).isNotEmpty();
+    assertThat(get(schemas.read(batch(1), null, used, ada, "ada"))).isNotEmpty();
     leader.reply = number -> "{\"1\":{\"problem\":\"\",\"guid\":\"second\"}}";
     get(schemas.find(rides, used, ada));
     leader.reply = number -> avro("second", "int");
-    assertThat(get(schemas.read(batch(1), null, used, ada))).isEmpty();
+    assertThat(get(schemas.read(batch(1), null, used, ada, "ada"))).isEmpty();
   }
 
   private static String avro(String guid, String type) {
@@ -170,7 +171,7 @@ class RegisteredSchemasTest {
             1_000_000);
     byte[] zeros = ("[" + "0,".repeat(10_000) + "0]").getBytes(StandardCharsets.UTF_8);
 
-    assertThatThrownBy(() -> get(reader.read(batch(1, zeros), false, true, FIRST, ada)))
+    assertThatThrownBy(() -> get(reader.read(batch(1, zeros), false, true, FIRST, ada, "ada")))
         .hasMessageContaining("took too long");
     assertThat(seconds).hasValueLessThan(20);
   }
@@ -192,18 +193,18 @@ class RegisteredSchemasTest {
                   return 0;
                 }),
             1_000_000);
-    get(reader.read(batch(1), false, true, FIRST, ada));
+    get(reader.read(batch(1), false, true, FIRST, ada, "ada"));
     looks.drainPermits();
     CompletableFuture<Integer> stuck = new CompletableFuture<>();
     gate.set(stuck);
     try {
-      var unused = reader.read(batch(1), false, true, FIRST, ada);
+      var unused = reader.read(batch(1), false, true, FIRST, ada, "ada");
       looks.acquire();
       gate.set(CompletableFuture.completedFuture(0));
-      var second = reader.read(batch(1), false, true, FIRST, ada);
+      var second = reader.read(batch(1), false, true, FIRST, ada, "ada");
 
-      RequestAccess bob = new RequestAccess(new SomeRequest("bob"), null);
-      assertThat(get(reader.read(batch(1), false, true, FIRST, bob))).isEmpty();
+      // Also if the same node writes for both.
+      assertThat(get(reader.read(batch(1), false, true, FIRST, ada, "bob"))).isEmpty();
       assertThat(second.toCompletableFuture()).isNotDone();
     } finally {
       stuck.complete(0);

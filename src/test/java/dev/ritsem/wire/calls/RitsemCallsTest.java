@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
 import dev.ritsem.broker.server.ClientConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.cluster.RitsemCallHandler;
 import dev.ritsem.wire.calls.BalancerCommand.Command;
 import dev.ritsem.wire.calls.MeasuredLoads.Traffic;
 import dev.ritsem.wire.calls.RitsemCalls.Empty;
+import dev.ritsem.wire.routing.PayerTag;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,23 @@ class RitsemCallsTest {
         RitsemCalls.DESCRIBE_CONSOLE,
         new RitsemCalls.ConsoleRequest("records"),
         new ConsoleReport("http://node-1", new TreeMap<>(Map.of(29L, 1.5))));
+  }
+
+  @Test
+  void aTopicIsReadInTheTurnOfTheUserThatANodeNames() {
+    node.addRead(
+        RitsemCalls.DESCRIBE_CLIENTS,
+        empty -> "orders",
+        (empty, caller, account) -> {
+          throw new WireException(ErrorCode.REQUEST_TIMED_OUT, "busy for " + account);
+        });
+    EnvelopeRequestData request = RitsemCalls.DESCRIBE_CLIENTS.request(new Empty());
+    PayerTag.add(request, "User:ada");
+
+    EnvelopeResponseData response = HandlerCalls.call(node, 0, request, EnvelopeResponseData.class);
+
+    assertThatThrownBy(() -> RitsemCalls.DESCRIBE_CLIENTS.result(response))
+        .hasMessage("busy for User:ada");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.forwarding;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.wire.transport.ClientNetwork;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.apache.kafka.common.acl.AclOperation;
@@ -21,6 +22,12 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
     return new EnvelopeUser(access.request().principal(), access.request().clientAddress());
   }
 
+  /** The same as {@link RequestAccess#account}. */
+  public String account() {
+    return (principal.equals(KafkaPrincipal.ANONYMOUS) ? ClientNetwork.of(address) : principal)
+        .toString();
+  }
+
   /** Writes the user into a request. */
   public EnvelopeRequestData addTo(EnvelopeRequestData request) {
     return request
@@ -34,13 +41,20 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
    * @param sender must be a broker if the request is for another user
    * @throws WireException if it may not send it, or the user cannot be read
    */
-  // Kafka's generated readers throw a plain RuntimeException for malformed fields.
   public static @Nullable EnvelopeUser in(EnvelopeRequestData request, RequestAccess sender) {
+    if (request.requestPrincipal() != null) {
+      sender.requireOnCluster(AclOperation.CLUSTER_ACTION);
+    }
+    return namedIn(request);
+  }
+
+  /** Like {@link #in}, for a request that this broker has made. */
+  // Kafka's generated readers throw a plain RuntimeException for malformed fields.
+  public static @Nullable EnvelopeUser namedIn(EnvelopeRequestData request) {
     byte[] principal = request.requestPrincipal();
     if (principal == null) {
       return null;
     }
-    sender.requireOnCluster(AclOperation.CLUSTER_ACTION);
     try {
       return new EnvelopeUser(
           PRINCIPALS.deserialize(principal), InetAddress.getByAddress(request.clientHostAddress()));

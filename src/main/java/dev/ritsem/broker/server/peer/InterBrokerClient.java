@@ -6,18 +6,23 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.fetch.PeerAddresses;
+import dev.ritsem.broker.server.forwarding.EnvelopeUser;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.BrokerConnection;
 import dev.ritsem.wire.transport.BrokerConnector;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.NetworkException;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends Kafka requests from this broker to others. Each API has its own connection, opened with the
  * first request, because responses are in order and some wait for others: that to
- * AddPartitionsToTxn for the markers of the previous transaction. Thread-safe. Must be closed
+ * AddPartitionsToTxn for the markers of the previous transaction. Where a user can make its
+ * requests wait, it gets a connection to itself ({@link UserLanes}). Thread-safe. Must be closed
  * before the event loops.
  */
 public final class InterBrokerClient implements BrokerClient, AutoCloseable {
@@ -38,9 +44,18 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
   private final ImagePublisher.Subscription subscription;
   private volatile boolean closed;
 
-  private record Key(BrokerId broker, ApiKeys api, Object user) {}
+  private record Key(BrokerId broker, ApiKeys api, Object purpose) {}
 
-  private record Peer(BrokerAddress address, BrokerConnection connection) {}
+  /** Its lanes are used only while {@link #peers} computes its key. */
+  private record Peer(BrokerAddress address, UserLanes<BrokerConnection> lanes) {
+    void close() {
+      for (BrokerConnection connection : lanes.connections()) {
+        var unused = connection.close();
+      }
+    }
+  }
+
+  private record Taken(Peer peer, BrokerConnection connection) {}
 
   /** A request without a response. */
   private record Open(BrokerId to, CompletableFuture<ApiMessage> response) {
@@ -84,13 +99,13 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
 
   @Override
   public BrokerClient withOwnConnections() {
-    Object user = new Object();
+    Object purpose = new Object();
     return (broker, api, request, highestVersion) ->
-        send(user, broker, api, request, highestVersion);
+        send(purpose, broker, api, request, highestVersion);
   }
 
   private CompletionStage<ApiMessage> send(
-      Object user, BrokerId broker, ApiKeys api, ApiMessage request, short highestVersion) {
+      Object purpose, BrokerId broker, ApiKeys api, ApiMessage request, short highestVersion) {
     BrokerAddress address = addresses.find(broker);
     if (address == null) {
       return CompletableFuture.failedFuture(
@@ -99,15 +114,50 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
     if (closed) {
       return CompletableFuture.failedFuture(new DisconnectException("this broker is stopping"));
     }
-    CompletableFuture<ApiMessage> response =
-        peers
-            .compute(new Key(broker, api, user), (key, known) -> at(address, known))
-            .connection()
-            .send(api, request, highestVersion);
+    Key key = new Key(broker, api, purpose);
+    String user = userOf(api, request);
+    Taken taken = begin(key, address, user);
+    CompletableFuture<ApiMessage> response = taken.connection().send(api, request, highestVersion);
     Open added = new Open(broker, response);
     open.add(added);
     added.failIfFenced(images.current());
-    return response.whenComplete((done, failure) -> open.remove(added));
+    return response.whenComplete(
+        (done, failure) -> {
+          open.remove(added);
+          end(key, taken.peer(), user);
+        });
+  }
+
+  /** For whom a request is sent; empty for this broker, and where no user can delay responses. */
+  private static String userOf(ApiKeys api, ApiMessage request) {
+    if (request instanceof EnvelopeRequestData envelope) {
+      EnvelopeUser user = EnvelopeUser.namedIn(envelope);
+      return user == null ? PayerTag.in(request).orElse("") : user.account();
+    }
+    return api == ApiKeys.PRODUCE || api == ApiKeys.LIST_OFFSETS
+        ? PayerTag.in(request).orElse("")
+        : "";
+  }
+
+  private Taken begin(Key key, BrokerAddress address, String user) {
+    AtomicReference<Taken> taken = new AtomicReference<>();
+    peers.compute(
+        key,
+        (same, known) -> {
+          Peer peer = at(address, known);
+          taken.set(new Taken(peer, peer.lanes().begin(user)));
+          return peer;
+        });
+    return Objects.requireNonNull(taken.get());
+  }
+
+  private void end(Key key, Peer peer, String user) {
+    peers.compute(
+        key,
+        (same, current) -> {
+          peer.lanes().end(user);
+          return current;
+        });
   }
 
   private Peer at(BrokerAddress address, @Nullable Peer known) {
@@ -115,9 +165,11 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
       if (known.address().equals(address)) {
         return known;
       }
-      var unused = known.connection().close();
+      known.close();
     }
-    return new Peer(address, new BrokerConnection(address, dialler, options, event -> {}));
+    return new Peer(
+        address,
+        new UserLanes<>(() -> new BrokerConnection(address, dialler, options, event -> {})));
   }
 
   /** Ends all connections; requests without a response fail. */
@@ -125,8 +177,13 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
   public void close() {
     closed = true;
     subscription.cancel();
-    for (Peer peer : peers.values()) {
-      var unused = peer.connection().close();
+    for (Key key : peers.keySet()) {
+      peers.computeIfPresent(
+          key,
+          (same, peer) -> {
+            peer.close();
+            return peer;
+          });
     }
   }
 }

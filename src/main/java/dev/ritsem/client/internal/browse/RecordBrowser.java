@@ -38,9 +38,17 @@ public final class RecordBrowser {
     return new RecordSearch(reader, query, schemas, clock, timers);
   }
 
-  /** Creates the search for one page without starting it. */
+  /**
+   * Creates the search for one page without starting it.
+   *
+   * @param user of the node, in whose turn the leaders search by time
+   */
   public RecordPager pager(
-      ClusterState state, PageQuery query, @Nullable SchemaDecoder schemas, Timers timers) {
-    return new RecordPager(reader, state, query, schemas, timers, threads);
+      String user,
+      ClusterState state,
+      PageQuery query,
+      @Nullable SchemaDecoder schemas,
+      Timers timers) {
+    return new RecordPager(reader.forUser(user), state, query, schemas, timers, threads);
   }
 }

@@ -150,7 +150,16 @@ public final class TopicReader {
    */
   public CompletionStage<Map<TopicPartition, Long>> offsets(
       Collection<TopicPartition> partitions, long timestamp) {
+    return reader.offsets(byLeader(partitions), timestamp);
+  }
 
+  /** The same for a user who chooses the time, because a search can take long. */
+  public CompletionStage<Map<TopicPartition, Long>> offsets(
+      String user, Collection<TopicPartition> partitions, long timestamp) {
+    return reader.forUser(user).offsets(byLeader(partitions), timestamp);
+  }
+
+  private Map<BrokerId, List<TopicPartition>> byLeader(Collection<TopicPartition> partitions) {
     Map<BrokerId, List<TopicPartition>> byLeader = new HashMap<>();
     for (TopicPartition partition : partitions) {
       TopicLeaders topic = metadata.topic(partition.topic());
@@ -159,6 +168,6 @@ public final class TopicReader {
         byLeader.computeIfAbsent(leader, first -> new ArrayList<>()).add(partition);
       }
     }
-    return reader.offsets(byLeader, timestamp);
+    return byLeader;
   }
 }

@@ -17,6 +17,7 @@ import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.ConfigRequests;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.routing.Responses;
 import dev.ritsem.wire.routing.TimeLimitedBrokers;
 import java.util.Collection;
@@ -102,6 +103,21 @@ public final class ClusterReader {
                 .thenApplyAsync(response -> response, thread);
     this.cluster = new ClusterClient(onThread, any);
     this.parts = new ClusterClient(new TimeLimitedBrokers(onThread), any);
+  }
+
+  private ClusterReader(ClusterClient cluster, ClusterClient parts, MemoryBudget budget) {
+    this.cluster = cluster;
+    this.parts = parts;
+    this.budget = budget;
+  }
+
+  /** The same within a node, for one of its users: searches by time wait for no other user's. */
+  public ClusterReader forUser(String account) {
+    return new ClusterReader(
+        new ClusterClient(
+            PayerTag.on(ApiKeys.LIST_OFFSETS, cluster.brokers(), () -> account), cluster.any()),
+        parts,
+        budget);
   }
 
   /** For one look into a log. */

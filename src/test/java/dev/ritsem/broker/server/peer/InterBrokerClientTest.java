@@ -19,9 +19,11 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.SocketServer;
 import dev.ritsem.broker.server.SocketServerSettings;
+import dev.ritsem.broker.server.forwarding.EnvelopeUser;
 import dev.ritsem.broker.server.handler.cluster.ApiVersionsHandler;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.ConnectionSecurity;
 import dev.ritsem.wire.transport.EventLoops;
@@ -29,21 +31,33 @@ import dev.ritsem.wire.transport.TransportOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class InterBrokerClientTest {
   private static final BrokerId OTHER = new BrokerId(2);
@@ -73,6 +87,13 @@ class InterBrokerClientTest {
     }
   }
 
+  /** Each sends the response to a request that has arrived. */
+  private final BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
+
+  private RequestHandler<ApiMessage> holding(ApiMessage response) {
+    return (request, context, reply) -> held.add(() -> reply.send(response));
+  }
+
   private SocketServer start() throws IOException {
     SocketServer server =
         new SocketServer(
@@ -89,8 +110,18 @@ class InterBrokerClientTest {
             Map.of(
                 ApiKeys.HEARTBEAT,
                 new Echo(),
+                ApiKeys.ENVELOPE,
+                holding(new EnvelopeResponseData()),
+                ApiKeys.PRODUCE,
+                holding(new ProduceResponseData()),
+                ApiKeys.LIST_OFFSETS,
+                holding(new ListOffsetsResponseData()),
                 ApiKeys.API_VERSIONS,
-                new ApiVersionsHandler(List.of(ApiKeys.HEARTBEAT), new ImagePublisher(), OTHER)),
+                new ApiVersionsHandler(
+                    List.of(
+                        ApiKeys.HEARTBEAT, ApiKeys.ENVELOPE, ApiKeys.PRODUCE, ApiKeys.LIST_OFFSETS),
+                    new ImagePublisher(),
+                    OTHER)),
             RequestServices.NONE));
     return server;
   }
@@ -149,6 +180,46 @@ class InterBrokerClientTest {
       assertThat(heartbeat(own, 2).throttleTimeMs()).isEqualTo(2);
       assertThat(heartbeat(own, 3).throttleTimeMs()).isEqualTo(3);
       assertThat(server.connectionCount()).isEqualTo(2);
+    } finally {
+      server.stop(STOP).toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
+    }
+  }
+
+  private static ApiMessage requestOf(String user, ApiKeys api) {
+    if (api == ApiKeys.ENVELOPE) {
+      return new EnvelopeUser(new KafkaPrincipal("User", user), InetAddress.getLoopbackAddress())
+          .addTo(new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(1)));
+    }
+    ApiMessage request =
+        api == ApiKeys.PRODUCE
+            ? new ProduceRequestData().setAcks((short) -1)
+            : new ListOffsetsRequestData();
+    PayerTag.add(request, user);
+    return request;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ENVELOPE", "PRODUCE", "LIST_OFFSETS"})
+  void aUserDoesNotWaitForTheResponseToAnother(ApiKeys api) throws Exception {
+    SocketServer server = start();
+    try (InterBrokerClient client =
+        new InterBrokerClient(
+            images,
+            broker -> new BrokerAddress(2, "127.0.0.1", server.port("PLAINTEXT")),
+            options.dialler(ConnectionSecurity.PLAINTEXT),
+            options)) {
+      CompletionStage<ApiMessage> slow = client.send(OTHER, api, requestOf("mallory", api));
+      Runnable answerSlow = held.take();
+
+      for (String user : List.of("ada", "bob", "ada")) {
+        CompletionStage<ApiMessage> quick = client.send(OTHER, api, requestOf(user, api));
+        held.take().run();
+        assertThat(quick).succeedsWithin(Duration.ofSeconds(10));
+      }
+
+      assertThat(slow).isNotDone();
+      assertThat(server.connectionCount()).isEqualTo(2);
+      answerSlow.run();
     } finally {
       server.stop(STOP).toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
     }

@@ -29,7 +29,16 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
 
   private interface Registered {
     CompletionStage<EnvelopeResponseData> run(
-        RitsemCall.Received request, RequestContext caller, RequestAccess user);
+        RitsemCall.Received request, RequestContext caller, RequestAccess user, String account);
+  }
+
+  /** Answers a call that reads a topic. */
+  @FunctionalInterface
+  public interface TopicRead<Q, R> {
+    /**
+     * @param account in whose turn it reads: the caller's, or the one that a node has named
+     */
+    CompletionStage<R> answer(Q request, RequestContext caller, String account);
   }
 
   /**
@@ -42,7 +51,7 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
     return register(
         call,
-        (request, caller, user) -> {
+        (request, caller, user, account) -> {
           caller.access().requireOnCluster(call.permission());
           return answer.apply(call.arguments(request), user).thenApply(call::response);
         });
@@ -50,16 +59,14 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
 
   /** Registers a call that reads records. Its ACL is on the topic, and the fetch quota applies. */
   public <Q, R> RitsemCallHandler addRead(
-      RitsemCall<Q, R> call,
-      Function<Q, String> topic,
-      BiFunction<Q, RequestContext, CompletionStage<R>> answer) {
+      RitsemCall<Q, R> call, Function<Q, String> topic, TopicRead<Q, R> answer) {
     return register(
         call,
-        (request, caller, user) -> {
+        (request, caller, user, account) -> {
           Q arguments = call.arguments(request);
           new TopicPermissions(user, call.permission()).require(topic.apply(arguments));
           return answer
-              .apply(arguments, caller)
+              .answer(arguments, caller, account)
               .thenApply(call::response)
               .thenApplyAsync(
                   response -> charged(response, caller), caller.connection().eventLoop());
@@ -91,14 +98,15 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
   @Override
   public void handle(EnvelopeRequestData envelope, RequestContext context, Reply reply) {
     ResponseSender.sendWhenDone(
-        CompletableFuture.completedFuture(envelope).thenCompose(request -> run(request, context)),
+        CompletableFuture.completedFuture(envelope)
+            .thenCompose(request -> run(request, context, reply)),
         response -> response,
         refusal -> RitsemCall.error(refusal.error(), refusal.message()),
         reply);
   }
 
   private CompletionStage<EnvelopeResponseData> run(
-      EnvelopeRequestData envelope, RequestContext caller) {
+      EnvelopeRequestData envelope, RequestContext caller, Reply reply) {
     RitsemCall.Received request = RitsemCall.receive(envelope);
     Registered found = byHeader.get(request.header());
     if (found == null) {
@@ -106,6 +114,10 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
           ErrorCode.UNSUPPORTED_VERSION,
           "This node does not support the call, or this version of it.");
     }
-    return found.run(request, caller, EnvelopeUser.access(envelope, caller.access()));
+    return found.run(
+        request,
+        caller,
+        EnvelopeUser.access(envelope, caller.access()),
+        caller.payerOf(envelope, reply));
   }
 }

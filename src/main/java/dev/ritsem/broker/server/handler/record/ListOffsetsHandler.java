@@ -78,7 +78,10 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   public void handle(ListOffsetsRequestData request, RequestContext context, Reply reply) {
     if (readsFiles(request)) {
       RequestTask.run(
-          lookups.of(reply.account()), context, reply, () -> search(request, context, reply));
+          lookups.of(context.payerOf(request, reply)),
+          context,
+          reply,
+          () -> search(request, context, reply));
     } else {
       // A fetch before this request may still wait. An end offset read now could be older than its
       // records, and the consumer would compute a negative lag. There are no searches to wait for.
@@ -132,7 +135,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     }
 
     void step() {
-      Executor turns = lookups.continuing(reply.account());
+      Executor turns = lookups.continuing(context.payerOf(request, reply));
       Lookup next = left.poll();
       if (next != null) {
         CompletableFuture<Void> found = find(next, request, context.version(), turns);

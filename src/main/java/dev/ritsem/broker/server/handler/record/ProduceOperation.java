@@ -524,7 +524,12 @@ final class ProduceOperation {
       if (schemaCheck == null) {
         schemaCheck =
             SchemaCheck.of(
-                partition.id().topic(), config.schemaValidation(), partitions, schemas, context);
+                partition.id().topic(),
+                config.schemaValidation(),
+                partitions,
+                schemas,
+                context,
+                payer);
       }
       return schemaCheck;
     }

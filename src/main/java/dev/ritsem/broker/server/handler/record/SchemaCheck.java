@@ -45,6 +45,7 @@ final class SchemaCheck {
 
   private final TopicSchemas schemas;
   private final RequestAccess client;
+  private final String payer;
   private final @Nullable Side keys;
   private final @Nullable Side values;
   private int rounds;
@@ -78,7 +79,8 @@ final class SchemaCheck {
       @Nullable SchemaValidation demanded,
       PartitionLookup topics,
       TopicSchemas schemas,
-      RequestContext client) {
+      RequestContext client,
+      String payer) {
     Optional<String> target = DelayedDelivery.targetOf(topic);
     if (target.isPresent()) {
       // The records are appended there without another check.
@@ -88,19 +90,26 @@ final class SchemaCheck {
               ? null
               : SchemaValidation.of(image.configs());
       if (later != null) {
-        return new SchemaCheck(schemas, target.get(), later, client.access());
+        return new SchemaCheck(schemas, target.get(), later, client.access(), payer);
       }
     }
-    return demanded == null ? null : new SchemaCheck(schemas, topic, demanded, client.access());
+    return demanded == null
+        ? null
+        : new SchemaCheck(schemas, topic, demanded, client.access(), payer);
   }
 
   /**
    * @param topic whose subjects have the schemas
    */
   private SchemaCheck(
-      TopicSchemas schemas, String topic, SchemaValidation demanded, RequestAccess client) {
+      TopicSchemas schemas,
+      String topic,
+      SchemaValidation demanded,
+      RequestAccess client,
+      String payer) {
     this.schemas = schemas;
     this.client = client;
+    this.payer = payer;
     this.keys = side(topic, true, demanded.keys());
     this.values = side(topic, false, demanded.values());
   }
@@ -168,7 +177,7 @@ final class SchemaCheck {
     hold.accept(bytesWaitingWith(ofKeys, ofValues));
     throw new Waiting(
         schemas
-            .read(batches, ofKeys, ofValues, client)
+            .read(batches, ofKeys, ofValues, client, payer)
             .handle(
                 (errors, failure) -> {
                   if (errors != null && !errors.isEmpty()) {

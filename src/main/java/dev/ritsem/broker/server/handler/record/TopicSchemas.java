@@ -37,6 +37,7 @@ public interface TopicSchemas {
    *
    * @param keys the schemas of the keys; null if keys are not read
    * @param values the schemas of the values; null if values are not read
+   * @param payer in whose turn they are read; another node writes for many users
    * @return the records that cannot be read; fails as {@link #find} does, or with {@link
    *     dev.ritsem.wire.record.BatchRejected}
    */
@@ -44,5 +45,6 @@ public interface TopicSchemas {
       ValidatedBatches batches,
       @Nullable Set<NamedSchema> keys,
       @Nullable Set<NamedSchema> values,
-      RequestAccess client);
+      RequestAccess client,
+      String payer);
 }

@@ -15,6 +15,7 @@ import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Replaced;
+import dev.ritsem.wire.routing.PayerTag;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -94,6 +95,32 @@ class ListOffsetsHandlerTest {
     }
     assertThat(searched).hasValue(5);
     assertThat(response).isCompleted();
+  }
+
+  @Test
+  void theUsersOfAnotherNodeTakeTurns() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    ListOffsetsHandler handler =
+        new ListOffsetsHandler(
+            new PartitionLookup(new LedPartitions(), new ImagePublisher()), turns::add);
+    for (int i = 0; i < 100; i++) {
+      var unused = search(handler, "mallory");
+    }
+    CompletableFuture<ApiMessage> other = search(handler, "ada");
+
+    for (int i = 0; i < 20; i++) {
+      turns.remove().run();
+    }
+
+    assertThat(other).isCompleted();
+  }
+
+  private static CompletableFuture<ApiMessage> search(ListOffsetsHandler handler, String user) {
+    ListOffsetsTopic topic = new ListOffsetsTopic().setName("t");
+    topic.partitions().add(new ListOffsetsPartition().setTimestamp(5));
+    ListOffsetsRequestData request = new ListOffsetsRequestData().setTopics(List.of(topic));
+    PayerTag.add(request, user);
+    return HandlerCalls.start(handler, 7, request, new ClosableConnection()).sent();
   }
 
   private static Authorizer failingAuthorizer() {

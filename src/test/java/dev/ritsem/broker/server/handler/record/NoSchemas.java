@@ -30,7 +30,8 @@ enum NoSchemas implements TopicSchemas {
       ValidatedBatches batches,
       @Nullable Set<NamedSchema> keys,
       @Nullable Set<NamedSchema> values,
-      RequestAccess client) {
+      RequestAccess client,
+      String payer) {
     throw new AssertionError("no topic demands schemas");
   }
 }

@@ -23,6 +23,7 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.NamedSchema;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.ValidatedBatches;
+import dev.ritsem.wire.routing.PayerTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -227,6 +228,7 @@ class ProduceSchemasTest {
                                         .limit(times)
                                         .toList()))
                         .iterator()));
+    PayerTag.add(request, "User:ada");
     Sent sent = new Sent(new CompletableFuture<>(), new AtomicLong());
     handler.handle(
         request, new RequestContext(from, ApiKeys.PRODUCE, (short) 11, 0, "client", false), sent);
@@ -313,8 +315,10 @@ class ProduceSchemasTest {
         ValidatedBatches batches,
         @Nullable Set<NamedSchema> keys,
         @Nullable Set<NamedSchema> values,
-        RequestAccess client) {
+        RequestAccess client,
+        String payer) {
       assertThat(keys).isNull();
+      assertThat(payer).isEqualTo("User:ada");
       assertThat(values).containsExactly(new NamedSchema(1, null));
       readings.add(new CompletableFuture<>());
       return readings.getLast();

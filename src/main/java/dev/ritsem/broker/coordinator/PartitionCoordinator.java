@@ -17,6 +17,7 @@ import dev.ritsem.broker.coordinator.AppendQueue.Batch;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
 import dev.ritsem.broker.coordinator.CoordinatorTurns.Work;
+import dev.ritsem.broker.coordinator.DueEntities.AccountQueue;
 import dev.ritsem.broker.coordinator.PartitionLoader.Loaded;
 import dev.ritsem.broker.coordinator.RunningStateMachines.Failure;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -57,10 +58,16 @@ final class PartitionCoordinator<
   /** Markers that may wait to be appended; others are refused with a retriable error. */
   private static final int MARKERS_MAX = 10_000;
 
-  /** Entities that a round or the timers visit before this actor looks at its other messages. */
+  /** Entities that a round visits before this actor looks at its other messages. */
   private static final int ENTITIES_PER_BATCH = 100;
 
-  /** Rounds and timers take turns like an account of this name, which no client can have. */
+  /** The same for finding those whose timers are due, which calls no state machine. */
+  private static final int DEADLINES_PER_BATCH = 1_000;
+
+  /**
+   * Rounds over all entities take turns like an account of this name, which no client can have.
+   * They must leave what can be slow to the entities' own steps.
+   */
   private static final String BACKGROUND = "";
 
   private static final Logger logger = LoggerFactory.getLogger(PartitionCoordinator.class);
@@ -150,12 +157,14 @@ final class PartitionCoordinator<
   /**
    * Work on many entities, some in each turn.
    *
+   * @param account whose turns it takes
    * @param rest the entities that are not processed yet
    * @param mustWait whether the rest has to wait for the log; only if nothing runs when stopped
    * @param end runs after the last one
    * @param ifStopped runs instead, on any thread, if this actor stops before
    */
   private record Round<T>(
+      String account,
       Iterator<T> rest,
       Consumer<T> work,
       BooleanSupplier mustWait,
@@ -208,7 +217,9 @@ final class PartitionCoordinator<
 
   private boolean appendDue;
 
-  /** Whether a round shows the image to the entities, and whether it has changed again since. */
+  /**
+   * Whether a round queues the entities to see the image, and whether it has changed again since.
+   */
   private boolean isShowingImage;
 
   private boolean hasNewerImage;
@@ -285,6 +296,7 @@ final class PartitionCoordinator<
       next =
           onRound(
               new Round<>(
+                  BACKGROUND,
                   loaded.machines().entrySet().iterator(),
                   one -> machines.start(one.getKey(), one.getValue()),
                   this::hasFullBacklog,
@@ -371,6 +383,7 @@ final class PartitionCoordinator<
     StateMachineQuery<M, ?> query = (StateMachineQuery<M, ?>) message.query();
     return onRound(
         new Round<>(
+            BACKGROUND,
             machines.entityIds().iterator(),
             entityId -> machines.query(entityId, query),
             () -> false,
@@ -381,7 +394,7 @@ final class PartitionCoordinator<
   private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
     machines.imageChanged(changed.image());
     if (isShowingImage) {
-      // A round may wait for the log, and each has a list of all entities.
+      // Each round has a list of all entities.
       hasNewerImage = true;
       return this;
     }
@@ -392,9 +405,10 @@ final class PartitionCoordinator<
     isShowingImage = true;
     hasNewerImage = false;
     return new Round<>(
+        BACKGROUND,
         machines.entityIds().iterator(),
-        machines::showImage,
-        this::hasFullBacklog,
+        entityId -> machines.queue(entityId, this::beginSteps),
+        () -> false,
         this::imageShown,
         () -> {});
   }
@@ -407,7 +421,7 @@ final class PartitionCoordinator<
   }
 
   private Behavior<Command> onRound(Round<?> round) {
-    turns.offer(BACKGROUND, round, new Work(() -> advance(round), round::undelivered));
+    turns.offer(round.account(), round, new Work(() -> advance(round), round::undelivered));
     return proceed();
   }
 
@@ -430,13 +444,22 @@ final class PartitionCoordinator<
   }
 
   private Behavior<Command> onTimeReached() {
-    turns.offer(BACKGROUND, TIME_REACHED, new Work(this::runTimers, () -> {}));
+    armedForMs = StateMachineTimers.NEVER;
+    machines.timeReached(DEADLINES_PER_BATCH, this::beginSteps);
     return proceed();
   }
 
-  private void runTimers() {
-    armedForMs = StateMachineTimers.NEVER;
-    machines.timeReached(ENTITIES_PER_BATCH, this::hasFullBacklog);
+  private void beginSteps(AccountQueue queue) {
+    String payer = RunningStateMachines.payerOf(queue);
+    Round<String> steps =
+        new Round<>(
+            queue.account(),
+            queue,
+            machines::step,
+            () -> hasFullBacklog(payer),
+            queue::close,
+            () -> {});
+    getContext().getSelf().tell(steps);
   }
 
   /** After each call of state machines: sets their timer, or stops if one cannot go on. */

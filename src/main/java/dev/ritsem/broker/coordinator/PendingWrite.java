@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records that one call of a state machine appended. They are appended whole or not at all.
  *
- * @param account of the client that asked for it, or the node's
+ * @param account of the client that asked for it, or else of the entity's last client
  * @param number counts the writes of an entity, from 1
  * @param producerId of the records' transaction, or {@link CoordinatorStateMachine#NO_PRODUCER}
  * @param guard proves that the transaction was verified for this partition; null without one

@@ -3,15 +3,16 @@ package dev.ritsem.broker.coordinator;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.ClientNames;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.AppendQueue.Item;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
+import dev.ritsem.broker.coordinator.DueEntities.AccountQueue;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * The state machines of one partition and their timers. A state machine is created for its first
  * request, and removed when it has nothing to keep. Used by the {@link PartitionCoordinator} alone,
  * on its thread.
+ *
+ * <p>An entity whose timer is due, or that has to see new topics, waits for a {@link #step} in the
+ * queue of its {@link StateMachineCore#user}. So slow entities hold up only those of the same user.
  *
  * @param <E> events
  * @param <Q> requests
@@ -32,11 +36,20 @@ final class RunningStateMachines<
 
   private static final long NANOS_PER_MS = 1_000_000L;
 
+  /**
+   * The account of entities that no client has used since the load, so that none waits for them.
+   */
+  private static final String UNUSED = "(unused)";
+
+  /** The same for those that have been slow. */
+  private static final String UNUSED_AND_SLOW = "(unused and slow)";
+
   private final CoordinatorParts<E, Q, M> shared;
   private final StateMachineFactory<M> factory;
   private final WriteQueue writes;
   private final Map<String, StateMachineCore<E, Q, M>> running = Shrinking.map();
   private final EntityDeadlines deadlines = new EntityDeadlines();
+  private final DueEntities due = new DueEntities();
   private final AwaitedTransactions openTransactions = new AwaitedTransactions();
 
   private ClusterImage image;
@@ -109,7 +122,12 @@ final class RunningStateMachines<
   void handle(Q request) {
     String entityId = request.entityId();
     if (isRunning(entityId)) {
-      call(entityId, core -> core.handle(request));
+      call(
+          entityId,
+          core -> {
+            core.catchUp(image);
+            core.handle(request);
+          });
     } else {
       add(entityId, factory.create(entityId));
       call(
@@ -146,6 +164,7 @@ final class RunningStateMachines<
   private void remove(String entityId, StateMachineCore<E, Q, M> core) {
     running.remove(entityId);
     deadlines.remove(entityId);
+    due.remove(entityId);
     openTransactions.forget(entityId);
     core.unloaded();
   }
@@ -158,13 +177,38 @@ final class RunningStateMachines<
     }
   }
 
-  /** Sets the image that {@link #showImage} shows to an entity, and new entities start with. */
+  /** Sets the image that an entity sees before its next request or {@link #step}. */
   void imageChanged(ClusterImage changed) {
     image = changed;
   }
 
-  void showImage(String entityId) {
-    call(entityId, core -> core.topicsChanged(image));
+  /**
+   * Queues an entity for a {@link #step}, unless it was removed.
+   *
+   * @param onNewQueue see {@link DueEntities#add}
+   */
+  void queue(String entityId, Consumer<AccountQueue> onNewQueue) {
+    StateMachineCore<E, Q, M> core = running.get(entityId);
+    if (core != null) {
+      due.add(accountOf(core), core.entityId(), onNewQueue);
+    }
+  }
+
+  private static String accountOf(StateMachineCore<?, ?, ?> core) {
+    if (!core.user().equals(MemoryBudget.NODE)) {
+      return core.user();
+    }
+    return core.wasSlow() ? UNUSED_AND_SLOW : UNUSED;
+  }
+
+  /** The account that the writes of a queue's steps are charged to. */
+  static String payerOf(AccountQueue queue) {
+    String account = queue.account();
+    return account.equals(UNUSED) || account.equals(UNUSED_AND_SLOW) ? MemoryBudget.NODE : account;
+  }
+
+  void step(String entityId) {
+    call(entityId, core -> core.step(image));
   }
 
   /** When to call {@link #timeReached}, on the monotonic clock. */
@@ -178,22 +222,18 @@ final class RunningStateMachines<
   }
 
   /**
-   * Runs the timers that are due, for about one {@link CoordinatorTurns#TURN}.
+   * {@link #queue Queues} the entities whose timers are due.
    *
    * @param entitiesMax the others stay due
-   * @param mustWait asked before each; if so, they stay due too
    */
-  void timeReached(int entitiesMax, BooleanSupplier mustWait) {
+  void timeReached(int entitiesMax, Consumer<AccountQueue> onNewQueue) {
     long nowMs = monotonicMs();
-    for (int i = 0; i < entitiesMax && !mustWait.getAsBoolean(); i++) {
+    for (int i = 0; i < entitiesMax; i++) {
       String entityId = deadlines.takeDue(nowMs);
       if (entityId == null) {
         return;
       }
-      call(entityId, StateMachineCore::timeReached);
-      if (monotonicMs() - nowMs >= CoordinatorTurns.TURN.toMillis()) {
-        return;
-      }
+      queue(entityId, onNewQueue);
     }
   }
 

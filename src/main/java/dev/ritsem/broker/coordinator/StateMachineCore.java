@@ -72,6 +72,8 @@ final class StateMachineCore<
   private long savepointBytes;
 
   private int openTransactions;
+  private String user = MemoryBudget.NODE;
+  private boolean wasSlow;
 
   /**
    * Creates an entity, with its state machine if it was loaded.
@@ -160,6 +162,37 @@ final class StateMachineCore<
 
   M machine() {
     return machine;
+  }
+
+  /**
+   * The account of the last client that appended or set a timer, or the node's if none has. Unlike
+   * the owner of the memory, it is known again after the first heartbeat that follows a load.
+   */
+  String user() {
+    return user;
+  }
+
+  /** Whether a {@link #step} has ever taken a whole turn. */
+  boolean wasSlow() {
+    return wasSlow;
+  }
+
+  /** Does what no request has asked for: follows the topics, and runs the timers that are due. */
+  void step(ClusterImage topics) {
+    long startMs = monotonicMs();
+    catchUp(topics);
+    if (nextDeadlineMs() <= monotonicMs()) {
+      timeReached();
+    }
+    wasSlow |= monotonicMs() - startMs >= CoordinatorTurns.TURN.toMillis();
+  }
+
+  /** Shows the image to the state machine, unless it has seen it. */
+  @SuppressWarnings("ReferenceEquality") // images are large
+  void catchUp(ClusterImage topics) {
+    if (topics != image) {
+      topicsChanged(topics);
+    }
   }
 
   /** Starts the timers after the replay. Called once, first. */
@@ -473,6 +506,12 @@ final class StateMachineCore<
       return client == null ? MemoryBudget.NODE : client.account();
     }
 
+    private void noteUser() {
+      if (!account().equals(MemoryBudget.NODE)) {
+        user = account();
+      }
+    }
+
     @Override
     public void append(E event) {
       add(CoordinatorStateMachine.NO_PRODUCER, (short) -1, null, event);
@@ -489,6 +528,7 @@ final class StateMachineCore<
         if (!isAdmitted && client != null) {
           requireMemory(machine.heapBytes());
         }
+        noteUser();
         bytesBefore = machine.heapBytes();
         savepoint = machine.savepoint();
         writeBytesMax = writes.writeBytesMax();
@@ -532,9 +572,15 @@ final class StateMachineCore<
 
     @Override
     public void schedule(String timer, long delayMs) {
+      noteUser();
       if (!keepsTimers || !timers.isSet(timer)) {
         timers.schedule(timer, Clock.later(monotonicMs(), delayMs));
       }
+    }
+
+    @Override
+    public boolean isScheduled(String timer) {
+      return timers.isSet(timer);
     }
 
     @Override
@@ -561,7 +607,7 @@ final class StateMachineCore<
       ErrorCode refusal = refusal();
       return new PendingWrite(
           entityId,
-          account(),
+          client == null ? user : account(),
           lastWrite,
           producerId,
           producerEpoch,

@@ -72,6 +72,9 @@ public interface StateMachineOutput<E> {
    */
   void schedule(String timer, long delayMs);
 
+  /** Whether the timer of this name is set. */
+  boolean isScheduled(String timer);
+
   /** Cancels the timer of this name. */
   void cancel(String timer);
 }

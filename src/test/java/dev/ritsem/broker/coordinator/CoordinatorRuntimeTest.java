@@ -3,10 +3,12 @@ package dev.ritsem.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Counter;
+import dev.ritsem.broker.metadata.topic.TopicEvent;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.TestActors;
@@ -16,11 +18,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -432,12 +437,7 @@ class CoordinatorRuntimeTest {
   @Test
   void allEntitiesOfALargePartitionHaveTheirTurns() {
     broker.createTopic();
-    List<String> names =
-        IntStream.iterate(0, i -> i + 1)
-            .mapToObj(i -> "one-" + i)
-            .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
-            .limit(250)
-            .toList();
+    List<String> names = names("one", 250);
     names.forEach(name -> partition.store(batch(name, 1)));
     broker.lead(0, 1);
     assertThat(broker.askUntilServed(names.get(249), Action.READ, 0)).isEqualTo("1");
@@ -615,6 +615,85 @@ class CoordinatorRuntimeTest {
 
     assertThat(round).succeedsWithin(20, TimeUnit.SECONDS);
     assertThat(order).startsWith("entity", "request", "entity");
+  }
+
+  @Test
+  void slowTimersOfOneAccountLetThoseOfAnotherGoFirst() {
+    serve(1);
+    Queue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Void> allSent = new CompletableFuture<>();
+    broker.runtime.tell(
+        new Counters.Request(ENTITY, Action.READ, 0, Counters.onResponse(allSent::join)));
+    Runnable slow =
+        () -> {
+          workFor(CoordinatorTurns.TURN);
+          order.add("slow");
+        };
+    names("greedy", 20).forEach(name -> runLater("greedy", name, slow));
+    runLater("modest", names("modest", 1).get(0), () -> order.add("other"));
+    allSent.complete(null);
+
+    Patience.await("all have fired", () -> order.size() == 21);
+    assertThat(order.stream().limit(10)).contains("other");
+  }
+
+  @Test
+  void loadedEntitiesThatAreSlowForTheFirstTimeDoNotHoldUpThoseInUse() {
+    List<String> inUse = names("modest", 10);
+    names(Counters.SLOW, 20).forEach(name -> partition.store(batch(name, 1)));
+    inUse.forEach(name -> partition.store(batch(name, 1)));
+    serve(1);
+    inUse.forEach(name -> tellAs("modest", name, Action.READ_LATER, 1).await());
+
+    assertThat(orderOfSeeingATopic().subList(0, 20)).containsAll(inUse);
+  }
+
+  @Test
+  void loadedEntitiesThatWereSlowDoNotHoldUpTheOthers() {
+    List<String> quick = names("quick", 10);
+    names(Counters.SLOW, 20).forEach(name -> partition.store(batch(name, 1)));
+    quick.forEach(name -> partition.store(batch(name, 1)));
+    serve(1);
+    orderOfSeeingATopic();
+    broker.publish(new TopicEvent.TopicDeleted(new TopicId(3, 4)));
+
+    assertThat(orderOfSeeing(false).subList(0, 20)).containsAll(quick);
+  }
+
+  private List<String> orderOfSeeingATopic() {
+    broker.createTopic("new");
+    return orderOfSeeing(true);
+  }
+
+  /** The entities in the order in which they see that the topic "new" exists, or is gone. */
+  private List<String> orderOfSeeing(boolean exists) {
+    Map<String, Long> seen = new ConcurrentHashMap<>();
+    Patience.await(
+        "all have the image",
+        () ->
+            collect(
+                    one -> {
+                      seen.put(one.entityId(), one.imageNanos());
+                      boolean knows = TopicsImage.of(one.image()).find("new") != null;
+                      return knows == exists ? null : one.entityId();
+                    })
+                .isEmpty());
+    return seen.keySet().stream().sorted(Comparator.comparing(seen::get)).toList();
+  }
+
+  private void runLater(String account, String entityId, Runnable work) {
+    broker.runtime.tell(
+        new Counters.Request(
+            entityId, Action.READ_LATER, 1, Counters.onResponse(work).paidBy(account)));
+  }
+
+  /** Entities of the first partition. */
+  private static List<String> names(String prefix, int count) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> prefix + "-" + i)
+        .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
+        .limit(count)
+        .toList();
   }
 
   @Test

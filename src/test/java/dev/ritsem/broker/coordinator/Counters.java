@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,9 @@ final class Counters {
 
   /** An entity that fails, slowly, whenever it is loaded. */
   static final String UNSTARTABLE = "unstartable";
+
+  /** Entities whose names begin like this are slow to see a change of topics. */
+  static final String SLOW = "slow";
 
   enum Action {
     /** Adds the amount and answers the new sum. */
@@ -102,6 +106,7 @@ final class Counters {
     private Sum sum = new Sum(0, Map.of());
     private int timers;
     private long heldBytes;
+    private long imageNanos;
     private ClusterImage image = ClusterImage.EMPTY;
 
     Counter(String entityId) {
@@ -118,6 +123,11 @@ final class Counters {
 
     ClusterImage image() {
       return image;
+    }
+
+    /** When it saw its image. */
+    long imageNanos() {
+      return imageNanos;
     }
 
     @Override
@@ -214,7 +224,11 @@ final class Counters {
 
     @Override
     public void topicsChanged(ClusterImage now, long nowMs, StateMachineOutput<Added> output) {
+      if (entityId.startsWith(SLOW) && !image.equals(ClusterImage.EMPTY)) {
+        CoordinatorRuntimeTest.workFor(CoordinatorTurns.TURN);
+      }
       image = now;
+      imageNanos = SystemClock.INSTANCE.nanoTime();
     }
 
     @Override

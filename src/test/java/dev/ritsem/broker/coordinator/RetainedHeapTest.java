@@ -515,7 +515,12 @@ class RetainedHeapTest {
 
     void advance(Duration time) {
       clock.advanceMs(time.toMillis());
-      running.machines.timeReached(Integer.MAX_VALUE, () -> false);
+      running.machines.timeReached(
+          Integer.MAX_VALUE,
+          queue -> {
+            queue.forEachRemaining(running.machines::step);
+            queue.close();
+          });
       commit();
     }
 

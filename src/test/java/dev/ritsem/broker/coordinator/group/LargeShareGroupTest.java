@@ -3,12 +3,14 @@ package dev.ritsem.broker.coordinator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.StateMachineDriver;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
+import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.ShareGroupTargetAssignmentMember;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
@@ -67,6 +69,29 @@ class LargeShareGroupTest {
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before)
         .isLessThan(200L * TOPICS * MEMBERS);
+  }
+
+  @Test
+  void anAssignmentThatIsTooLargeIsRepeatedOnlyAfterAChange() {
+    List<String> names = List.of("t");
+    image = GroupDriver.with(image, "t", new TopicId(4, 0));
+    driver.topics(image);
+    join("first", names);
+    driver.tell(
+        new ShareStateInitialized(
+            GROUP, Map.of(new TopicId(4, 0), Set.of(0)), Map.of(), new Answer<>()));
+    driver.holdAppends();
+    driver.tell(
+        new ShareHeartbeat(GROUP, "first", 0, null, names, "client", "host", new Answer<>()));
+    driver.refuseNext(ErrorCode.UNKNOWN_SERVER_ERROR);
+    driver.advanceMs(10_000);
+
+    driver.releaseAppends();
+    join("first", names);
+
+    assertThat(driver.events()).noneMatch(ShareGroupTargetAssignmentMember.class::isInstance);
+    join("second", names);
+    assertThat(driver.events()).anyMatch(ShareGroupTargetAssignmentMember.class::isInstance);
   }
 
   @Test

@@ -202,6 +202,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
                 || pause().remainingMs(nowMs) > 0);
     if (state().assignmentEpoch() < state().epoch()
         && !isEarly
+        && !isAssignmentTooLarge()
         && output.hasMemory(SUBSCRIBED_TOPIC_BYTES * subscriptions().unsharedMatches())) {
       assignedAtMs = nowMs;
       TargetAssignment next = TargetAssignment.of(state(), subscriptions(), assignorName());
@@ -209,6 +210,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
       // A member needs a first epoch, and its join has just been admitted.
       if (state().assignmentEpoch() == 0 || hasMemoryFor(next.changed(), Member::target, output)) {
         next.events(groupId(), nowMs).forEach(output::append);
+        watchAssignment(output);
         intervals().changed(nowMs);
       }
     }

@@ -106,13 +106,20 @@ public final class MemberTimers {
     output.cancel(rebalance(memberId));
   }
 
-  /** Starts all timers after loading or a rollback. */
+  /**
+   * Starts all timers after loading or a rollback. Those that run keep their deadlines, or writes
+   * that are refused again and again would keep dead members alive.
+   */
   public void startAll(
       Collection<? extends ModernMember> members, StateMachineOutput<GroupEvent> output) {
     behind.clear();
     for (ModernMember member : members) {
-      restartSession(member, output);
-      reconciled(member, output);
+      if (!output.isScheduled(session(member.id()))) {
+        restartSession(member, output);
+      }
+      if (!member.isRevoking() || !output.isScheduled(rebalance(member.id()))) {
+        reconciled(member, output);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.modern;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
@@ -33,6 +34,11 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
 
   /** The size of {@link ModernGroupState#common}. */
   private long commonBytes;
+
+  /** The epoch whose assignment was too large for the log; 0 if none. Not logged. */
+  private int tooLargeEpoch;
+
+  private boolean wasLastTooLarge;
 
   /**
    * @param none the state of a group without records
@@ -87,7 +93,46 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     if (newState.common() != state.common()) {
       commonBytes = HeapSize.of(newState.common());
     }
+    if (newState.epoch() < tooLargeEpoch) {
+      // The group will be another one when it has that epoch again.
+      tooLargeEpoch = 0;
+    }
     state = newState;
+  }
+
+  /** Whether the assignment for the group epoch is known to be too large for the log. */
+  public boolean isAssignmentTooLarge() {
+    return tooLargeEpoch > 0 && tooLargeEpoch == state.epoch();
+  }
+
+  /** Whether the last assignment was too large for the log, in whatever epoch. */
+  protected boolean wasLastAssignmentTooLarge() {
+    return wasLastTooLarge;
+  }
+
+  /** Notes what becomes of the assignment that this call has appended. */
+  protected void watchAssignment(StateMachineOutput<GroupEvent> output) {
+    int epoch = state.epoch();
+    output.answer(
+        new ResponseCallback<Boolean>() {
+          @Override
+          public void send(Boolean committed) {
+            wasLastTooLarge = false;
+          }
+
+          /** Follows the rollback, which may have taken back the epoch too. */
+          @Override
+          public void refuse(ErrorCode error, @Nullable String message) {
+            // Only the write that the log will never take gets this error; later ones do not.
+            if (error == ErrorCode.UNKNOWN_SERVER_ERROR) {
+              wasLastTooLarge = true;
+              if (epoch == state.epoch()) {
+                tooLargeEpoch = epoch;
+              }
+            }
+          }
+        },
+        true);
   }
 
   /** Returns the member or fails. */

@@ -72,6 +72,9 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
 
   /** Computes the target assignments for the group epoch. */
   void assign(long nowMs, StateMachineOutput<GroupEvent> output) {
+    if (isAssignmentTooLarge()) {
+      return;
+    }
     Map<String, Set<TopicId>> subscriptions = new HashMap<>();
     Map<String, Map<TopicId, SortedSet<Integer>>> before = new HashMap<>();
     for (ShareMember member : state().members()) {
@@ -102,6 +105,7 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
           }
         });
     output.append(new ShareGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
+    watchAssignment(output);
   }
 
   private static long sizeOf(Collection<? extends Collection<?>> all) {

@@ -66,6 +66,7 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
 
   private final StreamsGroupCore core;
   private final StreamsHeartbeats heartbeats;
+  private boolean hasSeenTopics;
 
   private StreamsGroup(GroupContext group) {
     this.core =
@@ -165,13 +166,14 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
   @Override
   public void topicsChanged(ClusterImage image, long nowMs, StateMachineOutput<GroupEvent> output) {
     core.topicsAre(TopicsImage.of(image));
-    updateMembers(nowMs, output);
-  }
-
-  private void updateMembers(long nowMs, StateMachineOutput<GroupEvent> output) {
-    if (hasMembers()) {
+    if (hasMembers() && hasSeenTopics) {
       core.update(/* membersChanged= */ false, nowMs, output);
+    } else if (hasMembers()) {
+      // The partition serves nobody until all its groups are through this call.
+      core.updateEpoch(/* membersChanged= */ false, nowMs, output);
+      core.assignSoon(output);
     }
+    hasSeenTopics = true;
   }
 
   @Override

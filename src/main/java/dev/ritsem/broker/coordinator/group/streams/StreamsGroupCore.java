@@ -136,6 +136,24 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
    * @param membersChanged whether a member joined, left or changed its data
    */
   void update(boolean membersChanged, long nowMs, StateMachineOutput<GroupEvent> output) {
+    updateEpoch(membersChanged, nowMs, output);
+    if (wasLastAssignmentTooLarge() && lacksAssignment()) {
+      // In a write of its own, so that a refusal does not bring back a member that was removed.
+      assignSoon(output);
+    } else {
+      assign(nowMs, output);
+    }
+  }
+
+  /** Leaves a missing assignment to the timer. */
+  void assignSoon(StateMachineOutput<GroupEvent> output) {
+    if (lacksAssignment() && !isAssignmentTooLarge()) {
+      output.schedule(ASSIGNMENT_TIMER, 0);
+    }
+  }
+
+  /** The first half of {@link #update}. */
+  void updateEpoch(boolean membersChanged, long nowMs, StateMachineOutput<GroupEvent> output) {
     StreamsTopology topology = state().topology();
     int validated =
         topology != null && isReady() ? topology.epoch() : StreamsGroupMetadata.NOT_VALIDATED;
@@ -151,7 +169,6 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
           new StreamsGroupMetadata(groupId(), state().epoch() + 1, hash, validated, configs));
       intervals().changed(nowMs);
     }
-    assign(nowMs, output);
   }
 
   /** Whether a warm-up task of the member has caught up, so that a new assignment can move it. */
@@ -167,6 +184,9 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
 
   /** Why the next assignment has to wait; null if it does not. */
   @Nullable String assignmentDelay(long nowMs) {
+    if (lacksAssignment() && isAssignmentTooLarge()) {
+      return "Assignment delayed until the group changes: it is too large to be stored.";
+    }
     if (!lacksAssignment() || waitMs(nowMs) <= 0) {
       return null;
     }
@@ -188,7 +208,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
       // The group does not look as if an assignment were due.
       output.append(new StreamsGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
     }
-    if (!lacksAssignment()) {
+    if (!lacksAssignment() || isAssignmentTooLarge()) {
       return;
     }
     long waitMs = waitMs(nowMs);
@@ -215,6 +235,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
       }
     }
     output.append(new StreamsGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
+    watchAssignment(output);
     intervals().changed(nowMs);
   }
 

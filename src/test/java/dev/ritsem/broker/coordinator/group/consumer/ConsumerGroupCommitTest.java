@@ -80,6 +80,11 @@ class ConsumerGroupCommitTest {
         }
 
         @Override
+        public boolean isScheduled(String timer) {
+          return false;
+        }
+
+        @Override
         public void cancel(String timer) {
           throw new AssertionError();
         }

@@ -425,6 +425,49 @@ class ConsumerGroupTest {
   }
 
   @Test
+  void aFailedAppendDoesNotProlongSessions() {
+    group.topic("one", 2);
+    group.join("a", "one");
+    group.log.advanceMs(ConsumerGroupDriver.SESSION_MS - 1);
+    group.log.holdAppends();
+    group.tell(Heartbeat.join("b", "one"));
+    group.log.refuseNext(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    group.log.releaseAppends();
+
+    group.log.advanceMs(1);
+
+    assertThat(group.state()).isEqualTo("Empty");
+  }
+
+  @Test
+  void anAssignmentThatIsTooLargeIsRepeatedOnlyAfterAChange() {
+    TopicId topic = group.topic("one", 2);
+    group.join("a", "one");
+    group.grow("one", 1);
+    group.log.holdAppends();
+    group.tell(Heartbeat.of("a", 2));
+    group.log.refuseNext(ErrorCode.UNKNOWN_SERVER_ERROR);
+    group.log.releaseAppends();
+    group.log.advanceMs(10_000);
+
+    assertThat(group.beat("a", 2, null).assignment()).isNull();
+    group.grow("one", 1);
+    assertThat(group.beat("a", 2, null).assignment()).isEqualTo(partitions(topic, 0, 1, 2, 3));
+  }
+
+  @Test
+  void aJoinWithTooLargeAnAssignmentDoesNotBlockTheNextOne() {
+    group.topic("one", 2);
+    group.join("a", "one");
+    group.log.holdAppends();
+    group.tell(Heartbeat.join("b", "one"));
+    group.log.refuseNext(ErrorCode.UNKNOWN_SERVER_ERROR);
+    group.log.releaseAppends();
+
+    assertThat(group.join("c", "one").memberEpoch()).isEqualTo(3);
+  }
+
+  @Test
   void aFailedAppendAfterATopicChangeIsRepeatedLater() {
     TopicId topic = group.topic("one", 2);
     group.join("a", "one");

@@ -67,7 +67,7 @@ class ExpensiveTopologiesTest {
     group.tell(Beat.join("m", "p").running(reading("0", 1)));
     group.log.holdAppends();
     group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
-    group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+    group.log.refuseNext(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     group.log.releaseAppends();
 
     group.beat("m", 1, null);
@@ -75,6 +75,56 @@ class ExpensiveTopologiesTest {
     assertThat(group.described("m").target().active().size()).isZero();
     group.log.advanceMs(1_000);
     assertThat(group.described("m").target().active().size()).isEqualTo(PARTITIONS);
+  }
+
+  @Test
+  void anAssignmentThatIsTooLargeIsRepeatedOnlyAfterAChange() {
+    refuseFirstAssignment();
+
+    group.log.advanceMs(10_000);
+    group.beat("m", 1, null);
+    group.log.advanceMs(10_000);
+
+    assertThat(group.described("m").target().isEmpty()).isTrue();
+    group.tell(Beat.join("o", "p").running(reading("0", 1)));
+    group.log.advanceMs(10_000);
+    assertThat(group.described("m").target().isEmpty()).isFalse();
+  }
+
+  @Test
+  void anAssignmentThatIsTooLargeDoesNotTakeBackTheRemovalOfAMember() {
+    refuseFirstAssignment();
+    group.log.advanceMs(10_000);
+    group.log.holdAppends();
+
+    Answer<?> left = group.tell(Beat.of("n", -1));
+    group.log.advanceMs(1);
+
+    assertThat(group.log.heldAppends()).isEqualTo(2);
+    group.log.commitNext();
+    assertThat(left.isOpen()).isFalse();
+  }
+
+  @Test
+  void aLoadLeavesTheAssignmentToATimer() {
+    refuseFirstAssignment();
+
+    group.log.reload();
+
+    assertThat(group.described("m").target().isEmpty()).isTrue();
+    group.log.advanceMs(1);
+    assertThat(group.described("m").target().isEmpty()).isFalse();
+  }
+
+  private void refuseFirstAssignment() {
+    group.topic("in", 10);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)));
+    group.tell(Beat.join("n", "p").running(reading("0", 1)));
+    group.log.holdAppends();
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    // What a state machine is told about RECORD_LIST_TOO_LARGE.
+    group.log.refuseNext(ErrorCode.UNKNOWN_SERVER_ERROR);
+    group.log.releaseAppends();
   }
 
   @Test

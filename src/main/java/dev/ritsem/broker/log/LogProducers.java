@@ -23,6 +23,7 @@ public final class LogProducers {
   private final ProducerStates states;
   private final ProducerSnapshots snapshots;
   private final AppendAges appendAges;
+  private boolean wereMany;
 
   LogProducers(Log log, ProducerStates states, ProducerSnapshots snapshots, AppendAges appendAges) {
     this.log = log;
@@ -96,10 +97,17 @@ public final class LogProducers {
    * restart}.
    */
   public int expireEarly(boolean isCrowded) {
+    // Asked even if producers are few: it makes the marks that a later shortage needs.
+    long oldBefore = appendAges.oldBefore(log.config().earlyExpirationMs());
     if (!states.areMany(isCrowded)) {
+      wereMany = false;
       return 0;
     }
-    long oldBefore = appendAges.oldBefore(log.config().earlyExpirationMs());
+    if (!wereMany) {
+      // The snapshots begin here. Out of step with the marks, each would be confirmed later.
+      appendAges.mark();
+      wereMany = true;
+    }
     ActiveFile.requireOwnDirectory(log);
     SnapshotAges ages = snapshotAges();
     try {

@@ -43,6 +43,11 @@ public final class AppendAges {
     appended(logEndOffset);
   }
 
+  /** Marks the log end, however recent the last mark is. */
+  public void mark() {
+    marks.putIfAbsent(endOffset, appendedNanos);
+  }
+
   /**
    * An offset below which all records have at least this age; 0 if none is known. Also marks the
    * log end for later calls.
@@ -51,7 +56,7 @@ public final class AppendAges {
     long ageNanos = TimeUnit.MILLISECONDS.toNanos(ageMs);
     long nowNanos = clock.nanoTime();
     if (marks.isEmpty() || appendedNanos - marks.lastEntry().getValue() >= ageNanos / MARKS) {
-      marks.putIfAbsent(endOffset, appendedNanos);
+      mark();
     }
     long oldBefore = 0;
     for (Map.Entry<Long, Long> mark : marks.entrySet()) {

@@ -70,6 +70,20 @@ class OpenedLogMemoryTest extends LogFixture {
   }
 
   @Test
+  void theHourBeforeANodeBecameCrowdedCounts() {
+    addProducers(PRODUCERS);
+    log.roll();
+    for (int minute = 0; minute < 60; minute++) {
+      assertThat(log.producers().expire(/* isCrowded= */ false)).isZero();
+      clock.advanceMs(MINUTE_MS);
+      addProducers(1);
+    }
+
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    assertThat(isRetryRecognized(PRODUCERS)).isTrue();
+  }
+
+  @Test
   void aBusyLogReturnsWithLittleMoreThanItsLastHour() {
     for (int minute = 0; minute < 600; minute++) {
       addProducers(1);

@@ -250,11 +250,17 @@ final class TieredPartition {
     return last != null && nowMs - last.finishedMs() < UNLISTED_MS_MAX;
   }
 
-  /** Why the leader's upload must wait for memory. A follower's only repairs, and never waits. */
+  /**
+   * Why the leader's upload must wait for memory. A follower's only repairs, and never waits.
+   * Uploads go in order, so a segment counts as large if those that wait are large on average.
+   */
   Optional<MemoryBudget.Refusal> refusalOf(ClosedSegment segment) {
-    return partition.view().role() == Role.LEADER
-        ? partition.admitUpload(segment.sizeInBytes(), transfer.self())
-        : Optional.empty();
+    if (partition.view().role() != Role.LEADER) {
+      return Optional.empty();
+    }
+    RemoteLogState.Part waiting = notCopied();
+    int averageBytes = (int) (waiting.bytes() / Math.max(1, waiting.segments()));
+    return partition.admitUpload(Math.max(segment.sizeInBytes(), averageBytes), transfer.self());
   }
 
   /**

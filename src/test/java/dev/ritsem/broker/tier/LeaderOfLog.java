@@ -36,6 +36,7 @@ final class LeaderOfLog implements Partition {
   private boolean refusesDeletions;
 
   volatile Optional<MemoryBudget.Refusal> uploadRefusal = Optional.empty();
+  volatile int refusedBelowBytes = Integer.MAX_VALUE;
   volatile int chargedSegments;
 
   LeaderOfLog(Log log) {
@@ -86,7 +87,7 @@ final class LeaderOfLog implements Partition {
 
   @Override
   public Optional<MemoryBudget.Refusal> admitUpload(int sizeInBytes, BrokerId self) {
-    return uploadRefusal;
+    return sizeInBytes < refusedBelowBytes ? uploadRefusal : Optional.empty();
   }
 
   @Override

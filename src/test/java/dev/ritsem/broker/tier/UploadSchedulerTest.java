@@ -8,6 +8,8 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.read.RemoteLogState;
 import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.testing.Seeds;
@@ -97,6 +99,36 @@ class UploadSchedulerTest extends TieredPartitionInMemory {
       CompletableFuture.runAsync(work::runDue, threads.timer()).join();
       awaitIdle(work, threads);
 
+      assertThat(work.state().toCopy().segments()).isZero();
+    } finally {
+      threads.close();
+      log.close();
+    }
+  }
+
+  @Test
+  void aTinySegmentWaitsForMemoryOnlyUntilLargeOnesFollow(@TempDir Path directory) {
+    TierThreads threads = new TierThreads(() -> settings);
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    try {
+      TieredPartition partition = lead(log, 1);
+      LeaderOfLog replica = (LeaderOfLog) partition.partition();
+      replica.uploadRefusal =
+          Optional.of(new MemoryBudget.Refusal("bob", MemoryUse.SEGMENTS, new BrokerId(2), false));
+      replica.refusedBelowBytes = 500;
+      UploadScheduler work = start(partition, threads);
+      append(log, 1, 0);
+      log.roll();
+      append(log, 1, 0);
+
+      CompletableFuture.runAsync(work::runDue, threads.timer()).join();
+      awaitIdle(work, threads);
+      assertThat(work.state().toCopy().segments()).isOne();
+
+      append(log, RECORDS, 0);
+      clock.advanceMs(60_000);
+      CompletableFuture.runAsync(work::runDue, threads.timer()).join();
+      awaitIdle(work, threads);
       assertThat(work.state().toCopy().segments()).isZero();
     } finally {
       threads.close();

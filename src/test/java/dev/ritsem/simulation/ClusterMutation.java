@@ -39,6 +39,11 @@ class ClusterMutation {
   /** The cluster has formed, and the faults begin. */
   void formed(Cluster cluster) {}
 
+  /** For how long the faults last. */
+  long faultsMs() {
+    return Simulation.FAULTS_MS;
+  }
+
   /** Whether members name their voters, so that a controller without heartbeats can move. */
   boolean movesDeafControllers() {
     return false;

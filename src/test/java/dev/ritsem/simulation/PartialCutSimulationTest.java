@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * The cluster simulation with a lasting cut of some links between nodes, each in one direction or
  * in both, and no other faults. A partition must commit records again within ten seconds, if two of
- * its replicas can still work together.
+ * its replicas can still work together, and go on doing so while the cut lasts.
  */
 @ExtendWith(QuietLogs.class)
 class PartialCutSimulationTest {
@@ -34,6 +34,9 @@ class PartialCutSimulationTest {
 
   /** By now every lease from before the cut has ended, so a commit is not one of the last. */
   private static final int NOTICED_MS = 5_000;
+
+  /** Well beyond the time after which a demoted broker that looks well is restored. */
+  private static final int WATCHED_MS = 30_000;
 
   private enum Shape {
     LEADER_AND_FOLLOWER,
@@ -73,6 +76,11 @@ class PartialCutSimulationTest {
       NewTopic everywhere =
           new NewTopic(unused.name(), scenario.brokers(), scenario.brokers(), unused.configs());
       return Stream.concat(Stream.of(everywhere), scenario.topics().stream()).toList();
+    }
+
+    @Override
+    long faultsMs() {
+      return CUT_AFTER_MS + WATCHED_MS + 1_000;
     }
 
     @Override
@@ -139,31 +147,60 @@ class PartialCutSimulationTest {
     private void watch(Cluster cluster, ObservedPartition partition) {
       Scheduler scheduler = cluster.scheduler();
       BrokerId leader = Objects.requireNonNull(cluster.observer().registration(partition).leader());
-      scheduler.afterMs(
-          NOTICED_MS,
-          () -> {
-            long committed = partition.log().endOffset();
-            scheduler.afterMs(
-                FAILOVER_MS_MAX - NOTICED_MS, () -> check(cluster, partition, leader, committed));
-          });
+      int windowMs = FAILOVER_MS_MAX - NOTICED_MS;
+      for (int fromMs = NOTICED_MS; fromMs + windowMs <= WATCHED_MS; fromMs += windowMs) {
+        int toMs = fromMs + windowMs;
+        scheduler.afterMs(
+            fromMs,
+            () -> {
+              long committed = partition.log().endOffset();
+              scheduler.afterMs(windowMs, () -> check(cluster, partition, leader, committed, toMs));
+            });
+      }
     }
 
     private void check(
-        Cluster cluster, ObservedPartition partition, BrokerId oldLeader, long committed) {
+        Cluster cluster,
+        ObservedPartition partition,
+        BrokerId oldLeader,
+        long committed,
+        int afterMs) {
       PartitionRegistration now = cluster.observer().registration(partition);
       if (!canWork(cluster, now.replicas())) {
         return;
       }
       assertThat(partition.log().endOffset())
-          .as("the end of %s, ten seconds after the cut of %s", partition.log(), shape)
+          .as("the end of %s, %d ms after the cut of %s", partition.log(), afterMs, shape)
           .isGreaterThan(committed);
       BrokersImage brokers = BrokersImage.of(cluster.observer().image());
+      if (afterMs > FAILOVER_MS_MAX) {
+        return;
+      }
       if (!brokers.isActive(oldLeader)) {
         reached.add(Mechanism.LEADER_FENCED);
       } else if (brokers.isDemoted(oldLeader)) {
         reached.add(Mechanism.LEADER_DEMOTED);
+        if (shape == Shape.LEADER_AND_ALL_FOLLOWERS) {
+          watchDemotion(cluster, oldLeader, afterMs);
+        }
       } else if (oldLeader.equals(now.leader()) && !now.isr().containsAll(now.replicas())) {
         reached.add(Mechanism.FOLLOWER_DROPPED);
+      }
+    }
+
+    /** A relapse stalls the writes for less than a window, so the commits may not show it. */
+    private void watchDemotion(Cluster cluster, BrokerId cutOff, int fromMs) {
+      for (int ms = 0; fromMs + ms < WATCHED_MS; ms += 250) {
+        cluster
+            .scheduler()
+            .afterMs(
+                ms,
+                () -> {
+                  BrokersImage brokers = BrokersImage.of(cluster.observer().image());
+                  assertThat(brokers.isActive(cutOff) && !brokers.isDemoted(cutOff))
+                      .as("%s is restored although its followers still miss it", cutOff)
+                      .isFalse();
+                });
       }
     }
 

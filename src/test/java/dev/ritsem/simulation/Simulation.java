@@ -161,7 +161,7 @@ final class Simulation {
     cluster.mutation().formed(cluster);
     operator.start();
     LogDirectoryRemedies.watch(cluster);
-    runUntil(FAULTS_MS, log, () -> false);
+    runUntil(cluster.mutation().faultsMs(), log, () -> false);
     faults.repair();
     operator.stop();
     workload.end();

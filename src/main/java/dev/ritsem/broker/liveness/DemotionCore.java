@@ -70,7 +70,8 @@ final class DemotionCore {
    * Who follows one leader.
    *
    * @param brokers the replicas of all its partitions
-   * @param successors the replicas of each partition that has an in-sync follower
+   * @param successors the replicas of each partition that has an in-sync follower; for a demoted
+   *     broker also of each partition that it could lead again
    */
   private record Following(Set<BrokerId> brokers, Set<List<BrokerId>> successors) {
     Following() {
@@ -297,6 +298,14 @@ final class DemotionCore {
           following.brokers().addAll(partition.replicas());
           if (partition.isr().size() > 1) {
             following.successors().add(partition.replicas());
+          }
+          for (BrokerId replica : partition.replicas()) {
+            if (isDemoted(replica)) {
+              known
+                  .computeIfAbsent(replica, first -> new Following())
+                  .successors()
+                  .add(partition.replicas());
+            }
           }
         }
       }

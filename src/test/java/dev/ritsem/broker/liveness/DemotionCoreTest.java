@@ -196,6 +196,20 @@ class DemotionCoreTest {
   }
 
   @Test
+  void aLeaderStaysDemotedWhileAllItsFormerFollowersMissIt() {
+    useFiveBrokers();
+    conditions.putAll(Map.of(1, MISSES_0, 2, MISSES_0));
+    run(30);
+    assertThat(demoted()).containsExactly(0);
+    runControllers(10);
+    assertThat(demoted()).containsExactly(0);
+
+    conditions.remove(2);
+    run(11);
+    assertThat(demoted()).isEmpty();
+  }
+
+  @Test
   void followersThatMissEachOtherTooCouldDoNoBetter() {
     useFiveBrokers();
     conditions.put(1, MISSES_0);

@@ -12,6 +12,9 @@ import java.util.function.LongSupplier;
  * the loop's time equally with the tasks that come later.
  */
 final class LoopBacklog {
+  /** The loop polls no sockets meanwhile, so the backlog makes up for no more turns at once. */
+  private static final int TURNS_MAX = 4;
+
   private final Executor loop;
   private final LongSupplier nanos;
   private final long turnNanos;
@@ -54,7 +57,8 @@ final class LoopBacklog {
 
   /** Takes from both ends: a task that came right after a burst was set aside with it. */
   private void runTurn() {
-    long endNanos = nanos.getAsLong() + Math.max(turnNanos, spentNanos - spentAtLastTurn);
+    long owedNanos = Math.min(spentNanos - spentAtLastTurn, TURNS_MAX * turnNanos);
+    long endNanos = nanos.getAsLong() + Math.max(turnNanos, owedNanos);
     spentAtLastTurn = spentNanos;
     do {
       Runnable task = isNewestNext ? setAside.removeLast() : setAside.removeFirst();

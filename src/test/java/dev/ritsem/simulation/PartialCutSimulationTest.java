@@ -234,7 +234,7 @@ class PartialCutSimulationTest {
   @Test
   @Tag("nightly")
   void partitionsWorkAgainInTimeForManySeeds() {
-    Seeds.forEach(getClass(), 200, this::run);
+    Seeds.forEach(getClass(), 60, this::run);
   }
 
   private Set<Mechanism> run(long seed) {

@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -201,7 +202,7 @@ class CrowdedMemorySimulationTest {
         if (disk.sizeOf(segment) > scenario.segmentBytes() + OVERFILLED_BYTES) {
           reached.add(Mechanism.ROLL_DEFERRED);
           if (segments.stream()
-              .filter(other -> other.getParent().equals(segment.getParent()))
+              .filter(other -> Objects.equals(other.getParent(), segment.getParent()))
               .anyMatch(other -> other.compareTo(segment) > 0)) {
             reached.add(Mechanism.DEFERRED_ROLL_MADE_UP);
           }

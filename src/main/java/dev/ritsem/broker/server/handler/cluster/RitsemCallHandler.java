@@ -36,6 +36,8 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
   @FunctionalInterface
   public interface TopicRead<Q, R> {
     /**
+     * Reads for a caller whose ACL has been checked.
+     *
      * @param account in whose turn it reads: the caller's, or the one that a node has named
      */
     CompletionStage<R> answer(Q request, RequestContext caller, String account);

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * counts against every account; a small account may grow all the same.
  *
  * <p>Followers may follow many leaders. So they say when they are {@linkplain #isShort short}, and
- * their leaders then admit state only for small accounts. The same holds while a follower is away,
- * once it has {@linkplain Backlog missed} a tenth of the room.
+ * their leaders then admit state only for small accounts. The same holds while a follower is away
+ * or behind, once it has {@linkplain Backlog missed} a tenth of the room.
  *
  * <p>Thread-safe.
  */
@@ -72,8 +72,11 @@ public final class MemoryBudget {
   private final Set<BrokerId> shortFollowers = new HashSet<>();
   private final Set<BrokerId> presentFollowers = new HashSet<>();
 
-  /** The sum of all backlogs of each follower. Without zeros. */
-  private final Map<BrokerId, Long> missedBytes = new HashMap<>();
+  /** For each follower, the sum of the backlogs of the logs whose ISR lacks it. Without zeros. */
+  private final Map<BrokerId, Long> missedOutOfIsr = new HashMap<>();
+
+  /** The same for the other logs, which count only while the follower is not connected. */
+  private final Map<BrokerId, Long> missedInIsr = new HashMap<>();
 
   private int replicationFactor = 1;
 
@@ -89,11 +92,13 @@ public final class MemoryBudget {
   /** Read for each fetch, so without the lock. */
   private volatile boolean isShort;
 
+  private volatile boolean areLogsOpening;
+
   /**
    * Durable state that was not admitted.
    *
    * @param follower the node that lacks the memory; null for this one
-   * @param isAway whether that is only assumed, because the follower is not connected
+   * @param isAway whether that is only assumed, because the follower is not connected or is behind
    */
   public record Refusal(String owner, MemoryUse use, @Nullable BrokerId follower, boolean isAway) {
     /** Whose state it is, in words. */
@@ -104,7 +109,7 @@ public final class MemoryBudget {
     /** For the client. */
     public String message() {
       if (isAway) {
-        return "Node %s is away, and may have no memory for more %s of %s: start it, or move its replicas"
+        return "Node %s is away or behind, and may have no memory for more %s of %s: let it catch up, or move its replicas"
             .formatted(follower, use.text(), subject());
       }
       return "%s has no memory for more %s of %s: delete unused ones, or increase its heap"
@@ -199,27 +204,41 @@ public final class MemoryBudget {
     /** Sets the log's followers and its ISR; no followers if this node does not lead it. */
     public void followersAre(List<BrokerId> all, List<BrokerId> isr) {
       synchronized (MemoryBudget.this) {
+        count(-1);
         followers = all;
         inSync = isr;
-        add(0);
+        grow(0);
+        count(1);
       }
     }
 
     /** The log's charges have changed by so much. */
     public void add(long bytes) {
       synchronized (MemoryBudget.this) {
-        Map<BrokerId, Long> next = new HashMap<>();
-        for (BrokerId follower : followers) {
-          if (!inSync.contains(follower) || !presentFollowers.contains(follower)) {
-            next.put(follower, growth.getOrDefault(follower, 0L) + bytes);
-          }
-        }
-        growth.forEach(
-            (follower, old) -> missedBytes.merge(follower, -Math.max(0, old), Long::sum));
-        next.forEach((follower, now) -> missedBytes.merge(follower, Math.max(0, now), Long::sum));
-        missedBytes.values().removeIf(sum -> sum == 0);
-        growth = Map.copyOf(next);
+        count(-1);
+        grow(bytes);
+        count(1);
       }
+    }
+
+    private void grow(long bytes) {
+      Map<BrokerId, Long> next = new HashMap<>();
+      for (BrokerId follower : followers) {
+        if (!inSync.contains(follower) || !presentFollowers.contains(follower)) {
+          next.put(follower, growth.getOrDefault(follower, 0L) + bytes);
+        }
+      }
+      growth = Map.copyOf(next);
+    }
+
+    /** Adds the growth to the followers' sums, or takes it out. */
+    private void count(int sign) {
+      growth.forEach(
+          (follower, bytes) -> {
+            Map<BrokerId, Long> sums = inSync.contains(follower) ? missedInIsr : missedOutOfIsr;
+            sums.merge(follower, sign * Math.max(0, bytes), Long::sum);
+            sums.remove(follower, 0L);
+          });
     }
   }
 
@@ -291,8 +310,8 @@ public final class MemoryBudget {
 
   private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {
     refusals++;
-    lastRefusal =
-        new Refusal(owner, use, follower, follower != null && !presentFollowers.contains(follower));
+    boolean hasSaidSo = presentFollowers.contains(follower) && shortFollowers.contains(follower);
+    lastRefusal = new Refusal(owner, use, follower, follower != null && !hasSaidSo);
     return lastRefusal;
   }
 
@@ -320,8 +339,8 @@ public final class MemoryBudget {
   }
 
   private boolean hasMissedMuch(BrokerId follower) {
-    return !presentFollowers.contains(follower)
-        && missedBytes.getOrDefault(follower, 0L) > durableLimit / AWAY_PART;
+    long inIsr = presentFollowers.contains(follower) ? 0 : missedInIsr.getOrDefault(follower, 0L);
+    return inIsr + missedOutOfIsr.getOrDefault(follower, 0L) > durableLimit / AWAY_PART;
   }
 
   /** A follower's connection has ended. If it was short, it will be so again when it is back. */
@@ -342,6 +361,16 @@ public final class MemoryBudget {
   /** Whether durable state has taken all the room that a large account may have. */
   public boolean isShort() {
     return isShort;
+  }
+
+  /** The node has begun or ceased to open the logs that it needs at its start. */
+  public void logsAreOpening(boolean areOpening) {
+    areLogsOpening = areOpening;
+  }
+
+  /** Whether the node starts, so that the state of some logs is not charged yet. */
+  public boolean areLogsOpening() {
+    return areLogsOpening;
   }
 
   /** Whether there is more durable state than was ever admitted, as after a replay. */
@@ -375,8 +404,8 @@ public final class MemoryBudget {
    * The room that large accounts have left can be gone: replicas have woken or come from another
    * node, or the failover that it was kept for has happened. That must not shut out the small ones,
    * so for them, large accounts count with what they hold now, metadata with a fixed part, and what
-   * came from a failed node not at all. What came from several is ignored only while the small
-   * accounts together hold little.
+   * came from a failed node not at all. What came from several, and a part of what was copied from
+   * leaders, is ignored only while the small accounts together hold little.
    */
   private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
     if (heapIsNearlyFull
@@ -396,7 +425,10 @@ public final class MemoryBudget {
     }
     long fixedPart = durableLimit / METADATA_PART;
     long ofOneNode = durableLimit / fullReplicationFactor;
-    long ignored = Math.min(ofFailedNodes(), small <= fixedPart ? durableLimit : ofOneNode);
+    long ignored =
+        small <= fixedPart
+            ? Math.min(ofFailedNodes() + ofLeaders(), durableLimit)
+            : Math.min(ofFailedNodes(), ofOneNode);
     return small + large - ignored <= durableLimit - fixedPart;
   }
 
@@ -407,6 +439,18 @@ public final class MemoryBudget {
   private long ofFailedNodes() {
     Account unowned = accounts.get(NODE);
     return unowned == null || fullReplicationFactor == 1 ? 0 : unowned.ofCoordinators();
+  }
+
+  /**
+   * The replicated state of logs, up to half of the room. That is enough for a follower that has
+   * caught up until its whole budget was used.
+   */
+  private long ofLeaders() {
+    Account unowned = accounts.get(NODE);
+    return unowned == null || fullReplicationFactor == 1
+        ? 0
+        : Math.min(
+            unowned.of(MemoryUse.PRODUCERS) + unowned.of(MemoryUse.SEGMENTS), durableLimit / 2);
   }
 
   private long afterFailover(String owner) {

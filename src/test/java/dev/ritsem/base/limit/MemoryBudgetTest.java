@@ -152,6 +152,22 @@ class MemoryBudgetTest {
     }
   }
 
+  /** It stops catching up at the end of its room, or of its whole budget. */
+  @ParameterizedTest
+  @ValueSource(longs = {810_000, 1_010_000})
+  void aFewSmallUsersAreServedByAFollowerThatIsFullOfCopies(long copies) {
+    budget.coordinatorsHave(3);
+    budget.charge(MemoryBudget.NODE, MemoryUse.PRODUCERS).resize(copies);
+
+    for (MemoryUse use : List.of(MemoryUse.GROUPS, MemoryUse.TRANSACTIONS, MemoryUse.PRODUCERS)) {
+      assertThat(budget.admit("alice", use, STEP)).isEmpty();
+    }
+    for (int user = 0; user < 200; user++) {
+      fill("user-" + user);
+    }
+    assertThat(budget.used() - copies).isLessThan(LIMIT / 10);
+  }
+
   @Test
   void aFewSmallUsersAreServedAfterASecondFailoverToAFullNode() {
     budget.coordinatorsHave(3);

@@ -198,6 +198,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.timers = timers;
     this.parts = parts;
     this.rounds = new MaintenanceRounds(context.getSystem().dispatchers(), parts.eventLoops());
+    parts.memory().logsAreOpening(true);
 
     Settings settings = parts.settings().get();
     every(
@@ -356,6 +357,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     if (settling.isEmpty() && assigner.version() > 0) {
       parts.ready().complete(Done.getInstance());
       if (!allOpened.isDone() && assigner.hasAllLogs()) {
+        parts.memory().logsAreOpening(false);
         allOpened.complete(Done.getInstance());
         directoryChanges.continueInterrupted();
       }

@@ -123,10 +123,11 @@ final class LogMemory {
    * Whether a follower may append these records now. Its leaders only estimate what it has missed,
    * so an overfull node stops catching up with logs that add many producers. Records that are not
    * committed wait only if memory is exhausted and the follower is behind: a producer may be
-   * waiting for them.
+   * waiting for them. A node that still opens its logs does not know its room, and assumes none.
    */
   boolean hasRoomFor(FollowerFetchResponse.Records response, Log log) throws IOException {
-    if (!budget.isShort() || !(budget.isOverfull() || budget.isExhausted())) {
+    boolean isUnknown = budget.areLogsOpening();
+    if (!isUnknown && !(budget.isShort() && (budget.isOverfull() || budget.isExhausted()))) {
       return true;
     }
     ByteBuffer batches = response.records().toByteBuffer();
@@ -145,7 +146,7 @@ final class LogMemory {
       return true;
     }
     boolean keepsUp = to >= response.logEndOffset() && added.size() <= ProducerStates.FEW;
-    return from >= response.highWatermark() && (keepsUp || !budget.isExhausted());
+    return from >= response.highWatermark() && (keepsUp || !(isUnknown || budget.isExhausted()));
   }
 
   /** Decides whether an append may add a producer or a segment; empty if it may. */

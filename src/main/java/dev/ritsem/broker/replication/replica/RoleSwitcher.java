@@ -348,12 +348,15 @@ final class RoleSwitcher implements ReplicaRole.Owner {
     if (log == null || SystemTopics.isManagedByBrokers(partition.id().topic())) {
       return true;
     }
-    boolean lacked = lacksMemory;
+    boolean isStarting = partition.memory().areLogsOpening();
+    boolean hasRoom;
     try {
-      lacksMemory = !partition.logMemory().hasRoomFor(response, log);
+      hasRoom = partition.logMemory().hasRoomFor(response, log);
     } catch (IOException e) {
       throw new UncheckedIOException("the records of a fetch response cannot be read", e);
     }
+    boolean lacked = lacksMemory;
+    lacksMemory = !hasRoom && !isStarting;
     if (lacksMemory && !lacked) {
       logger.warn(
           "{}: no memory for more producer IDs; this replica stays behind at offset {} until some"
@@ -363,7 +366,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
       // Old records bring producers that have expired already.
       partition.maintain(LogOwnerCommand.Maintenance.PRODUCER_EXPIRATION);
     }
-    return !lacksMemory;
+    return hasRoom;
   }
 
   @Override

@@ -311,6 +311,30 @@ class ReplicasTest {
   }
 
   @Test
+  void theBudgetAwaitsTheLogsOfAStartButNotOneThatCannotBeOpened() {
+    FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
+    ManualClock clock = new ManualClock(1_700_000_000_000L);
+    ClusterImage image = FORMATTED.apply(topicCreated(FIRST_ID, 2));
+    ReplicationTestNode killed = ReplicationTestNode.start(image, home);
+    killed.awaitReady();
+    killed.openAll();
+    killed.terminate();
+
+    try (ReplicationTestNode node =
+        ReplicationTestNode.start(ClusterImage.EMPTY, faulty.disk(), home, clock)) {
+      Patience.await("it awaits the logs", node.memory()::areLogsOpening);
+      faulty.lackHandles("topic-0");
+      node.tell(image);
+
+      Patience.await("it awaits no log", () -> !node.memory().areLogsOpening());
+      assertThat(Objects.requireNonNull(node.replicas().find(FIRST_ID, 0)).view().log()).isNull();
+      assertThat(Objects.requireNonNull(node.replicas().find(FIRST_ID, 1)).view().log())
+          .isNotNull();
+      faulty.refuseNothing();
+    }
+  }
+
+  @Test
   void aReplicaWithoutFileHandlesIsOpenedLaterAndTheOthersContinue() {
     FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
     ManualClock clock = new ManualClock(1_700_000_000_000L);

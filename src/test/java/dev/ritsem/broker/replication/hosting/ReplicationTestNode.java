@@ -67,6 +67,7 @@ final class ReplicationTestNode implements AutoCloseable {
   private final Replicas replicas;
   private final FollowerFetchTargets followerFetchTargets;
   private final ImagePublisher images = new ImagePublisher();
+  private final MemoryBudget memory = MemoryBudget.unlimited();
   private ClusterImage image;
 
   /** What a node of a cluster has that a lonely one has not. */
@@ -157,7 +158,7 @@ final class ReplicationTestNode implements AutoCloseable {
                 member::settings,
                 clock,
                 disk,
-                MemoryBudget.unlimited(),
+                memory,
                 LogConfig.EARLY_EXPIRATION_MS,
                 directories,
                 List.of(),
@@ -245,6 +246,10 @@ final class ReplicationTestNode implements AutoCloseable {
 
   ActorSystem<Void> system() {
     return system;
+  }
+
+  MemoryBudget memory() {
+    return memory;
   }
 
   Replicas replicas() {

@@ -96,6 +96,45 @@ class AbsentFollowerTest extends LogOwnerFixture {
   }
 
   @Test
+  void aFollowerThatIsBackGetsNoMoreUntilItIsInSync() {
+    memory.followerIsShort(OTHER, false);
+    ReplicaHandle partition = leadingAlone();
+
+    assertThat(stored(partition, 100)).isEqualTo(TENTH);
+    assertThat(memory.lastRefusal().orElseThrow().message()).contains("is away or behind");
+
+    isrIs(partition, SELF, OTHER);
+    assertThat(stored(partition, 50)).isEqualTo(50);
+  }
+
+  @Test
+  void aFollowerThatIsBackBeforeItLeftTheIsrHasMissedNothing() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF, OTHER);
+    assertThat(stored(partition, 100)).isEqualTo(TENTH);
+
+    memory.followerIsShort(OTHER, false);
+
+    assertThat(stored(partition, 50)).isEqualTo(50);
+  }
+
+  @Test
+  void aFollowerThatStartsOnlyKeepsUpUntilAllLogsAreCharged() {
+    ReplicaHandle partition = following();
+    addProducers(20);
+    assertThat(takes(partition, 20, /* highWatermark= */ 20)).isTrue();
+    memory.logsAreOpening(true);
+
+    addProducers(1);
+    assertThat(takes(partition, 21, /* highWatermark= */ 20)).isTrue();
+    addProducers(20);
+    assertThat(takes(partition, 41, /* highWatermark= */ 41)).isFalse();
+    assertThat(takes(partition, 41, /* highWatermark= */ 21)).isFalse();
+
+    memory.logsAreOpening(false);
+    assertThat(takes(partition, 41, /* highWatermark= */ 41)).isTrue();
+  }
+
+  @Test
   void producersThatExpireMakeRoomAlsoIfTheFollowerHadThem() {
     memory.followerIsShort(OTHER, false);
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF, OTHER);

@@ -212,7 +212,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
   void appendsThatWaitInAnExtensionAreAdmittedAndChargedOneByOne() {
     memory.followerIsShort(OTHER, false);
     extension = new Delaying();
-    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF, OTHER);
 
     assertThat(storedOfNewProducers(partition, 0)).isBetween(100L, 200L);
     assertThat(memory.used(MemoryUse.PRODUCERS)).isBetween(60_000L, memory.accountLimit());
@@ -223,7 +223,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
     assertThat(storedOfNewProducers(partition, 0)).isBetween(10L, 30L);
 
-    memory.followerIsShort(OTHER, false);
+    followerIsInSync(partition);
     assertThat(storedOfNewProducers(partition, PRODUCERS)).isGreaterThan(100);
   }
 
@@ -275,14 +275,23 @@ class AppendAdmissionTest extends LogOwnerFixture {
 
     deliver(partition, 50);
     assertThat(memory.used(MemoryUse.SEGMENTS)).as("half of the room").isBetween(40_000L, 43_000L);
-    memory.followerIsShort(OTHER, false);
+    followerIsInSync(partition);
     for (int i = 0; i < 50; i++) {
       partition.append(request(Batches.of("a")), answers);
       answers.next();
     }
+    // A delivery would wait for the follower.
+    owner(partition).tell(lead(EPOCH, SELF));
+    parent.expectMessageClass(ReplicaEntity.RoleSettled.class);
     deliver(partition, 50);
 
     assertThat(memory.roomFor(MemoryUse.METADATA)).isBetween(4_800L, 12_000L);
+  }
+
+  private void followerIsInSync(ReplicaHandle partition) {
+    memory.followerIsShort(OTHER, false);
+    owner(partition).tell(lead(EPOCH, SELF, OTHER));
+    parent.expectMessageClass(ReplicaEntity.RoleSettled.class);
   }
 
   private void deliver(ReplicaHandle partition, int batches) {

@@ -62,10 +62,13 @@ final class ReplicaDirectory implements LogHome {
   private final Clock clock;
 
   /**
-   * Opens and reads, as many at a time as the directory has threads. Each topic's openings take
-   * turns with the other work.
+   * Opens and reads, as many at a time as the directory has threads. The openings take turns with
+   * the other work.
    */
   private final FairExecutor openers;
+
+  /** The openings that wait for {@link #openers}. Guarded by itself. */
+  private final PrefixTurns<Runnable> openings = new PrefixTurns<>();
 
   private final FlushRounds flushes = new FlushRounds();
   private final DiskReserve reserve = new DiskReserve();
@@ -260,7 +263,20 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
     return CompletableFuture.supplyAsync(
-        () -> openNow(partition, decided), openers.of(partition.id().topicId()));
+        () -> openNow(partition, decided), opening -> inTurn(partition.id().topic(), opening));
+  }
+
+  private void inTurn(String topic, Runnable opening) {
+    synchronized (openings) {
+      openings.add(topic, opening);
+    }
+    openers.of(openings).execute(() -> nextOpening().run());
+  }
+
+  private Runnable nextOpening() {
+    synchronized (openings) {
+      return openings.remove();
+    }
   }
 
   /**

@@ -181,6 +181,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final DirectoryChanges directoryChanges;
   private final Reopenings reopenings;
   private final ReplicaAssigner assigner;
+  private final WakingReplicas waking;
   private final SelfHealing healing;
   private final Set<ReplicaHandle> closedCleanly = new HashSet<>();
   private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
@@ -271,6 +272,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.assigner =
         new ReplicaAssigner(
             parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
+    this.waking = new WakingReplicas(settling, assigner::startIdle);
   }
 
   /** A failure restarts the node: only a start finds out what state the logs are in. */
@@ -363,6 +365,13 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       }
       settling.completeUpTo(assigner.version());
     }
+    wakeNext();
+  }
+
+  private void wakeNext() {
+    if (shutdown == null) {
+      waking.startNext();
+    }
   }
 
   private Behavior<Command> onReplicaFailed(ReplicaFailed failed) {
@@ -394,9 +403,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private Behavior<Command> onReplicaNeeded(ReplicaNeeded needed) {
-    if (shutdown == null) {
-      assigner.startIdle(needed.partition());
-    }
+    waking.add(needed.partition());
+    wakeNext();
     return this;
   }
 
@@ -492,6 +500,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     } else {
       afterClosing(partition);
     }
+    wakeNext();
     closeDirectoriesWhenAllAreGone();
     return this;
   }

@@ -48,6 +48,10 @@ final class SettlingReplicas {
     behind.remove(partition);
   }
 
+  boolean contains(ReplicaHandle partition) {
+    return open.containsKey(partition);
+  }
+
   boolean isEmpty() {
     return open.isEmpty();
   }

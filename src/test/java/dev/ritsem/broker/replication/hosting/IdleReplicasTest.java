@@ -23,6 +23,7 @@ import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import dev.ritsem.broker.replication.replica.ReplicaPhase;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.Leaders;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +128,39 @@ class IdleReplicasTest {
       assertThat(partition.isIdle()).isFalse();
       assertThat(bytesFrom(partition, 0)).isPositive();
       assertThat(node.leader("topic", 1).isIdle()).isTrue();
+    }
+  }
+
+  @Test
+  void aReplicaDoesNotWaitUntilAllTopicsOfAnotherUserHaveStarted() {
+    List<BrokerId> self = List.of(ReplicationTestNode.SELF);
+    List<PartitionRegistration> one = List.of(PartitionRegistration.initial(self, self));
+    int count = 400;
+    ClusterImage image = IMAGE;
+    for (int i = 0; i < count; i++) {
+      image =
+          image.apply(
+              new TopicCreated(new TopicImage("many" + i, new TopicId(2, i), one, Map.of())));
+    }
+    try (ReplicationTestNode node =
+        ReplicationTestNode.start(image, NioDisk.INSTANCE, home, clock)) {
+      node.awaitReady();
+      List<ReplicaHandle> many =
+          IntStream.range(0, count)
+              .mapToObj(i -> (ReplicaHandle) node.leader("many" + i, 0))
+              .toList();
+      ReplicaHandle other = (ReplicaHandle) node.leader("topic", 0);
+
+      List<CompletableFuture<Void>> opened =
+          many.stream().map(replica -> Objects.requireNonNull(replica.idle()).whenOpen()).toList();
+      CompletableFuture<Long> withoutActors =
+          Objects.requireNonNull(other.idle())
+              .whenOpen()
+              .thenApply(
+                  open -> many.stream().filter(each -> each.phase() == ReplicaPhase.IDLE).count());
+
+      assertThat(withoutActors.join()).isGreaterThan(count / 4);
+      opened.forEach(CompletableFuture::join);
     }
   }
 

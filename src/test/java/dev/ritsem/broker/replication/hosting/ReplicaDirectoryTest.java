@@ -51,6 +51,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,15 @@ class ReplicaDirectoryTest {
 
   @Test
   void topicsTakeTurnsInOpeningTheirLogs() {
+    assertAnotherLogIsSecond(i -> new TopicIdPartition(OLD, "many", i));
+  }
+
+  @Test
+  void manyTopicsWithOnePrefixShareATurn() {
+    assertAnotherLogIsSecond(i -> new TopicIdPartition(new TopicId(9, i), "many" + i, 0));
+  }
+
+  private void assertAnotherLogIsSecond(IntFunction<TopicIdPartition> many) {
     Queue<Runnable> tasks = new ArrayDeque<>();
     ReplicaDirectory home =
         new ReplicaDirectory(
@@ -102,8 +112,8 @@ class ReplicaDirectoryTest {
                     LeadershipLease.ALWAYS,
                     BrokerTopicMetrics.ofAllTopics()),
                 ReplicaState.INITIAL);
-    for (int partition = 0; partition < 10; partition++) {
-      var unused = open.apply(new TopicIdPartition(OLD, "many", partition));
+    for (int i = 0; i < 10; i++) {
+      var unused = open.apply(many.apply(i));
     }
     CompletionStage<Log> other = open.apply(new TopicIdPartition(NEW, NAME));
 

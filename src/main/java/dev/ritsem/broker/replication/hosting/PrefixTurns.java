@@ -1,0 +1,91 @@
+package dev.ritsem.broker.replication.hosting;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue in which the prefixes of topics' names take turns: wherever names part, each branch gets
+ * one. So the topics of a user, which its ACLs confine to a prefix, share a turn, however many they
+ * are. It needs no request, so it also works on followers. Not thread-safe.
+ *
+ * @param <T> what waits; those of one topic stay in order
+ */
+final class PrefixTurns<T> {
+  /** Ends every name, so that none is the prefix of another. */
+  private static final char END = ' ';
+
+  private @Nullable Branch root;
+
+  /** A topic with its items, or a prefix with at least two branches. */
+  private final class Branch {
+    private final String prefix;
+    private final Queue<T> items = new ArrayDeque<>(1);
+
+    /** By the character after the prefix; the first has the next turn. */
+    private final Map<Character, Branch> branches = new LinkedHashMap<>(2);
+
+    Branch(String prefix) {
+      this.prefix = prefix;
+    }
+
+    Branch next() {
+      return branches.values().iterator().next();
+    }
+  }
+
+  void add(String topic, T item) {
+    root = with(root, topic + END, item);
+  }
+
+  private Branch with(@Nullable Branch old, String name, T item) {
+    Branch branch = old == null ? new Branch(name) : old;
+    int shared = Arrays.mismatch(branch.prefix.toCharArray(), name.toCharArray());
+    if (shared < 0) {
+      branch.items.add(item);
+      return branch;
+    }
+    if (shared < branch.prefix.length()) {
+      Branch fork = new Branch(name.substring(0, shared));
+      fork.branches.put(branch.prefix.charAt(shared), branch);
+      branch = fork;
+    }
+    branch.branches.compute(name.charAt(shared), (next, below) -> with(below, name, item));
+    return branch;
+  }
+
+  boolean isEmpty() {
+    return root == null;
+  }
+
+  /** Removes the item whose turn it is. There must be one. */
+  T remove() {
+    Branch top = Objects.requireNonNull(root);
+    Branch topic = top;
+    while (topic.items.isEmpty()) {
+      topic = topic.next();
+    }
+    T item = topic.items.remove();
+    root = afterTurn(top);
+    return item;
+  }
+
+  /** What is left of a branch that has had its turn. */
+  private @Nullable Branch afterTurn(Branch branch) {
+    if (branch.branches.isEmpty()) {
+      return branch.items.isEmpty() ? null : branch;
+    }
+    Branch served = branch.next();
+    char key = served.prefix.charAt(branch.prefix.length());
+    branch.branches.remove(key);
+    Branch left = afterTurn(served);
+    if (left != null) {
+      branch.branches.put(key, left);
+    }
+    return branch.branches.size() == 1 ? branch.next() : branch;
+  }
+}

@@ -1,0 +1,50 @@
+package dev.ritsem.broker.replication.hosting;
+
+import dev.ritsem.broker.replication.replica.LogHome;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Starts the idle replicas that are needed, a few at a time. One request can need thousands, whose
+ * actors would fill the queues of the dispatchers and the journal. Used on the supervisor's thread.
+ */
+final class WakingReplicas {
+  /** Per log directory, so that a slow disk does not delay the others. */
+  private static final int STARTING_MAX = 32;
+
+  private record Line(PrefixTurns<ReplicaHandle> waiting, List<ReplicaHandle> starting) {}
+
+  private final Map<LogHome, Line> lines = new LinkedHashMap<>();
+  private final SettlingReplicas settling;
+  private final Consumer<ReplicaHandle> start;
+
+  WakingReplicas(SettlingReplicas settling, Consumer<ReplicaHandle> start) {
+    this.settling = settling;
+    this.start = start;
+  }
+
+  void add(ReplicaHandle replica) {
+    lines
+        .computeIfAbsent(replica.home(), home -> new Line(new PrefixTurns<>(), new ArrayList<>()))
+        .waiting()
+        .add(replica.id().topic(), replica);
+  }
+
+  /** Must be called when one was added, and when a replica has settled, failed or stopped. */
+  void startNext() {
+    for (Line line : lines.values()) {
+      line.starting().removeIf(replica -> !settling.contains(replica));
+      while (line.starting().size() < STARTING_MAX && !line.waiting().isEmpty()) {
+        ReplicaHandle next = line.waiting().remove();
+        start.accept(next);
+        if (settling.contains(next)) {
+          line.starting().add(next);
+        }
+      }
+    }
+  }
+}

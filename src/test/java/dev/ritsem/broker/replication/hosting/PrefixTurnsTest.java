@@ -1,0 +1,56 @@
+package dev.ritsem.broker.replication.hosting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PrefixTurnsTest {
+  private final PrefixTurns<String> turns = new PrefixTurns<>();
+
+  private void add(String... topics) {
+    for (String topic : topics) {
+      turns.add(topic, topic);
+    }
+  }
+
+  private List<String> removeAll() {
+    List<String> order = new ArrayList<>();
+    while (!turns.isEmpty()) {
+      order.add(turns.remove());
+    }
+    return order;
+  }
+
+  @Test
+  void branchesTakeTurnsWhereverNamesPart() {
+    add("team-a.1", "team-a.2", "team-a.3", "team-b.1", "team-b.2", "x");
+
+    assertThat(removeAll())
+        .containsExactly("team-a.1", "x", "team-b.1", "team-a.2", "team-b.2", "team-a.3");
+  }
+
+  @Test
+  void aNameMayBeThePrefixOfAnother() {
+    add("ab", "ab", "a", "abc");
+
+    assertThat(removeAll()).containsExactly("ab", "a", "abc", "ab");
+  }
+
+  @Test
+  void newTopicsOfAPrefixDoNotOvertakeAnotherPrefix() {
+    add("a1", "a2", "b");
+    assertThat(turns.remove()).isEqualTo("a1");
+    add("a3", "a");
+
+    assertThat(removeAll()).containsExactly("b", "a2", "a3", "a");
+  }
+
+  @Test
+  void theItemsOfATopicStayInOrder() {
+    List.of("1", "2", "3").forEach(item -> turns.add("topic", item));
+
+    assertThat(removeAll()).containsExactly("1", "2", "3");
+  }
+}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop that polls its sockets between slow tasks. Netty's own looks at the time only after
- * every 64 tasks, and a task here can be an actor's whole mailbox. Other tasks overtake a {@link
+ * every 64 tasks, and a task here can be a slow message of an actor. Other tasks overtake a {@link
  * LoopBacklog} of actors.
  */
 final class PollingEventLoop extends SingleThreadIoEventLoop {
@@ -18,7 +18,7 @@ final class PollingEventLoop extends SingleThreadIoEventLoop {
   static final long TASK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final LoopBacklog backlog =
-      new LoopBacklog(super::execute, () -> ticker().nanoTime(), TASK_NANOS_MAX);
+      new LoopBacklog(super::execute, this::inEventLoop, () -> ticker().nanoTime(), TASK_NANOS_MAX);
 
   private long tasksBeganNanos;
 

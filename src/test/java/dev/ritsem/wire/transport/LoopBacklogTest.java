@@ -2,7 +2,10 @@ package dev.ritsem.wire.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.concurrent.UnorderedTask;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +14,8 @@ class LoopBacklogTest {
 
   private final Queue<Runnable> loop = new ArrayDeque<>();
   private long nanos;
-  private final LoopBacklog backlog = new LoopBacklog(loop::add, () -> nanos, TURN_NANOS);
+  private final LoopBacklog backlog =
+      new LoopBacklog(loop::add, () -> true, () -> nanos, TURN_NANOS);
 
   /** The loop polls its sockets only between two of its own tasks. */
   @Test
@@ -28,5 +32,40 @@ class LoopBacklogTest {
       assertThat(nanos - begun).isLessThanOrEqualTo(4 * TURN_NANOS);
     }
     assertThat(nanos).isEqualTo(15_000);
+  }
+
+  @Test
+  void unfinishedTasksTakeTurnsAndBuryNoQuickOne() {
+    List<Integer> order = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      backlog.execute(endless(i, order));
+    }
+    runUntil(order, 1_000);
+    order.clear();
+
+    backlog.execute(endless(100, order));
+    backlog.execute(() -> order.add(-1));
+    backlog.execute(endless(101, order));
+    runUntil(order, 1_000);
+
+    assertThat(order.subList(0, 10)).contains(-1);
+    assertThat(order.subList(500, 602)).doesNotHaveDuplicates();
+  }
+
+  private UnorderedTask endless(int id, List<Integer> order) {
+    return new UnorderedTask() {
+      @Override
+      public void run() {
+        order.add(id);
+        nanos += SLICE.toNanos();
+        backlog.execute(this);
+      }
+    };
+  }
+
+  private void runUntil(List<Integer> order, int size) {
+    while (order.size() < size) {
+      loop.remove().run();
+    }
   }
 }

@@ -4,6 +4,7 @@ import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.UnorderedTask;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,7 +25,7 @@ public final class ActorDispatchers {
 
   private static final String EVENT_LOOP_PREFIX = "ritsem.event-loop-";
 
-  /** How many messages an actor on a loop handles before the loop turns to its sockets again. */
+  /** The most messages that an actor on a loop handles before others have a turn. */
   private static final int MESSAGES_PER_BATCH = 100;
 
   /** A loop is given back at once when its last actor stops: borrowing it again costs nothing. */
@@ -61,6 +62,7 @@ public final class ActorDispatchers {
     values.put(id + ".type", "Dispatcher");
     values.put(id + ".executor", EventLoopDispatcherConfigurator.class.getName());
     values.put(id + ".throughput", MESSAGES_PER_BATCH);
+    values.put(id + ".throughput-deadline-time", UnorderedTask.SLICE.toNanos() + " ns");
     values.put(id + ".shutdown-timeout", SHUTDOWN_TIMEOUT);
     values.put(id + "." + EventLoopDispatcherConfigurator.LOOP_INDEX, index);
   }

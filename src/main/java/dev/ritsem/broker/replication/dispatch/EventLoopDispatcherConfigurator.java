@@ -55,6 +55,14 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
     return () -> new Borrowed(loops, loop, onError);
   }
 
+  /** The turns of one actor are equal. */
+  private record MailboxTurn(Borrowed executor, Runnable mailbox) implements UnorderedTask {
+    @Override
+    public void run() {
+      executor.run(mailbox);
+    }
+  }
+
   /**
    * A wrapper that ignores a shutdown. Akka shuts down a dispatcher's executor when its last actor
    * stops and requests another for the next one; the loop must continue.
@@ -75,8 +83,7 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
     /** Only a mailbox is a {@link ForkJoinTask}: Akka wraps all other tasks. */
     @Override
     public void execute(Runnable task) {
-      loop.execute(
-          task instanceof ForkJoinTask ? (UnorderedTask) () -> run(task) : () -> run(task));
+      loop.execute(task instanceof ForkJoinTask ? new MailboxTurn(this, task) : () -> run(task));
     }
 
     /**

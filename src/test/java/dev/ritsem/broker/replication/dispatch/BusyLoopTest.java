@@ -64,6 +64,35 @@ class BusyLoopTest {
     assertThat(ahead.get()).isLessThan(AHEAD_MAX);
   }
 
+  /** Each of the slow actors has ten slow messages. */
+  @Test
+  void anActorBetweenTwoBurstsDoesNotWaitForWholeMailboxes() throws Exception {
+    ActorRef<Runnable> other = spawn("other");
+    List<ActorRef<Runnable>> slow = spawnSlow().subList(0, SLOW_ACTORS / 2);
+    int messages = 10 * slow.size();
+    CountDownLatch left = new CountDownLatch(messages);
+    Runnable message =
+        () -> {
+          work();
+          left.countDown();
+        };
+
+    loops
+        .executors()
+        .get(0)
+        .execute(
+            () -> {
+              for (int i = 0; i < 10; i++) {
+                slow.subList(0, 30).forEach(actor -> actor.tell(message));
+                other.tell(() -> ahead.complete(messages - left.getCount()));
+                slow.subList(30, slow.size()).forEach(actor -> actor.tell(message));
+              }
+            });
+
+    left.await();
+    assertThat(ahead.get()).isLessThanOrEqualTo(2 * slow.size());
+  }
+
   @Test
   void tasksOfTheDispatcherKeepTheirOrder() throws Exception {
     Executor dispatcher = actors.system().dispatchers().lookup(ActorDispatchers.eventLoop(0));
@@ -82,8 +111,7 @@ class BusyLoopTest {
 
   /** Returns when all slow actors are done. */
   private void behindSlowActors(Runnable queueing) throws Exception {
-    List<ActorRef<Runnable>> slow =
-        IntStream.range(0, SLOW_ACTORS).mapToObj(i -> spawn("slow-" + i)).toList();
+    List<ActorRef<Runnable>> slow = spawnSlow();
     loops
         .executors()
         .get(0)
@@ -93,6 +121,10 @@ class BusyLoopTest {
               queueing.run();
             });
     unfinished.await();
+  }
+
+  private List<ActorRef<Runnable>> spawnSlow() {
+    return IntStream.range(0, SLOW_ACTORS).mapToObj(i -> spawn("slow-" + i)).toList();
   }
 
   private void work() {

@@ -139,6 +139,8 @@ class AbsentFollowerTest extends LogOwnerFixture {
     memory.followerIsShort(OTHER, false);
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF, OTHER);
     assertThat(stored(partition, 50)).isEqualTo(50);
+    // The last producer is charged after its response, and before this message.
+    isrIs(partition, SELF, OTHER);
     memory.followerIsAway(OTHER);
     isrIs(partition, SELF);
     assertThat(stored(partition, 100)).isEqualTo(TENTH);

@@ -76,7 +76,7 @@ final class LoopBacklog {
 
   private void runTurn() {
     long owedNanos = Math.min(spentNanos - spentAtLastTurn, TURNS_MAX * turnNanos);
-    long leftNanos = Math.max(turnNanos, owedNanos);
+    long leftNanos = Math.max(overdue.isEmpty() ? SLICE_NANOS : turnNanos, owedNanos);
     spentAtLastTurn = spentNanos;
     while (isTurnPending && leftNanos > 0) {
       Runnable task = pollNextPlace();

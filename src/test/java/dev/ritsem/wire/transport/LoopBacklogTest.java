@@ -38,27 +38,42 @@ class LoopBacklogTest {
   void unfinishedTasksTakeTurnsAndBuryNoQuickOne() {
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      backlog.execute(endless(i, order));
+      backlog.execute(endless(backlog, i, order));
     }
     runUntil(order, 1_000);
     order.clear();
 
-    backlog.execute(endless(100, order));
+    backlog.execute(endless(backlog, 100, order));
     backlog.execute(() -> order.add(-1));
-    backlog.execute(endless(101, order));
+    backlog.execute(endless(backlog, 101, order));
     runUntil(order, 1_000);
 
     assertThat(order.subList(0, 10)).contains(-1);
     assertThat(order.subList(500, 602)).doesNotHaveDuplicates();
   }
 
-  private UnorderedTask endless(int id, List<Integer> order) {
+  @Test
+  void oneBusyActorLeavesTheLoopToOthersAfterEachSlice() {
+    LoopBacklog withLongTurns =
+        new LoopBacklog(loop::add, () -> true, () -> nanos, PollingEventLoop.TASK_NANOS_MAX);
+    List<Integer> order = new ArrayList<>();
+    withLongTurns.execute(endless(withLongTurns, 0, order));
+    runUntil(order, 10);
+    order.clear();
+
+    withLongTurns.execute(() -> order.add(-1));
+    runUntil(order, 10);
+
+    assertThat(order.subList(0, 2)).contains(-1);
+  }
+
+  private UnorderedTask endless(LoopBacklog on, int id, List<Integer> order) {
     return new UnorderedTask() {
       @Override
       public void run() {
         order.add(id);
         nanos += SLICE.toNanos();
-        backlog.execute(this);
+        on.execute(this);
       }
     };
   }

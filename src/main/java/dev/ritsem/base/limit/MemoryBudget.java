@@ -196,8 +196,11 @@ public final class MemoryBudget {
 
     private List<BrokerId> inSync = List.of();
 
-    /** Negative if the log has shrunk. Mostly empty, so it is replaced instead of changed. */
-    private Map<BrokerId, Long> growth = Map.of();
+    /**
+     * Negative if the log has shrunk. Replaced instead of changed: fetches read it without the
+     * lock.
+     */
+    private volatile Map<BrokerId, Long> growth = Map.of();
 
     private Backlog() {}
 
@@ -217,6 +220,20 @@ public final class MemoryBudget {
       synchronized (MemoryBudget.this) {
         count(-1);
         grow(bytes);
+        count(1);
+      }
+    }
+
+    /** The follower has the whole log. Takes no lock if it has missed nothing, as when in sync. */
+    public void caughtUp(BrokerId follower) {
+      if (growth.getOrDefault(follower, 0L) == 0) {
+        return;
+      }
+      synchronized (MemoryBudget.this) {
+        count(-1);
+        Map<BrokerId, Long> next = new HashMap<>(growth);
+        next.remove(follower);
+        growth = Map.copyOf(next);
         count(1);
       }
     }

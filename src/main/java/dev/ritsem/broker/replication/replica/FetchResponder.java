@@ -96,6 +96,9 @@ public final class FetchResponder implements FollowerFetchTarget {
       }
       if (answer instanceof FollowerFetchResponse.Records
           || answer instanceof FollowerFetchResponse.StartMoved) {
+        if (request.fetchOffset() == view.logEndOffset()) {
+          partition.logMemory().caughtUp(follower.id());
+        }
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.Purged purged && maxBytes > 0) {
         // Without bytes the session only probes, and drops the answer.
@@ -129,6 +132,7 @@ public final class FetchResponder implements FollowerFetchTarget {
       idle.need();
       return refuse(follower, request, view.leaderEpoch(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
+    partition.logMemory().caughtUp(follower.id());
     if (tellOwner(follower, request)) {
       partition.checkFollowers();
     }

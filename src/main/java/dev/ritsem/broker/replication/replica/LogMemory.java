@@ -114,6 +114,11 @@ final class LogMemory {
         committed.isr());
   }
 
+  /** A follower has fetched at the end of the log, in the ISR or not. Any thread. */
+  void caughtUp(BrokerId follower) {
+    backlog.caughtUp(follower);
+  }
+
   /** This node does not lead the log. Any thread. */
   void leadsNot() {
     backlog.followersAre(List.of(), List.of());

@@ -14,10 +14,13 @@ import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.fetch.FollowerFetchListener;
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
+import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.Batches;
+import dev.ritsem.broker.replication.role.Leaders;
 import dev.ritsem.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,6 +108,20 @@ class AbsentFollowerTest extends LogOwnerFixture {
 
     isrIs(partition, SELF, OTHER);
     assertThat(stored(partition, 50)).isEqualTo(50);
+  }
+
+  /** A demoted follower stays outside of the ISR, however well it keeps up. */
+  @Test
+  void aFollowerOutsideOfTheIsrHasMissedNothingOnceItFetchesAtTheEnd() {
+    memory.followerIsShort(OTHER, false);
+    ReplicaHandle partition = leadingAlone();
+    assertThat(stored(partition, 100)).isEqualTo(TENTH);
+
+    fetchesAt(partition, TENTH - 1);
+    assertThat(stored(partition, 100)).as("while it is behind").isZero();
+
+    fetchesAt(partition, TENTH);
+    assertThat(stored(partition, 100)).isEqualTo(TENTH);
   }
 
   @Test
@@ -249,6 +266,14 @@ class AbsentFollowerTest extends LogOwnerFixture {
   private void isrIs(ReplicaHandle partition, BrokerId... isr) {
     owner(partition).tell(lead(EPOCH, isr));
     parent.expectMessageClass(ReplicaEntity.RoleSettled.class);
+  }
+
+  private static void fetchesAt(ReplicaHandle partition, long offset) {
+    FollowerFetchRequest request =
+        new FollowerFetchRequest(ID.topicId(), 0, EPOCH.value(), offset, EPOCH.value(), -1, 1_000);
+    assertThat(
+            partition.fetchTarget().answer(new FollowerId(OTHER, Leaders.BROKER_EPOCH), request, 0))
+        .isInstanceOf(FollowerFetchResponse.Records.class);
   }
 
   private long stored(ReplicaHandle partition, int producers) {

@@ -103,6 +103,10 @@ final class SimulatedActorSystem {
             entry.getKey().replaceFirst("executor$", BLOCKING),
             executor.equals("thread-pool-executor"));
       }
+      if (entry.getKey().endsWith(".throughput-deadline-time")) {
+        // Akka measures it with the real clock. In simulated time, a message takes none.
+        changes.put(entry.getKey(), "0 ms");
+      }
     }
     return ConfigFactory.parseMap(changes).withFallback(node);
   }

@@ -48,7 +48,7 @@ final class LogMemory {
 
   private String lastWriter = MemoryBudget.NODE;
 
-  /** Pays for new segments, whoever closes them: the last account that was admitted for one. */
+  /** Pays for all new segments: the last account that was admitted for one. */
   private volatile String segmentPayer = MemoryBudget.NODE;
 
   /** Pays for new remote segments: the last account that was admitted for an upload. */

@@ -169,7 +169,7 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
     if (hasMembers() && hasSeenTopics) {
       core.update(/* membersChanged= */ false, nowMs, output);
     } else if (hasMembers()) {
-      // The partition serves nobody until all its groups are through this call.
+      // The partition serves no request until all its groups are through this call.
       core.updateEpoch(/* membersChanged= */ false, nowMs, output);
       core.assignSoon(output);
     }

@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -348,8 +350,12 @@ class GroupToolsIT {
     return List.of(line.strip().split("\\s+"));
   }
 
+  /** The tool needs the milliseconds, also at a whole second. */
   private static String iso(long timeMs) {
-    return Instant.ofEpochMilli(timeMs).toString();
+    return new DateTimeFormatterBuilder()
+        .appendInstant(3)
+        .toFormatter(Locale.ROOT)
+        .format(Instant.ofEpochMilli(timeMs));
   }
 
   /** Creates the topic if need be; record n is "value n", a second younger than the one before. */
@@ -359,7 +365,7 @@ class GroupToolsIT {
         Clients.createTopic(node, topic, partitions, Map.of());
       }
     }
-    long start = System.currentTimeMillis() - HOUR_MS;
+    long start = System.currentTimeMillis() / 1_000 * 1_000 - HOUR_MS;
     List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     for (int i = from; i < from + count; i++) {
       byte[] value = ("value " + i).getBytes(UTF_8);

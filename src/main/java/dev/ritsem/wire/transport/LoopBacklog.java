@@ -1,8 +1,7 @@
 package dev.ritsem.wire.transport;
 
+import dev.ritsem.base.concurrent.PrefixTurns;
 import dev.ritsem.base.concurrent.UnorderedTask;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -10,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a burst of slow tasks from holding up an event loop, as when one request makes thousands of
- * logs roll. A task that has waited a whole turn for others is set aside. So is one that used up
- * its slice and has more to do, but in a queue of its own, where it buries no quick task. Together
- * they share the loop's time equally with the tasks that come later.
+ * logs roll. A task that has waited a whole turn for others is set aside, and so is one that used
+ * up its slice and has more to do. Together they get as much of the loop's time as all other work.
+ * Among them the prefixes of their names take turns, so one user's topics bury no other task.
  */
 final class LoopBacklog {
   /** The loop polls no sockets meanwhile, so the backlog makes up for no more turns at once. */
@@ -25,15 +24,12 @@ final class LoopBacklog {
   private final LongSupplier nanos;
   private final long turnNanos;
 
-  private final Deque<Runnable> overdue = new ArrayDeque<>();
-  private final Deque<Runnable> unfinished = new ArrayDeque<>();
+  private final PrefixTurns<Runnable> waiting = new PrefixTurns<>();
 
   /** The time of all tasks that were not set aside. All else is used only on the loop. */
   private volatile long spentNanos;
 
-  private long spentAtLastTurn;
   private boolean isTurnPending;
-  private int place;
   private @Nullable Runnable running;
   private long begunNanos;
 
@@ -46,58 +42,48 @@ final class LoopBacklog {
 
   /** Any thread. The task must not throw. */
   void execute(UnorderedTask task) {
-    long spentBefore = spentNanos;
     if (isOnLoop.getAsBoolean()
         && task.equals(running)
         && nanos.getAsLong() - begunNanos >= SLICE_NANOS) {
-      setAside(unfinished, task, spentBefore);
+      setAside(task);
     } else {
+      long spentBefore = spentNanos;
       loop.execute(() -> runOrSetAside(task, spentBefore));
     }
   }
 
-  private void runOrSetAside(Runnable task, long spentBefore) {
+  private void runOrSetAside(UnorderedTask task, long spentBefore) {
     long spent = spentNanos;
     if (spent - spentBefore < turnNanos) {
       spentNanos = spent + run(task);
     } else {
-      setAside(overdue, task, spentBefore);
+      setAside(task);
     }
   }
 
-  private void setAside(Deque<Runnable> queue, Runnable task, long spentBefore) {
-    queue.add(task);
+  private void setAside(UnorderedTask task) {
+    waiting.add(task.name(), task);
     if (!isTurnPending) {
-      isTurnPending = true;
-      spentAtLastTurn = spentBefore;
-      loop.execute(this::runTurn);
+      queueTurn();
     }
   }
 
-  private void runTurn() {
-    long owedNanos = Math.min(spentNanos - spentAtLastTurn, TURNS_MAX * turnNanos);
-    long leftNanos = Math.max(overdue.isEmpty() ? SLICE_NANOS : turnNanos, owedNanos);
-    spentAtLastTurn = spentNanos;
-    while (isTurnPending && leftNanos > 0) {
-      Runnable task = pollNextPlace();
-      if (task != null) {
-        leftNanos -= run(task);
-      }
-      isTurnPending = !overdue.isEmpty() || !unfinished.isEmpty();
-    }
-    if (isTurnPending) {
-      loop.execute(this::runTurn);
-    }
+  private void queueTurn() {
+    isTurnPending = true;
+    long queuedNanos = nanos.getAsLong();
+    loop.execute(() -> runTurn(nanos.getAsLong() - queuedNanos));
   }
 
-  /** The newest has a place because a task that came right after a burst is overdue with it. */
-  private @Nullable Runnable pollNextPlace() {
-    place = (place + 1) % 3;
-    return switch (place) {
-      case 0 -> overdue.pollFirst();
-      case 1 -> overdue.pollLast();
-      default -> unfinished.pollFirst();
-    };
+  /** Lasts as long as it has waited, but for a slice at least. */
+  private void runTurn(long waitedNanos) {
+    long leftNanos = Math.max(SLICE_NANOS, Math.min(waitedNanos, TURNS_MAX * turnNanos));
+    while (leftNanos > 0 && !waiting.isEmpty()) {
+      leftNanos -= run(waiting.remove());
+    }
+    isTurnPending = false;
+    if (!waiting.isEmpty()) {
+      queueTurn();
+    }
   }
 
   /** Returns how long it took. */

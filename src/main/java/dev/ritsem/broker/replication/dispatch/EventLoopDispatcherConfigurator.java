@@ -6,11 +6,11 @@ import akka.dispatch.ExecutorServiceFactory;
 import akka.dispatch.MonitorableThreadFactory;
 import com.typesafe.config.Config;
 import dev.ritsem.base.concurrent.UnorderedTask;
+import dev.ritsem.broker.akkainternal.Mailboxes;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,6 +61,11 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
     public void run() {
       executor.run(mailbox);
     }
+
+    @Override
+    public String name() {
+      return Mailboxes.actorName(mailbox);
+    }
   }
 
   /**
@@ -80,10 +85,9 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
       loops.use();
     }
 
-    /** Only a mailbox is a {@link ForkJoinTask}: Akka wraps all other tasks. */
     @Override
     public void execute(Runnable task) {
-      loop.execute(task instanceof ForkJoinTask ? new MailboxTurn(this, task) : () -> run(task));
+      loop.execute(Mailboxes.isMailbox(task) ? new MailboxTurn(this, task) : () -> run(task));
     }
 
     /**

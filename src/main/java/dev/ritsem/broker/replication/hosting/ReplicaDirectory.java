@@ -5,6 +5,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.PrefixTurns;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Checkpointed;
 import dev.ritsem.broker.log.ClosedLog;

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.hosting;
 
+import dev.ritsem.base.concurrent.PrefixTurns;
 import dev.ritsem.broker.replication.replica.LogHome;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.util.ArrayList;

@@ -174,8 +174,10 @@ public final class ReplicaEntity
             parts.node().fetchBytesMax(),
             parts.node().blockingIo(),
             context.getSelf());
+    // On a busy loop, actors take turns by the prefixes of their names.
+    String name = partition.id().topic() + "-" + partition.id().partition();
     // Stops on any fault: a broken log is opened again only through its recovery.
-    this.owner = context.spawn(LogOwner.create(ownerParts), "log", parts.loop());
+    this.owner = context.spawn(LogOwner.create(ownerParts), name, parts.loop());
     context.watch(owner);
     partition.attach(owner);
     parts.node().listener().started(partition, context.getSelf());

@@ -64,6 +64,25 @@ class BusyLoopTest {
     assertThat(ahead.get()).isLessThan(AHEAD_MAX);
   }
 
+  @Test
+  void anActorAmidABurstDoesNotWaitForThoseWithAnotherPrefix() throws Exception {
+    ActorRef<Runnable> other = spawn("other");
+    List<ActorRef<Runnable>> slow = spawnSlow();
+
+    loops
+        .executors()
+        .get(0)
+        .execute(
+            () -> {
+              slow.subList(0, SLOW_ACTORS / 2).forEach(actor -> actor.tell(this::work));
+              other.tell(this::countAhead);
+              slow.subList(SLOW_ACTORS / 2, SLOW_ACTORS).forEach(actor -> actor.tell(this::work));
+            });
+
+    unfinished.await();
+    assertThat(ahead.get()).isLessThan(AHEAD_MAX);
+  }
+
   /** Each of the slow actors has ten slow messages. */
   @Test
   void anActorBetweenTwoBurstsDoesNotWaitForWholeMailboxes() throws Exception {

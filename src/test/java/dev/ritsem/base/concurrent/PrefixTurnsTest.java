@@ -1,4 +1,4 @@
-package dev.ritsem.broker.replication.hosting;
+package dev.ritsem.base.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

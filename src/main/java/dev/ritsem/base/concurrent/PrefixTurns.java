@@ -1,4 +1,4 @@
-package dev.ritsem.broker.replication.hosting;
+package dev.ritsem.base.concurrent;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -9,19 +9,19 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which the prefixes of topics' names take turns: wherever names part, each branch gets
- * one. So the topics of a user, which its ACLs confine to a prefix, share a turn, however many they
- * are. It needs no request, so it also works on followers. Not thread-safe.
+ * A queue in which the prefixes of names take turns: wherever names part, each branch gets one. So
+ * the topics of a user, which its ACLs confine to a prefix, share a turn, however many they are. It
+ * needs no request, so it also works on followers. Not thread-safe.
  *
- * @param <T> what waits; those of one topic stay in order
+ * @param <T> what waits; those of one name stay in order
  */
-final class PrefixTurns<T> {
+public final class PrefixTurns<T> {
   /** Ends every name, so that none is the prefix of another. */
   private static final char END = ' ';
 
   private @Nullable Branch root;
 
-  /** A topic with its items, or a prefix with at least two branches. */
+  /** A name with its items, or a prefix with at least two branches. */
   private final class Branch {
     private final String prefix;
     private final Queue<T> items = new ArrayDeque<>(1);
@@ -38,8 +38,9 @@ final class PrefixTurns<T> {
     }
   }
 
-  void add(String topic, T item) {
-    root = with(root, topic + END, item);
+  /** Adds an item behind those of the same name, which must contain no space. */
+  public void add(String name, T item) {
+    root = with(root, name + END, item);
   }
 
   private Branch with(@Nullable Branch old, String name, T item) {
@@ -58,18 +59,18 @@ final class PrefixTurns<T> {
     return branch;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return root == null;
   }
 
   /** Removes the item whose turn it is. There must be one. */
-  T remove() {
+  public T remove() {
     Branch top = Objects.requireNonNull(root);
-    Branch topic = top;
-    while (topic.items.isEmpty()) {
-      topic = topic.next();
+    Branch leaf = top;
+    while (leaf.items.isEmpty()) {
+      leaf = leaf.next();
     }
-    T item = topic.items.remove();
+    T item = leaf.items.remove();
     root = afterTurn(top);
     return item;
   }

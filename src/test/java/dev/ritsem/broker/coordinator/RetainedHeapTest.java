@@ -72,6 +72,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;

@@ -3,7 +3,6 @@ package dev.ritsem.broker.log.producer;
 import static dev.ritsem.wire.record.RecordBatch.isSequenceBefore;
 
 import dev.ritsem.wire.record.RecordBatch;
-import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +36,7 @@ public final class ProducerState {
   private long transactionFirstOffset = NO_OFFSET;
 
   // A ring: the newest batch is at (oldest + count - 1) mod BATCHES_MAX.
-  private final int[] lastSequences = new int[BATCHES_MAX];
-  private final long[] lastOffsets = new long[BATCHES_MAX];
-  private final int[] offsetDeltas = new int[BATCHES_MAX];
-  private final long[] timestamps = new long[BATCHES_MAX];
+  private final long[] ring = PackedBatches.allocate(BATCHES_MAX);
   private int oldest;
   private int count;
 
@@ -50,9 +46,9 @@ public final class ProducerState {
   /**
    * The last batches of earlier leaders, newest first; not part of snapshots. Kafka's Java producer
    * keeps writing to a new leader while it waits for the old one, so it can retry these after any
-   * number of later batches (KAFKA-9199).
+   * number of later batches (KAFKA-9199). Replaced instead of changed: copies share it.
    */
-  private List<ProducerBatch> ofEarlierLeaders = List.of();
+  private long[] ofEarlierLeaders = PackedBatches.NONE;
 
   ProducerState(long producerId) {
     this.producerId = producerId;
@@ -65,10 +61,7 @@ public final class ProducerState {
     copy.coordinatorEpoch = coordinatorEpoch;
     copy.lastTimestamp = lastTimestamp;
     copy.transactionFirstOffset = transactionFirstOffset;
-    System.arraycopy(lastSequences, 0, copy.lastSequences, 0, BATCHES_MAX);
-    System.arraycopy(lastOffsets, 0, copy.lastOffsets, 0, BATCHES_MAX);
-    System.arraycopy(offsetDeltas, 0, copy.offsetDeltas, 0, BATCHES_MAX);
-    System.arraycopy(timestamps, 0, copy.timestamps, 0, BATCHES_MAX);
+    System.arraycopy(ring, 0, copy.ring, 0, ring.length);
     copy.oldest = oldest;
     copy.count = count;
     copy.leaderEpoch = leaderEpoch;
@@ -113,29 +106,22 @@ public final class ProducerState {
 
   /** Sequence of the newest record, or -1. */
   int lastSequence() {
-    return count == 0 ? RecordBatch.NO_SEQUENCE : lastSequences[newest()];
+    return count == 0 ? RecordBatch.NO_SEQUENCE : PackedBatches.lastSequence(ring, newest());
   }
 
   /** Offset of the newest record, or -1. */
   long lastOffset() {
-    return count == 0 ? NO_OFFSET : lastOffsets[newest()];
+    return count == 0 ? NO_OFFSET : PackedBatches.lastOffset(ring, newest());
   }
 
   /** How many offsets the newest batch has after its first, or -1. */
   int lastOffsetDelta() {
-    return count == 0 ? -1 : offsetDeltas[newest()];
+    return count == 0 ? -1 : PackedBatches.offsetDelta(ring, newest());
   }
 
   /** The known batches' sequences and offsets, oldest first; for tests and tools. */
   ProducerBatch batch(int index) {
-    int at = (oldest + index) % BATCHES_MAX;
-    int firstSequence = RecordBatch.incrementSequence(lastSequences[at], -offsetDeltas[at]);
-    return new ProducerBatch(
-        firstSequence,
-        lastSequences[at],
-        lastOffsets[at] - offsetDeltas[at],
-        lastOffsets[at],
-        timestamps[at]);
+    return PackedBatches.get(ring, (oldest + index) % BATCHES_MAX);
   }
 
   /** The known batch that this one repeats, or null. */
@@ -147,14 +133,15 @@ public final class ProducerState {
     int offsetDelta = batch.lastOffsetDelta();
     for (int i = 0; i < count; i++) {
       int at = (oldest + i) % BATCHES_MAX;
-      if (lastSequences[at] == lastSequence && offsetDeltas[at] == offsetDelta) {
+      if (PackedBatches.lastSequence(ring, at) == lastSequence
+          && PackedBatches.offsetDelta(ring, at) == offsetDelta) {
         return batch(i);
       }
     }
     if (isNext(batch.baseSequence())) {
       return null;
     }
-    return ofEarlierLeaders.stream()
+    return PackedBatches.stream(ofEarlierLeaders)
         .filter(
             one ->
                 one.firstSequence() == batch.baseSequence() && one.lastSequence() == lastSequence)
@@ -240,7 +227,7 @@ public final class ProducerState {
     if (count < BATCHES_MAX) {
       oldest = (oldest + BATCHES_MAX - 1) % BATCHES_MAX;
       count++;
-      set(oldest, lastSequence, lastOffset, offsetDelta, timestamp);
+      PackedBatches.set(ring, oldest, lastSequence, lastOffset, offsetDelta, timestamp);
     }
   }
 
@@ -251,15 +238,8 @@ public final class ProducerState {
     } else {
       count++;
     }
-    set(at, lastSequence, lastOffset, offsetDelta, timestamp);
+    PackedBatches.set(ring, at, lastSequence, lastOffset, offsetDelta, timestamp);
     lastTimestamp = timestamp;
-  }
-
-  private void set(int at, int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
-    lastSequences[at] = lastSequence;
-    lastOffsets[at] = lastOffset;
-    offsetDeltas[at] = offsetDelta;
-    timestamps[at] = timestamp;
   }
 
   private void moveToEpoch(short newEpoch) {
@@ -272,7 +252,7 @@ public final class ProducerState {
   private void forgetBatches() {
     oldest = 0;
     count = 0;
-    ofEarlierLeaders = List.of();
+    ofEarlierLeaders = PackedBatches.NONE;
   }
 
   private void moveToLeaderEpoch(int newEpoch) {
@@ -280,10 +260,11 @@ public final class ProducerState {
       Stream<ProducerBatch> newestFirst =
           IntStream.range(0, count).mapToObj(age -> batch(count - 1 - age));
       ofEarlierLeaders =
-          Stream.concat(newestFirst, ofEarlierLeaders.stream())
-              .distinct()
-              .limit(EARLIER_BATCHES_MAX)
-              .toList();
+          PackedBatches.of(
+              Stream.concat(newestFirst, PackedBatches.stream(ofEarlierLeaders))
+                  .distinct()
+                  .limit(EARLIER_BATCHES_MAX)
+                  .toList());
     }
     leaderEpoch = newEpoch;
   }

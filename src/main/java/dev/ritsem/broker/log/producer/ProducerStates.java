@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProducerStates {
   /**
-   * Each takes some 250 bytes, or up to 700 after leader changes, and a client can use a new id for
-   * each record.
+   * Each takes some 270 bytes, or up to 700 in a transaction after leader changes, and a client can
+   * use a new id for each record.
    */
   static final int PRODUCERS_MAX = 100_000;
 

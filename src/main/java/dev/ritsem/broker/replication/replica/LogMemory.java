@@ -32,7 +32,15 @@ import java.util.function.Supplier;
  * none; tiered storage uses the methods for remote segments.
  */
 final class LogMemory {
-  private static final long PRODUCER_BYTES = 350;
+  /**
+   * A producer at its largest: in a transaction, and with the batches of earlier leaders. Nothing
+   * that makes it grow can be refused.
+   */
+  static final long PRODUCER_BYTES = 700;
+
+  /** A producer that has only markers. Its first record is admitted, and charged in full. */
+  static final long WITHOUT_RECORDS_BYTES = 350;
+
   private static final long SEGMENT_BYTES = 2_500;
 
   private final MemoryBudget budget;
@@ -41,7 +49,7 @@ final class LogMemory {
   private final Counted segments = new Counted(MemoryUse.SEGMENTS, SEGMENT_BYTES);
 
   /** Producers that have only markers. The user that writes the first record of one pays for it. */
-  private final Counted withoutRecords = new Counted(MemoryUse.PRODUCERS, PRODUCER_BYTES);
+  private final Counted withoutRecords = new Counted(MemoryUse.PRODUCERS, WITHOUT_RECORDS_BYTES);
 
   /** Belongs to the timer's thread of tiered storage, which also releases it. */
   private final Counted remote = new Counted(MemoryUse.SEGMENTS, RemoteLog.SEGMENT_HEAP_BYTES);

@@ -35,10 +35,10 @@ class AbsentFollowerTest extends LogOwnerFixture {
   /** The producers that fit into a tenth of the room. */
   private static final int TENTH = 23;
 
-  private static final long OVERFULL = 81_000;
-  private static final long BEYOND_BUDGET = 101_000;
+  private static final long OVERFULL = 162_000;
+  private static final long BEYOND_BUDGET = 202_000;
 
-  private final MemoryBudget memory = new MemoryBudget(100_000);
+  private final MemoryBudget memory = new MemoryBudget(200_000);
   private final MemoryBudget.Charge elsewhere = memory.charge("mallory", MemoryUse.PRODUCERS);
   private final AtomicReference<FollowerFetchListener> listener = new AtomicReference<>();
   private final Log leaders =
@@ -62,7 +62,7 @@ class AbsentFollowerTest extends LogOwnerFixture {
 
   @Test
   void whatOtherLogsFreeIsNoRoomOnTheFollower() {
-    elsewhere.resize(50_000);
+    elsewhere.resize(100_000);
     ReplicaHandle partition = leadingAlone();
     assertThat(stored(partition, 1)).isOne();
 
@@ -73,11 +73,11 @@ class AbsentFollowerTest extends LogOwnerFixture {
 
   @Test
   void whatOtherLogsAddTakesNoRoomOnTheFollower() {
-    elsewhere.resize(10_000);
+    elsewhere.resize(20_000);
     ReplicaHandle partition = leadingAlone();
     assertThat(stored(partition, 1)).isOne();
 
-    elsewhere.resize(30_000);
+    elsewhere.resize(60_000);
 
     assertThat(stored(partition, 100)).isEqualTo(TENTH - 1);
   }

@@ -214,17 +214,17 @@ class AppendAdmissionTest extends LogOwnerFixture {
     extension = new Delaying();
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF, OTHER);
 
-    assertThat(storedOfNewProducers(partition, 0)).isBetween(100L, 200L);
+    assertThat(storedOfNewProducers(partition, 0)).isBetween(50L, 100L);
     assertThat(memory.used(MemoryUse.PRODUCERS)).isBetween(60_000L, memory.accountLimit());
   }
 
   @Test
   void littleIsAddedForAReplicaThatIsAway() {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
-    assertThat(storedOfNewProducers(partition, 0)).isBetween(10L, 30L);
+    assertThat(storedOfNewProducers(partition, 0)).isBetween(5L, 15L);
 
     followerIsInSync(partition);
-    assertThat(storedOfNewProducers(partition, PRODUCERS)).isGreaterThan(100);
+    assertThat(storedOfNewProducers(partition, PRODUCERS)).isGreaterThan(50);
   }
 
   /** A marker cannot be refused, and an empty transaction leaves one. */
@@ -241,7 +241,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
       stored += answers.next().isStored() ? 1 : 0;
     }
 
-    assertThat(stored).as("a fiftieth of the room").isEqualTo(4);
+    assertThat(stored).as("a fiftieth of the room").isEqualTo(2);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.coordinator;
+package dev.ritsem.testing;
 
 import dev.ritsem.base.limit.HeapSize;
 import java.lang.reflect.Field;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Measures all that an object keeps alive. Unlike {@link HeapSize} it also follows inherited
  * fields, lambdas and the classes of libraries.
  */
-final class RetainedHeap {
+public final class RetainedHeap {
   private static final int OBJECT_BYTES = 16;
   private static final int FIELD_BYTES = 4;
   private static final int ENTRY_BYTES = 32;
@@ -29,7 +29,7 @@ final class RetainedHeap {
 
   private RetainedHeap() {}
 
-  static long of(Object root) {
+  public static long of(Object root) {
     RetainedHeap heap = new RetainedHeap();
     heap.reach(root);
     long bytes = 0;
@@ -50,6 +50,12 @@ final class RetainedHeap {
       return HeapSize.of(text);
     } else if (value instanceof byte[] bytes) {
       return bytes.length;
+    } else if (value instanceof int[] numbers) {
+      return (long) Integer.BYTES * numbers.length;
+    } else if (value instanceof long[] numbers) {
+      return (long) Long.BYTES * numbers.length;
+    } else if (value instanceof Long) {
+      return Long.BYTES;
     } else if (value instanceof ByteBuffer bytes) {
       return bytes.capacity();
     } else if (value instanceof Object[] elements) {
@@ -78,7 +84,7 @@ final class RetainedHeap {
         type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
         if (!Modifier.isStatic(field.getModifiers())) {
-          bytes += FIELD_BYTES;
+          bytes += field.getType() == long.class ? Long.BYTES : FIELD_BYTES;
           reach(field.getType().isPrimitive() ? null : read(field, value));
         }
       }

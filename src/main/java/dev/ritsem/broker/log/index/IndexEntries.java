@@ -20,6 +20,9 @@ final class IndexEntries {
   /** Enough for two readers at different offsets of one segment. */
   private static final int CACHED_BLOCKS = 2;
 
+  /** That of the offset index, which every fetch searches. */
+  private static final int KEPT_BLOCK_BYTES_MAX = 2_048;
+
   private static final int BLOCKS_PER_READ = 32;
   private static final int FIRST_CAPACITY = 4;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -156,6 +159,7 @@ final class IndexEntries {
     int number = blockCount();
     int at = number * entryBytes();
     blocks.cache().set(number % CACHED_BLOCKS, new Block(number, tail));
+    trimCache();
     return new Blocks(
         blocks.file(),
         ByteBuffer.allocate(at + entryBytes())
@@ -224,6 +228,17 @@ final class IndexEntries {
     }
     blocks.cache().set(number % CACHED_BLOCKS, new Block(number, content));
     return content;
+  }
+
+  /** Drops large cached blocks after a use: they would take more than a segment is charged. */
+  void trimCache() {
+    if (BLOCK_ENTRIES * entryBytes() > KEPT_BLOCK_BYTES_MAX) {
+      for (int slot = 0; slot < CACHED_BLOCKS; slot++) {
+        if (blocks.cache().get(slot) != null) {
+          blocks.cache().set(slot, null);
+        }
+      }
+    }
   }
 
   private int blockCount() {

@@ -230,6 +230,8 @@ public final class IndexFile {
     } catch (CorruptFileException e) {
       blame(current, e);
       return null;
+    } finally {
+      current.trimCache();
     }
   }
 

@@ -31,6 +31,9 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartiti
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
@@ -73,7 +76,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** For each of Kafka's APIs, what it can make a node hold after the response. */
+/** For each of Kafka's APIs, what it can make a node hold, during a request or after it. */
 final class KafkaFloods {
   static final String DELAY_TARGET = Attacker.PREFIX + "later";
   static final String DELAY_TOPIC = DELAY_TARGET + ".delayed";
@@ -86,7 +89,7 @@ final class KafkaFloods {
   private static final String METADATA = "m".repeat(4_096);
   private static final byte[] SERIES = HostileMetrics.manySeries();
 
-  /** APIs that add state, with the cheapest ways to add much. */
+  /** APIs that add state or copy it, with the cheapest ways to add much. */
   static final Map<ApiKeys, List<Flood>> ADDING =
       Map.ofEntries(
           entry(
@@ -201,6 +204,12 @@ final class KafkaFloods {
               List.of(
                   Flood.of("share offsets of a long group ID", KafkaFloods::alterShareOffsets))),
           entry(
+              ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+              List.of(Flood.of("deletions of share offsets", KafkaFloods::deleteShareOffsets))),
+          entry(
+              ApiKeys.DELETE_GROUPS,
+              List.of(Flood.of("deletions of a share group", KafkaFloods::deleteShareGroup))),
+          entry(
               ApiKeys.CREATE_TOPICS,
               List.of(
                   Flood.filling("topics", attacker -> create(attacker, attacker.name(0), 500)),
@@ -217,7 +226,8 @@ final class KafkaFloods {
               List.of(Flood.of("client metrics", KafkaFloods::pushMetrics))));
 
   /**
-   * APIs that need permissions on the cluster, add nothing, or add only what one of the above does.
+   * APIs that need permissions on the cluster, hold nothing beyond their request, or only what one
+   * of the above does.
    */
   static final Set<ApiKeys> OTHERS =
       EnumSet.of(
@@ -243,7 +253,6 @@ final class KafkaFloods {
           ApiKeys.RENEW_DELEGATION_TOKEN,
           ApiKeys.EXPIRE_DELEGATION_TOKEN,
           ApiKeys.DESCRIBE_DELEGATION_TOKEN,
-          ApiKeys.DELETE_GROUPS,
           ApiKeys.ELECT_LEADERS,
           ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
           ApiKeys.LIST_PARTITION_REASSIGNMENTS,
@@ -273,7 +282,6 @@ final class KafkaFloods {
           ApiKeys.DELETE_SHARE_GROUP_STATE,
           ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
           ApiKeys.STREAMS_GROUP_DESCRIBE,
-          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
           ApiKeys.UNREGISTER_CONTROLLER,
           ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
 
@@ -611,9 +619,33 @@ final class KafkaFloods {
 
   /** Each partition's record has the group ID in its key. */
   private static void alterShareOffsets(Attacker attacker) throws IOException {
+    attacker.pipeline(50, 0, addShareOffsets(attacker, Attacker.PREFIX + "g".repeat(LONG_NAME)));
+  }
+
+  private static void deleteShareOffsets(Attacker attacker) throws IOException {
+    String group = attacker.name(0);
+    addShareOffsets(attacker, group);
+    attacker.burst(
+        40,
+        0,
+        new DeleteShareGroupOffsetsRequestData()
+            .setGroupId(group)
+            .setTopics(
+                List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(WIDE_TOPIC))));
+  }
+
+  private static void deleteShareGroup(Attacker attacker) throws IOException {
+    String group = attacker.name(0);
+    addShareOffsets(attacker, group);
+    attacker.burst(40, 1, new DeleteGroupsRequestData().setGroupsNames(List.of(group)));
+  }
+
+  /** Returns the request that has added them. */
+  private static AlterShareGroupOffsetsRequestData addShareOffsets(Attacker attacker, String group)
+      throws IOException {
     create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
     AlterShareGroupOffsetsRequestData request =
-        new AlterShareGroupOffsetsRequestData().setGroupId(Attacker.PREFIX + "g".repeat(LONG_NAME));
+        new AlterShareGroupOffsetsRequestData().setGroupId(group);
     request
         .topics()
         .add(
@@ -624,7 +656,7 @@ final class KafkaFloods {
                         WIDE_PARTITIONS,
                         i -> new AlterShareGroupOffsetsRequestPartition().setPartitionIndex(i))));
     attacker.call(0, request);
-    attacker.pipeline(50, 0, request);
+    return request;
   }
 
   private static void create(Attacker attacker, String topic, int partitions) throws IOException {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Portions;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Limiter;
@@ -9,6 +10,7 @@ import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareState;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
@@ -22,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +43,31 @@ public final class ShareGroupStates {
 
   private static final long PENDING_BYTES_MAX = OperationLimit.SHARE_INITIALIZATIONS.bytes();
 
+  /** Of one account. Each holds all partitions of its group, however small the request is. */
+  private static final int DELETIONS_AT_A_TIME = 2;
+
+  /** As many as one request may name. Beyond these, only accounts that have few may add one. */
+  private static final int SHARED_DELETIONS_MAX = 10_000;
+
+  private static final int FEW_DELETIONS = 100;
+
   /** The bytes of the initializations in progress, by account. */
   private final Limiter<String> pending = new Limiter<>();
 
+  /** Those that run or wait, by account. They outlive their clients' connections. */
+  private final Limiter<String> deletions = new Limiter<>();
+
+  private final Limiter<String> runningDeletions = new Limiter<>();
+
   private final GroupCoordinator groups;
   private final SharePersister persister;
+  private final Executor executor;
 
-  public ShareGroupStates(GroupCoordinator groups, SharePersister persister) {
+  /**
+   * @param executor begins the deletions that had to wait
+   */
+  public ShareGroupStates(GroupCoordinator groups, SharePersister persister, Executor executor) {
+    this.executor = executor;
     this.groups = groups;
     this.persister = persister;
   }
@@ -103,28 +124,50 @@ public final class ShareGroupStates {
   }
 
   /**
-   * Deletes the state of topics of an empty group.
+   * Deletes the state of topics of an empty group, when it is the account's turn.
    *
    * @param topics null for all
    * @return the error of each topic that had state
    */
   public CompletionStage<Map<TopicId, ErrorCode>> delete(
-      String groupId, @Nullable Set<TopicId> topics) {
+      String groupId, @Nullable Set<TopicId> topics, String account) {
+    if (!deletions.tryAcquire(account, 1, SHARED_DELETIONS_MAX, Long.MAX_VALUE)
+        && !deletions.tryAcquire(account, 1, Long.MAX_VALUE, FEW_DELETIONS)) {
+      return CompletableFuture.failedFuture(
+          new WireException(
+              ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many deletions are waiting."));
+    }
+    return runningDeletions
+        .acquireWhenFree(account, DELETIONS_AT_A_TIME, executor)
+        .thenCompose(acquired -> deleteNow(groupId, topics, account))
+        .whenComplete(
+            (errors, failure) -> {
+              deletions.release(account, 1);
+              runningDeletions.release(account, 1);
+            });
+  }
+
+  private CompletionStage<Map<TopicId, ErrorCode>> deleteNow(
+      String groupId, @Nullable Set<TopicId> topics, String account) {
     AwaitedResponse<Map<TopicId, TopicPartitions>> marked = new AwaitedResponse<>();
-    groups.tell(new DeleteShareStates(groupId, topics, marked));
+    groups.tell(new DeleteShareStates(groupId, topics, marked.paidBy(account)));
     return marked.thenCompose(
         partitions ->
-            forEach(keys(groupId, partitions), persister::delete)
+            forEach(keys(groupId, partitions), key -> persister.delete(key, account))
                 .thenCompose(results -> deleted(groupId, partitions.keySet(), results)));
   }
 
   /**
-   * Deletes all state of a group that is about to be deleted. A group of another type has none.
+   * Deletes all state of a group that is about to be deleted. A group of another type has none, and
+   * does not wait for a turn.
    *
    * @return NONE, or why the group must stay
    */
-  public CompletionStage<ErrorCode> deleteAll(String groupId) {
-    return delete(groupId, null)
+  public CompletionStage<ErrorCode> deleteAll(String groupId, String account) {
+    AwaitedResponse<Map<TopicId, TopicPartitions>> found = new AwaitedResponse<>();
+    groups.tell(new ListShareState(groupId, found.paidBy(account)));
+    return found
+        .thenCompose(state -> delete(groupId, null, account))
         .thenApply(
             errors ->
                 errors.values().stream()

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * caller. Thread-safe; does not block.
  */
 public final class SharePersister {
-  /** Of the group IDs in an account's unanswered reads and writes. Each is copied several times. */
+  /** Of the group IDs in an account's unanswered requests. Each is copied several times. */
   private static final long PENDING_CHARACTERS_MAX = 2 << 20;
 
   /** A connection takes 1,000 calls. Beyond these, it is left to accounts that have few. */
@@ -73,7 +73,7 @@ public final class SharePersister {
         .thenApply(response -> result.apply(type.cast(response)));
   }
 
-  /** The same for a leader, which may have thousands of share partitions, and tries again. */
+  /** The same for an account, which may have thousands of share partitions, and tries again. */
   private <T extends ApiMessage, R> CompletionStage<R> askFor(
       String account,
       SharePartitionKey key,
@@ -150,7 +150,8 @@ public final class SharePersister {
                                     .setStateEpoch(stateEpoch)
                                     .setStartOffset(startOffset)))));
     PayerTag.add(request, account);
-    return ask(
+    return askFor(
+        account,
         key,
         ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
         request,
@@ -251,7 +252,7 @@ public final class SharePersister {
   }
 
   /** Deletes the state. */
-  public CompletionStage<ErrorCode> delete(SharePartitionKey key) {
+  public CompletionStage<ErrorCode> delete(SharePartitionKey key, String account) {
     DeleteShareGroupStateRequestData request =
         new DeleteShareGroupStateRequestData()
             .setGroupId(key.groupId())
@@ -263,7 +264,8 @@ public final class SharePersister {
                             List.of(
                                 new DeleteShareGroupStateRequestData.PartitionData()
                                     .setPartition(key.partition())))));
-    return ask(
+    return askFor(
+        account,
         key,
         ApiKeys.DELETE_SHARE_GROUP_STATE,
         request,
@@ -275,7 +277,7 @@ public final class SharePersister {
         });
   }
 
-  /** Reads the state without its batches, for administrators. */
+  /** Reads the state without its batches, for administrators. The caller limits their number. */
   public CompletionStage<ShareState> summary(SharePartitionKey key) {
     ReadShareGroupStateSummaryRequestData request =
         new ReadShareGroupStateSummaryRequestData()

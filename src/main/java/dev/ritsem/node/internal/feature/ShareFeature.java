@@ -174,7 +174,8 @@ public final class ShareFeature implements Feature {
   private void addMemberHandlers(NodeContext node, SharePersister persister) {
     GroupCoordinator coordinator = groups.started().groups();
     ShareVersion version = new ShareVersion(node.images());
-    ShareGroupStates states = new ShareGroupStates(coordinator, persister);
+    ShareGroupStates states =
+        new ShareGroupStates(coordinator, persister, node.system().executionContext());
     PartitionLookup partitions = new PartitionLookup(node.replicas(), node.images());
     groups.started().deletion().before(states::deleteAll);
     node.handlers()

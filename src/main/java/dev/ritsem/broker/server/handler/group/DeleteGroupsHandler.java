@@ -14,7 +14,7 @@ import dev.ritsem.broker.server.handler.Refusal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -29,8 +29,8 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
   private final GroupCoordinator groups;
 
   /** Deletes what other coordinators store for a group; may be set once. */
-  private volatile Function<String, CompletionStage<ErrorCode>> before =
-      group -> CompletableFuture.completedFuture(ErrorCode.NONE);
+  private volatile BiFunction<String, String, CompletionStage<ErrorCode>> before =
+      (group, account) -> CompletableFuture.completedFuture(ErrorCode.NONE);
 
   public DeleteGroupsHandler(GroupCoordinator groups) {
     this.groups = groups;
@@ -39,9 +39,10 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
   /**
    * Sets what happens before a group is deleted.
    *
-   * @param deletion completes with an error if the group must stay
+   * @param deletion takes the group ID and the client's account; completes with an error if the
+   *     group must stay
    */
-  public void before(Function<String, CompletionStage<ErrorCode>> deletion) {
+  public void before(BiFunction<String, String, CompletionStage<ErrorCode>> deletion) {
     before = deletion;
   }
 
@@ -60,7 +61,7 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
         part.with(error -> result(part.id(), new Refusal(error, null)));
     Callbacks.logFailure(
         before
-            .apply(part.id())
+            .apply(part.id(), result.account())
             .thenAccept(
                 error -> {
                   if (error == ErrorCode.NONE) {

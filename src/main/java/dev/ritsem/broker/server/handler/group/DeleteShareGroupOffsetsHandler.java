@@ -60,7 +60,7 @@ public final class DeleteShareGroupOffsetsHandler
       }
     }
     ResponseSender.sendWhenDone(
-        states.delete(request.groupId(), deleted.keySet()),
+        states.delete(request.groupId(), deleted.keySet(), reply.account()),
         errors -> {
           // A topic without state is as unknown to the group as one that does not exist.
           deleted.forEach(

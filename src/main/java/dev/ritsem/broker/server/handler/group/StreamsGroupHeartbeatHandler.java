@@ -35,6 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -48,6 +49,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Endpoin
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Status;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TopicPartition;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -169,10 +171,11 @@ public final class StreamsGroupHeartbeatHandler
         request.shutdownApplication(),
         client.id(),
         client.host(),
-        CoordinatorReply.to(
-            reply,
-            (StreamsHeartbeatResult result) -> answer(result, request, context),
-            StreamsGroupHeartbeatHandler::refused));
+        new CoordinatorReply<StreamsHeartbeatResult, Supplier<ApiMessage>>(
+            result -> received(result, request, context),
+            refusal -> () -> refused(refusal),
+            reply::sendLazily,
+            reply));
   }
 
   /** Kafka lets a member join without one. It then counts as a process of its own. */
@@ -279,7 +282,8 @@ public final class StreamsGroupHeartbeatHandler
     return byTask;
   }
 
-  private StreamsGroupHeartbeatResponseData answer(
+  /** The response can be as large as the group, so it is built in the turn of its client. */
+  private Supplier<ApiMessage> received(
       StreamsHeartbeatResult result,
       StreamsGroupHeartbeatRequestData request,
       RequestContext context) {
@@ -287,6 +291,11 @@ public final class StreamsGroupHeartbeatHandler
     if (request.instanceId() == null) {
       connections.update(context.connection(), request.groupId(), left ? null : result.memberId());
     }
+    return () -> answer(result, context);
+  }
+
+  private StreamsGroupHeartbeatResponseData answer(
+      StreamsHeartbeatResult result, RequestContext context) {
     String failure =
         result.missingTopics().isEmpty() ? null : topics.create(result.missingTopics(), context);
     List<Status> status = new ArrayList<>();

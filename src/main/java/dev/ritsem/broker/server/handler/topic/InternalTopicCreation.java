@@ -39,6 +39,9 @@ public final class InternalTopicCreation {
 
   private static final int REASON_LENGTH_MAX = 500;
 
+  /** Of the topics that were not created. Each heartbeat repeats them. */
+  private static final int NAMED_TOPICS_MAX = 10;
+
   /** Topics with a running or failed creation; more wait for a later heartbeat. */
   private static final int TOPICS_MAX = 10_000;
 
@@ -71,6 +74,7 @@ public final class InternalTopicCreation {
           topics.stream()
               .map(InternalTopic::name)
               .filter(name -> !access.allows(AclOperation.CREATE, ResourceType.TOPIC, name))
+              .limit(NAMED_TOPICS_MAX)
               .toList();
       if (!denied.isEmpty()) {
         return "Unauthorized to CREATE on topics %s.".formatted(String.join(", ", denied));
@@ -99,7 +103,7 @@ public final class InternalTopicCreation {
           attempts.size() < topicsMax ? attempts.putIfAbsent(topic.name(), running) : running;
       if (before == null) {
         missing.add(newTopic(topic));
-      } else if (before.failure() != null) {
+      } else if (before.failure() != null && failures.size() < NAMED_TOPICS_MAX) {
         failures.put(topic.name(), before.failure());
       }
     }

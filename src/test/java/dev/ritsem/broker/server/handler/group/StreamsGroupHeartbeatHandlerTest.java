@@ -10,17 +10,26 @@ import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
 import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.HandlerCalls.FutureReply;
 import dev.ritsem.broker.server.handler.RecordedGroups;
 import dev.ritsem.broker.server.handler.topic.InternalTopicCreation;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Replaced;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Status;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +112,26 @@ class StreamsGroupHeartbeatHandlerTest {
         .extracting(Status::statusCode)
         .containsExactly((byte) 5, (byte) 6);
     assertThat(respond(1).topologyDescriptionRequired()).isFalse();
+  }
+
+  /** It can be as large as the group, and one commit can release thousands of them. */
+  @Test
+  void theCoordinatorLeavesBuildingTheResponseToTheConnection() {
+    answer(null);
+    List<String> calls = new ArrayList<>();
+    Reply reply =
+        Replaced.methods(
+            Reply.class,
+            new FutureReply(new CompletableFuture<>(), new AtomicLong()),
+            Map.of("sendLazily", all -> calls.add("lazily")));
+
+    handler.handle(
+        beat(),
+        new RequestContext(
+            new ClosableConnection(), ApiKeys.STREAMS_GROUP_HEARTBEAT, (short) 0, 0, "c", false),
+        reply);
+
+    assertThat(calls).containsExactly("lazily");
   }
 
   private void answer(@Nullable AssignedTasks tasks, StreamsStatus... status) {

@@ -100,6 +100,24 @@ class InternalTopicCreationTest {
     assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
   }
 
+  /** Each heartbeat repeats the reason, and a string of the protocol has at most 32,767 bytes. */
+  @Test
+  void theReasonNamesFewOfManyTopics() {
+    List<InternalTopic> impossible =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new InternalTopic("t".repeat(240) + i, 1, (short) 3, new TreeMap<>()))
+            .toList();
+    creation.create(impossible, context);
+    assertThat(creation.create(impossible, context)).hasSizeLessThan(10_000);
+
+    ScriptedAuthorizer.allow(permission -> permission.operation() != AclOperation.CREATE);
+    RequestContext limited =
+        context(
+            new SomeConnection(
+                "PLAINTEXT", null, RequestServices.NONE.with(new ScriptedAuthorizer())));
+    assertThat(creation.create(impossible, limited)).hasSizeLessThan(10_000);
+  }
+
   /** Otherwise members could take the places that the node needs to reserve producer IDs. */
   @Test
   void creationsCountAsRequestsOfTheMember() {

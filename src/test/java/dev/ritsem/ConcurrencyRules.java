@@ -42,6 +42,7 @@ class ConcurrencyRules {
           // Shared limits and caches, which event loops must query without waiting.
           "base/concurrent/FairExecutor",
           "base/concurrent/Lazy",
+          "base/concurrent/PrefixExecutor",
           "base/limit/BackgroundWork",
           "base/limit/Limiter",
           "base/limit/LruCache",

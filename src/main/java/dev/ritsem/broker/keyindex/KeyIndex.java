@@ -44,6 +44,9 @@ public final class KeyIndex implements LogAttachment {
   /** A query that would have to read more from the log fails, and {@link #maintain} continues. */
   static final int QUERY_RUNS_MAX = 4;
 
+  /** An operation begins no further batch after so many decompressed bytes. */
+  private static final int STEP_BYTES_MAX = QUERY_RUNS_MAX * RUN_BYTES_MAX;
+
   static final int PAGE_RECORDS_MAX = 1000;
 
   private static final long RETRY_MS = 5_000;
@@ -234,12 +237,14 @@ public final class KeyIndex implements LogAttachment {
 
   /** Returns whether the index ends at the high watermark. */
   private boolean catchUp(LogView view, int runsMax) throws IOException {
-    for (int written = 0; runs.endOffset() < view.highWatermark() && written < runsMax; ) {
+    int written = 0;
+    long read = 0;
+    while (runs.endOffset() < view.highWatermark() && written < runsMax && read < STEP_BYTES_MAX) {
       if (isTailFull(0)) {
         writeTail(view);
         written++;
       } else {
-        addNextBatches(view);
+        read += addNextBatches(view);
       }
     }
     return runs.endOffset() == view.highWatermark();
@@ -250,7 +255,8 @@ public final class KeyIndex implements LogAttachment {
     runs.merge();
   }
 
-  private void addNextBatches(LogView view) throws IOException {
+  /** Returns their decompressed bytes. */
+  private long addNextBatches(LogView view) throws IOException {
     if (tailSize() == 0) {
       tailBytes = 0;
     }
@@ -258,8 +264,9 @@ public final class KeyIndex implements LogAttachment {
     if (view.isGap(new OffsetRange(runs.endOffset(), view.highWatermark()))) {
       addBlanks(entries, Math.min(view.highWatermark(), runs.endOffset() + RUN_RECORDS));
       runs.add(entries);
-      return;
+      return 0;
     }
+    long bytesBefore = tailBytes;
     for (RecordBatch batch : LocatedPage.batchesAt(log, view, runs.endOffset(), READ_BYTES)) {
       addEntries(batch, entries);
       if (isTailFull(entries.size())) {
@@ -267,6 +274,7 @@ public final class KeyIndex implements LogAttachment {
       }
     }
     runs.add(entries);
+    return tailBytes - bytesBefore;
   }
 
   private void addEntries(RecordBatch batch, List<KeyEntry> entries) {

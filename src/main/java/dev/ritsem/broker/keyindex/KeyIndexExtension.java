@@ -1,6 +1,7 @@
 package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.replication.Partition;
@@ -17,14 +18,23 @@ import java.util.concurrent.Executor;
 public final class KeyIndexExtension implements ReplicaExtension {
   private final KeyIndexMemory memory;
 
-  /** The indexes' share of the node's threads, in which topics take turns. */
-  private final Map<Executor, FairExecutor> threads = new ConcurrentHashMap<>();
+  /** The indexes' share of the node's threads, in which topic prefixes take turns. */
+  private final Map<Executor, PrefixExecutor> threads = new ConcurrentHashMap<>();
+
+  private final int threadsMax;
+
+  /** One that uses as few threads as possible. */
+  public KeyIndexExtension(long heapBytes) {
+    this(heapBytes, 1);
+  }
 
   /**
    * @param heapBytes what all indexes together may take
+   * @param blockingIoThreads the size of the pool, most of which is left to the logs
    */
-  public KeyIndexExtension(long heapBytes) {
+  public KeyIndexExtension(long heapBytes, int blockingIoThreads) {
     this.memory = new KeyIndexMemory(heapBytes);
+    this.threadsMax = Math.min(memory.threadsMax(), Math.max(2, blockingIoThreads * 2 / 5));
   }
 
   /** Locates records at a leader. Fails with a {@link dev.ritsem.base.WireException}. */
@@ -44,9 +54,10 @@ public final class KeyIndexExtension implements ReplicaExtension {
 
   @Override
   public RoleExtension begin(Context context) {
-    FairExecutor shared =
+    PrefixExecutor shared =
         threads.computeIfAbsent(
-            context.blockingIo(), all -> FairExecutor.inOrder(all, memory.threadsMax()));
-    return new KeyIndexRole(context, memory, shared.of(context.log().id().topicId()));
+            context.blockingIo(),
+            all -> new PrefixExecutor(FairExecutor.inOrder(all, threadsMax).of(this)));
+    return new KeyIndexRole(context, memory, shared.of(context.log().id().topic()));
   }
 }

@@ -63,9 +63,12 @@ public record PartitionRead(
             : view.readableLog(request.currentLeaderEpoch());
     long readableEnd = request.readCommitted() ? log.lastStableOffset() : log.highWatermark();
     OffsetAndEpoch divergence = divergence(log, request);
+    // Without room, not even the first batch is looked at: it may not be in the page cache.
+    long upTo =
+        request.maxBytes() > 0 || request.atLeastOneBatch() ? readableEnd : request.offset();
     LogRead read =
         divergence == null
-            ? log.read(request.offset(), request.maxBytes(), request.atLeastOneBatch(), readableEnd)
+            ? log.read(request.offset(), request.maxBytes(), request.atLeastOneBatch(), upTo)
             : LogRead.empty(request.offset());
     return new PartitionRead(
         read,

@@ -15,7 +15,8 @@ public final class ReplicationSettings {
       Setting.ofInt("background.threads", 10)
           .atLeast(1)
           .documentation(
-              "Number of threads for disk operations that block: flushes, retention, recovery.")
+              "Number of threads for disk operations that block: flushes, retention, recovery."
+                  + " As many more read old records for clients.")
           .build();
 
   public static final Setting<Long> LAG_TIME_MAX_MS =

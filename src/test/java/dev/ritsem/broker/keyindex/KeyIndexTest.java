@@ -109,6 +109,24 @@ class KeyIndexTest extends LogFixture {
   }
 
   @Test
+  void aQueryEndsAfterOneBatchThatInflatesALot() {
+    log.reconfigure(config.with(TopicSettings.SEGMENT_BYTES, 1 << 20));
+    String large = "x".repeat(1 << 20);
+    for (int first = 1; first <= 40; first += 20) {
+      List<Numbered> records =
+          IntStream.range(first, first + 20).mapToObj(i -> new Numbered("a", i, large)).toList();
+      log.appendAsLeader(
+          KeyedBatches.validated(
+              KeyedBatches.of(new BatchBuilder(Compression.GZIP), NOW_MS, records)),
+          0);
+    }
+    log.advanceHighWatermark(40);
+
+    assertThatThrownBy(() -> read("a", 0, 0, false)).hasMessageContaining("is being rebuilt");
+    assertThat(read("a", 0, 0, false).lastSequence()).isEqualTo(40);
+  }
+
+  @Test
   void aTailThatCannotBeSpilledIsReadFromTheLogAgain() {
     commitRandom(Seeds.random(1), 1);
     assertEqualsModel();

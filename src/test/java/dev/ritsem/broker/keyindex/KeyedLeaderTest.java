@@ -398,6 +398,31 @@ class KeyedLeaderTest {
         .isEqualTo(KeyIndexMemory.GUARANTEED_ENTRIES);
   }
 
+  @Test
+  void manyTopicsWithOnePrefixShareATurn() {
+    KeyIndexExtension extension = new KeyIndexExtension(0);
+    Executor threads = blockingIo::add;
+    for (int i = 0; i < 10; i++) {
+      var unused = roleOf("many" + i, extension, threads).find(READ);
+    }
+    var other = roleOf("other", extension, threads).find(READ);
+
+    blockingIo.remove().run();
+    blockingIo.remove().run();
+
+    assertThat(other.toCompletableFuture()).isDone();
+  }
+
+  private KeyIndexRole roleOf(String topic, KeyIndexExtension extension, Executor threads) {
+    TopicIdPartition id = new TopicIdPartition(new TopicId(9, topic.hashCode()), topic, 0);
+    Path directory = Path.of("/data", topic + "-0");
+    Log own = Log.open(new SimulatedDisk(), directory, id, CONFIG, clock, OpenState.UNKNOWN);
+    KeyedBatches.attachIndex(own);
+    return (KeyIndexRole)
+        extension.begin(
+            new ReplicaExtension.Context(own, leader, clock, threads, () -> {}, delay -> {}));
+  }
+
   private static long acceptedReads(KeyIndexRole role) {
     return IntStream.range(0, KeyIndexTasks.PENDING_MAX)
         .filter(i -> !role.find(READ).toCompletableFuture().isDone())

@@ -16,12 +16,16 @@ import java.util.Map;
  *       block.
  *   <li>one on the loop that has no partitions: {@link #aside}.
  *   <li>{@code ritsem.blocking-io}: a fixed pool for what may: fsync, opening and recovering logs,
- *       cold reads, deleting files.
+ *       deleting files.
+ *   <li>{@code ritsem.blocking-reads}: one of the same size for the reads that clients cause.
  * </ul>
  */
 public final class ActorDispatchers {
-  /** The dispatcher of everything that waits for a disk. */
+  /** The dispatcher of the node's own work that waits for a disk. */
   public static final String BLOCKING_IO = "ritsem.blocking-io";
+
+  /** The dispatcher of reads that clients can cause in bulk, so that they delay no flush. */
+  public static final String BLOCKING_READS = "ritsem.blocking-reads";
 
   private static final String EVENT_LOOP_PREFIX = "ritsem.event-loop-";
 
@@ -37,17 +41,15 @@ public final class ActorDispatchers {
    * The dispatchers' part of an actor system's configuration.
    *
    * @param eventLoops how many loops the system's {@link EventLoopsSetup} has
-   * @param blockingIoThreads how many threads may wait for disks at once, at least 1
+   * @param blockingIoThreads the size of each pool that waits for disks, at least 1
    */
   public static Config config(int eventLoops, int blockingIoThreads) {
     Map<String, Object> values = new HashMap<>();
     for (int i = 0; i < eventLoops; i++) {
       putLoop(values, EVENT_LOOP_PREFIX + i, i);
     }
-    values.put(BLOCKING_IO + ".type", "Dispatcher");
-    values.put(BLOCKING_IO + ".executor", "thread-pool-executor");
-    values.put(BLOCKING_IO + ".thread-pool-executor.fixed-pool-size", blockingIoThreads);
-    values.put(BLOCKING_IO + ".throughput", 1);
+    putPool(values, BLOCKING_IO, blockingIoThreads);
+    putPool(values, BLOCKING_READS, blockingIoThreads);
     return ConfigFactory.parseMap(values, "dispatchers of this node");
   }
 
@@ -56,6 +58,13 @@ public final class ActorDispatchers {
     Map<String, Object> values = new HashMap<>();
     putLoop(values, id, EventLoopDispatcherConfigurator.ASIDE);
     return ConfigFactory.parseMap(values, "dispatchers of this node");
+  }
+
+  private static void putPool(Map<String, Object> values, String id, int threads) {
+    values.put(id + ".type", "Dispatcher");
+    values.put(id + ".executor", "thread-pool-executor");
+    values.put(id + ".thread-pool-executor.fixed-pool-size", threads);
+    values.put(id + ".throughput", 1);
   }
 
   private static void putLoop(Map<String, Object> values, String id, int index) {

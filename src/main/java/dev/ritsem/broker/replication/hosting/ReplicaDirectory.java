@@ -5,7 +5,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.FairExecutor;
-import dev.ritsem.base.concurrent.PrefixTurns;
+import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Checkpointed;
 import dev.ritsem.broker.log.ClosedLog;
@@ -68,8 +68,8 @@ final class ReplicaDirectory implements LogHome {
    */
   private final FairExecutor openers;
 
-  /** The openings that wait for {@link #openers}. Guarded by itself. */
-  private final PrefixTurns<Runnable> openings = new PrefixTurns<>();
+  private final PrefixExecutor openings;
+  private final PrefixExecutor reads;
 
   private final FlushRounds flushes = new FlushRounds();
   private final DiskReserve reserve = new DiskReserve();
@@ -135,6 +135,8 @@ final class ReplicaDirectory implements LogHome {
     this.clock = clock;
     this.deletions = new BoundedLog(LoggerFactory.getLogger("Retention"), clock);
     this.openers = openers;
+    this.openings = new PrefixExecutor(openers.of("openings"));
+    this.reads = new PrefixExecutor(openers.of("reads"));
     this.truncations = new TruncationCheckpoints(directory.checkpoints()::writeTruncations);
     directory.partitions().forEach(partition -> found.put(partition.partition(), partition));
   }
@@ -264,20 +266,7 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
     return CompletableFuture.supplyAsync(
-        () -> openNow(partition, decided), opening -> inTurn(partition.id().topic(), opening));
-  }
-
-  private void inTurn(String topic, Runnable opening) {
-    synchronized (openings) {
-      openings.add(topic, opening);
-    }
-    openers.of(openings).execute(() -> nextOpening().run());
-  }
-
-  private Runnable nextOpening() {
-    synchronized (openings) {
-      return openings.remove();
-    }
+        () -> openNow(partition, decided), openings.of(partition.id().topic()));
   }
 
   /**
@@ -664,8 +653,8 @@ final class ReplicaDirectory implements LogHome {
   }
 
   @Override
-  public Executor reads() {
-    return openers.of(directory);
+  public Executor reads(String topic) {
+    return reads.of(topic);
   }
 
   @Override

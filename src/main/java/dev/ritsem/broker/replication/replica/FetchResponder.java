@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,7 @@ public final class FetchResponder implements FollowerFetchTarget {
 
   FetchResponder(ReplicaHandle partition) {
     this.partition = partition;
-    this.discards = new DiscardGate(task -> partition.home().reads().execute(task));
+    this.discards = new DiscardGate(task -> reads().execute(task));
   }
 
   @Override
@@ -210,8 +211,12 @@ public final class FetchResponder implements FollowerFetchTarget {
     }
     ReadAhead next = new ReadAhead(offset);
     readAheads.put(follower, next);
-    partition.home().reads().execute(() -> readAhead(next, view, maxBytes));
+    reads().execute(() -> readAhead(next, view, maxBytes));
     return false;
+  }
+
+  private Executor reads() {
+    return partition.home().reads(partition.id().topic());
   }
 
   /** Whether the remote storage has the records that the follower lacks (KIP-405, KIP-1023). */
@@ -228,7 +233,7 @@ public final class FetchResponder implements FollowerFetchTarget {
     if (begun == null || begun.offset != request.fetchOffset()) {
       ReadAhead next = new ReadAhead(request.fetchOffset());
       readAheads.put(follower, next);
-      partition.home().reads().execute(() -> prepareStart(next, log));
+      reads().execute(() -> prepareStart(next, log));
       return LeaderResponse.to(request, log.view(), 0);
     }
     if (!begun.done) {

@@ -30,8 +30,8 @@ public interface LogHome {
   /** Writes the end of the log's compacted part, unless the log was truncated meanwhile. Blocks. */
   void checkpointCleaned(LogCompaction cleaning, long cleanedUpToOffset);
 
-  /** Runs reads that may wait for the disk, a few at a time. */
-  Executor reads();
+  /** Runs reads that may wait for the disk, a few at a time. Topic prefixes take turns. */
+  Executor reads(String topic);
 
   /** Runs the flushes for which appends wait. */
   FlushRounds flushes();

@@ -71,7 +71,8 @@ final class RepairReads implements FollowerFetchTarget {
             ? CompletableFuture.completedFuture(null)
             : idle.whenOpen();
     return opened
-        .thenApplyAsync(open -> read(from, maxBytes), partition.home().reads())
+        .thenApplyAsync(
+            open -> read(from, maxBytes), partition.home().reads(partition.id().topic()))
         .exceptionally(
             failure -> {
               logger.debug(

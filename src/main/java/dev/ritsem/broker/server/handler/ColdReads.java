@@ -1,22 +1,33 @@
 package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.base.concurrent.Callbacks;
-import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.server.Connection;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records of one fetch request that may have left the page cache. They are read ahead on the
- * blocking-I/O dispatcher, one partition after another, so that the event loop, which serves other
+ * The records of one fetch request that may have left the page cache. They are read ahead on
+ * another thread, one partition after another, so that the event loop, which serves other
  * connections too, finds them in memory. Usually there are none, and no task is started. Those of
  * the remote storage are downloaded at the same time.
+ *
+ * <p>Accounts take turns. When the request's time is up or its connection closes, the remaining
+ * partitions are {@linkplain #isLeftOut left out}.
  */
 public final class ColdReads {
   private static final Logger log = LoggerFactory.getLogger(ColdReads.class);
@@ -24,23 +35,36 @@ public final class ColdReads {
   /** A client may request everything at once; the part that is read ahead stays small. */
   private static final int BYTES_MAX = 16 << 20;
 
-  private final Executor blockingIo;
-  private final Executor eventLoop;
-  private final List<ColdRead> wanted = new ArrayList<>(0);
+  /** A turn begins no further partition after this time. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Nor does a request, counted from its first turn. */
+  private static final long REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final FairExecutor readers;
+  private final Connection connection;
+  private final Clock clock;
+
+  /** Those that are not read yet. Belongs to the readers until the continuation runs. */
+  private final Queue<ColdRead> wanted = new ArrayDeque<>(0);
+
   private final List<CompletableFuture<Void>> downloads = new ArrayList<>(0);
   private final List<CompletableFuture<Void>> openings = new ArrayList<>(0);
+  private Set<Partition> leftOut = Set.of();
+  private volatile boolean isAbandoned;
 
-  private record ColdRead(LogView log, long offset, int maxBytes) {}
+  private record ColdRead(Partition partition, LogView log, long offset, int maxBytes) {}
 
-  public ColdReads(Executor blockingIo, Executor eventLoop) {
-    this.blockingIo = blockingIo;
-    this.eventLoop = eventLoop;
+  public ColdReads(FairExecutor readers, Connection connection, Clock clock) {
+    this.readers = readers;
+    this.connection = connection;
+    this.clock = clock;
   }
 
   /** Adds a partition of the request if reading it may block. */
   public void addIfCold(@Nullable Partition partition, long offset, int maxBytes) {
     LogView view = partition == null ? null : partition.view().log();
-    if (view == null) {
+    if (partition == null || view == null) {
       return;
     }
     CompletableFuture<Void> opening = view.opening(offset);
@@ -52,7 +76,7 @@ public final class ColdReads {
     if (offset >= view.logStartOffset() && offset < view.localLogStartOffset()) {
       downloads.add(view.remote().fetch(offset, bytes).toCompletableFuture());
     } else if (view.mayBlock(offset)) {
-      wanted.add(new ColdRead(view, offset, bytes));
+      wanted.add(new ColdRead(partition, view, offset, bytes));
     }
   }
 
@@ -62,6 +86,14 @@ public final class ColdReads {
    */
   public boolean areRemote() {
     return !downloads.isEmpty();
+  }
+
+  /**
+   * Whether a cold partition was not read ahead. The request must not read it, and should respond
+   * at once: the client's next request gets further.
+   */
+  public boolean isLeftOut(Partition partition) {
+    return !leftOut.isEmpty() && leftOut.contains(partition);
   }
 
   /** Runs the continuation on the event loop: at once if there is nothing to wait for. */
@@ -74,19 +106,68 @@ public final class ColdReads {
     }
     List<CompletableFuture<Void>> reads = new ArrayList<>(downloads);
     reads.addAll(openings);
+    Runnable onClose = () -> isAbandoned = true;
+    connection.onClose(onClose);
     if (!wanted.isEmpty()) {
-      reads.add(CompletableFuture.runAsync(() -> wanted.forEach(ColdReads::readAhead), blockingIo));
+      reads.add(readAll());
     }
     // Also after a failure: the request needs a response, and reading fails the same way.
     Callbacks.onComplete(
         CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)),
-        (nothing, failure) -> eventLoop.execute(next));
+        (nothing, failure) ->
+            connection
+                .eventLoop()
+                .execute(
+                    () -> {
+                      connection.forgetOnClose(onClose);
+                      noteLeftOut();
+                      next.run();
+                    }));
+  }
+
+  private void noteLeftOut() {
+    leftOut = Collections.newSetFromMap(new IdentityHashMap<>(wanted.size()));
+    wanted.forEach(read -> leftOut.add(read.partition()));
+    wanted.clear();
+  }
+
+  private CompletableFuture<Void> readAll() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    String account = connection.account();
+    Executor later = readers.continuing(account);
+    readers.of(account).execute(() -> takeTurn(clock.nanoTime(), later, done));
+    return done;
+  }
+
+  private void takeTurn(long firstTurnNanos, Executor later, CompletableFuture<Void> done) {
+    boolean continues = false;
+    try {
+      long begunNanos = clock.nanoTime();
+      while (!continues && !wanted.isEmpty() && !isAbandoned) {
+        readAhead(wanted.remove());
+        long nowNanos = clock.nanoTime();
+        if (wanted.isEmpty() || nowNanos - firstTurnNanos >= REQUEST_NANOS) {
+          break;
+        }
+        if (nowNanos - begunNanos >= TURN_NANOS) {
+          later.execute(() -> takeTurn(firstTurnNanos, later, done));
+          continues = true;
+        }
+      }
+    } finally {
+      if (!continues) {
+        done.complete(null);
+      }
+    }
   }
 
   private static void readAhead(ColdRead read) {
     try {
-      read.log().readAhead(read.offset(), read.maxBytes());
-    } catch (LogIoException e) {
+      // Another request may have read the same records meanwhile.
+      if (read.log().mayBlock(read.offset())) {
+        read.log().readAhead(read.offset(), read.maxBytes());
+      }
+    } catch (RuntimeException e) {
       // The read that follows fails the same way and responds with the error.
       log.debug("Read-ahead failed", e);
     }

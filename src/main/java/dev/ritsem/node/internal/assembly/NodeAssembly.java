@@ -33,6 +33,7 @@ import dev.ritsem.broker.metadata.controller.Policies;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.replication.dispatch.ClosableExecutor;
 import dev.ritsem.broker.replication.hosting.LocalReplicas;
@@ -315,7 +316,10 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control::brokerEpoch,
                 sources.random()::nextLong,
                 control.replicaHost(),
-                List.of(new KeyIndexExtension(MemoryArea.KEY_INDEXES.bytes(settings)))),
+                List.of(
+                    new KeyIndexExtension(
+                        MemoryArea.KEY_INDEXES.bytes(settings),
+                        settings.get(ReplicationSettings.BACKGROUND_THREADS)))),
             fileWork);
     shutdown.onEnd(
         () -> {

@@ -31,7 +31,7 @@ public final class DeliveryFeature implements Feature {
             node.memory(),
             node.clock(),
             (delayMs, task) -> schedule(node, delayMs, task),
-            FairExecutor.cheapFirst(node.blockingIo(), READERS, node.clock()::threadCpuNanos));
+            FairExecutor.cheapFirst(node.blockingReads(), READERS, node.clock()::threadCpuNanos));
     node.shutdown()
         .onUnbind(
             "delayed delivery",

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.PeriodicTask;
@@ -25,6 +26,7 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.server.ClientConnection;
 import dev.ritsem.broker.server.plugin.ReconfigurablePlugins;
@@ -132,8 +134,25 @@ public record NodeContext(
 
   /** The same before there is a context. */
   public static Executor blockingIoOf(ActorSystem<?> system) {
-    Executor dispatcher =
-        system.dispatchers().lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_IO));
+    return poolOf(system, ActorDispatchers.BLOCKING_IO);
+  }
+
+  /**
+   * Runs the reads that clients cause. Its queue is in order, so each kind of read must limit how
+   * many tasks it has there.
+   */
+  Executor blockingReads() {
+    return poolOf(system, ActorDispatchers.BLOCKING_READS);
+  }
+
+  /** For one kind of reads, which may use all threads of {@link #blockingReads}. */
+  FairExecutor blockingReadsInTurn() {
+    return FairExecutor.inOrder(
+        blockingReads(), settings().get(ReplicationSettings.BACKGROUND_THREADS));
+  }
+
+  private static Executor poolOf(ActorSystem<?> system, String id) {
+    Executor dispatcher = system.dispatchers().lookup(DispatcherSelector.fromConfig(id));
     return task ->
         dispatcher.execute(
             () -> {

@@ -86,7 +86,7 @@ public final class RecordFeature implements Feature {
         new FetchHandler(
             partitions,
             FetchSettings.of(node.settings()),
-            node.blockingIo(),
+            node.blockingReadsInTurn(),
             node.memory(),
             node.clock(),
             node.machine().sources().random());
@@ -103,7 +103,7 @@ public final class RecordFeature implements Feature {
                 node.memory(),
                 node.clock()))
         .add(ApiKeys.FETCH, fetch)
-        .add(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, node.blockingIo()))
+        .add(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, node.blockingReads()))
         .add(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(partitions))
         .add(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(partitions))
         .add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(partitions));

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.broker.security.SaslSettings;
 import dev.ritsem.broker.security.TlsSettings;
@@ -33,7 +34,7 @@ public final class SecurityFeature implements Feature {
         .add(
             ApiKeys.SASL_AUTHENTICATE,
             new SaslAuthenticateHandler(
-                new FairExecutor(node.blockingIo(), CHECKS_MAX),
+                new FairExecutor(IdleThreads.of("ritsem-logins", CHECKS_MAX), CHECKS_MAX),
                 node.settings().get(SaslSettings.FAILED_AUTHENTICATION_DELAY_MS)))
         .add(
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,

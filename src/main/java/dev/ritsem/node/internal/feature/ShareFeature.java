@@ -128,7 +128,7 @@ public final class ShareFeature implements Feature {
                 node.memory().transients(),
                 node.timers()::afterMs,
                 node.clock(),
-                FairExecutor.inOrder(node.blockingIo(), LogView.TIME_LOOKUPS_MAX)));
+                FairExecutor.inOrder(node.blockingReads(), LogView.TIME_LOOKUPS_MAX)));
     addStateHandlers(node, states, stateMetrics);
     addMemberHandlers(node, persister);
     ShareSessions sessions =
@@ -219,7 +219,7 @@ public final class ShareFeature implements Feature {
                     values,
                     acknowledgements,
                     FetchSettings.of(node.settings()).responseBytesMax(),
-                    node.blockingIo(),
+                    node.blockingReadsInTurn(),
                     node.clock())))
         .add(
             ApiKeys.SHARE_ACKNOWLEDGE,

@@ -92,6 +92,28 @@ class ReplicaDirectoryTest {
     assertAnotherLogIsSecond(i -> new TopicIdPartition(new TopicId(9, i), "many" + i, 0));
   }
 
+  @Test
+  void manyTopicsWithOnePrefixShareATurnInReadsForFollowers() {
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    ReplicaDirectory home =
+        new ReplicaDirectory(
+            directory(disk, "/data"),
+            disk,
+            clock,
+            FairExecutor.inOrder(tasks::add),
+            List.of(),
+            false);
+    Set<String> read = new HashSet<>();
+    for (String topic : List.of("many1", "many2", "many3", "other")) {
+      home.reads(topic).execute(() -> read.add(topic));
+    }
+
+    tasks.remove().run();
+    tasks.remove().run();
+
+    assertThat(read).containsOnly("many1", "other");
+  }
+
   private void assertAnotherLogIsSecond(IntFunction<TopicIdPartition> many) {
     Queue<Runnable> tasks = new ArrayDeque<>();
     ReplicaDirectory home =

@@ -44,7 +44,7 @@ public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpo
   }
 
   @Override
-  public Executor reads() {
+  public Executor reads(String topic) {
     return Runnable::run;
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.read.LogView;
@@ -10,14 +11,20 @@ import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Replaced;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +32,89 @@ class ColdReadsTest {
   private final Queue<Runnable> blocking = new ArrayDeque<>();
   private final Queue<Runnable> loop = new ArrayDeque<>();
   private final List<String> done = new ArrayList<>();
-  private final ColdReads reads = new ColdReads(blocking::add, loop::add);
+  private final ManualClock clock = new ManualClock(0);
+  private final FairExecutor readers = FairExecutor.inOrder(blocking::add, 2);
+  private final ClosableConnection connection = new ClosableConnection();
+  private final ColdReads reads = readsOf("user");
+
+  private ColdReads readsOf(String account) {
+    ScheduledExecutorService queued =
+        Replaced.methods(
+            ScheduledExecutorService.class,
+            connection.eventLoop(),
+            Map.of("execute", all -> loop.add((Runnable) all[0])));
+    return new ColdReads(
+        readers,
+        Replaced.methods(
+            Connection.class,
+            connection,
+            Map.of("eventLoop", all -> queued, "account", all -> account)),
+        clock);
+  }
+
+  /** Adds partitions that each take 100 ms. */
+  private List<Partition> addSlow(ColdReads to, String name, int count) {
+    Runnable read =
+        () -> {
+          clock.advanceMs(100);
+          done.add(name);
+        };
+    List<Partition> all = Stream.generate(() -> partition(true, read)).limit(count).toList();
+    all.forEach(partition -> to.addIfCold(partition, 5, 100));
+    return all;
+  }
+
+  private void runAll() {
+    while (!blocking.isEmpty()) {
+      blocking.remove().run();
+    }
+    while (!loop.isEmpty()) {
+      loop.remove().run();
+    }
+  }
+
+  @Test
+  void accountsTakeTurnsBetweenPartitions() {
+    for (int i = 0; i < 10; i++) {
+      ColdReads flood = readsOf("flood");
+      addSlow(flood, "flood", 3);
+      flood.then(() -> {});
+    }
+    assertThat(blocking).as("threads for one account").hasSize(2);
+    addSlow(reads, "other", 1);
+    reads.then(() -> {});
+
+    runAll();
+
+    assertThat(done).startsWith("flood", "other").hasSize(31);
+    assertThat(connection.listeners()).isZero();
+  }
+
+  @Test
+  void aRequestLeavesOutWhatItHasNoTimeFor() {
+    List<Partition> all = addSlow(reads, "read", 80);
+
+    reads.then(() -> done.add("next"));
+    runAll();
+
+    assertThat(done).hasSize(6).endsWith("next");
+    assertThat(all.stream().map(reads::isLeftOut))
+        .startsWith(false, false, false, false, false, true)
+        .endsWith(true);
+  }
+
+  @Test
+  void nothingIsReadForAClientThatHasLeft() {
+    List<Partition> all = addSlow(reads, "read", 3);
+    reads.then(() -> done.add("next"));
+    blocking.remove().run();
+
+    connection.close();
+    runAll();
+
+    assertThat(done).containsExactly("read", "next");
+    assertThat(reads.isLeftOut(all.get(1))).isTrue();
+  }
 
   @Test
   void readsFromThePageCacheContinueImmediately() {

@@ -147,7 +147,7 @@ class ShareCostsTest {
             values,
             new ShareAcknowledgements(shares, partitions, values),
             RESPONSE_BYTES_MAX,
-            Runnable::run,
+            FairExecutor.inOrder(Runnable::run),
             clock));
   }
 
@@ -324,7 +324,7 @@ class ShareCostsTest {
                 values,
                 new ShareAcknowledgements(shares, none, values),
                 RESPONSE_BYTES_MAX,
-                Runnable::run,
+                FairExecutor.inOrder(Runnable::run),
                 clock));
 
     ApiMessage response = HandlerCalls.respond(withoutTopics, 2, request(1), connection);

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.record;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsSource;
@@ -10,9 +11,9 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
+import dev.ritsem.broker.server.handler.ColdReads;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ReadingTurns;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -39,24 +40,24 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
 
   private final FetchSessions sessions;
   private final ExpiredRecords expired;
-  private final Executor blockingIo;
+  private final FairExecutor readers;
   private final LongRounds rounds;
 
   /**
-   * @param blockingIo where old records are fetched from the disk, before the event loop sends them
+   * @param readers where old records are fetched from the disk, before the event loop sends them
    * @param memory is charged with the sessions
    * @param random where the ids of fetch sessions come from
    */
   public FetchHandler(
       PartitionLookup partitions,
       FetchSettings settings,
-      Executor blockingIo,
+      FairExecutor readers,
       MemoryBudget memory,
       Clock clock,
       RandomGenerator random) {
     this.partitions = partitions;
     this.settings = settings;
-    this.blockingIo = blockingIo;
+    this.readers = readers;
     this.clock = clock;
     this.slowTopics = new SlowClients(clock, TimeUnit.MINUTES.toNanos(1));
     this.rounds = new LongRounds(clock);
@@ -85,7 +86,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             expired,
             fetch,
             settings,
-            blockingIo,
+            new ColdReads(readers, context.connection(), clock),
             new ReadingTurns(rounds, clock, context.connection(), ownRead(request, context)));
     operation.start();
   }

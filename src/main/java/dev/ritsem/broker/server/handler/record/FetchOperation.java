@@ -30,7 +30,6 @@ import dev.ritsem.wire.record.RecordsSlice;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -107,7 +106,7 @@ final class FetchOperation implements Runnable {
       ExpiredRecords expired,
       FetchContext fetch,
       FetchSettings settings,
-      Executor blockingIo,
+      ColdReads coldReads,
       ReadingTurns turns) {
     this.turns = turns;
     this.context = context;
@@ -115,7 +114,7 @@ final class FetchOperation implements Runnable {
     this.partitions = partitions;
     this.expired = expired;
     this.fetch = fetch;
-    this.coldReads = new ColdReads(blockingIo, context.connection().eventLoop());
+    this.coldReads = coldReads;
     this.quota = context.connection().quota();
     int allowed =
         quota == null
@@ -296,7 +295,9 @@ final class FetchOperation implements Runnable {
       Partition partition = find(wanted.key());
       wanted.countIn(partition);
       PartitionView view = partition.view();
-      read(wanted, view, part);
+      boolean isLeftOut = coldReads.isLeftOut(partition);
+      answerAtOnce |= isLeftOut;
+      read(wanted, view, part, isTimeUp || isLeftOut);
       sendElsewhere(wanted, partition, view, part);
     } catch (WireException e) {
       fail(part, e.error(), wanted.key());
@@ -310,9 +311,10 @@ final class FetchOperation implements Runnable {
     }
   }
 
-  private void read(FetchedPartition wanted, PartitionView view, PartitionData part) {
+  private void read(
+      FetchedPartition wanted, PartitionView view, PartitionData part, boolean offsetsOnly) {
     int limit = Math.min(responseBytesMax, ExpiredRecords.responseBytesMax(view.config()));
-    int room = isTimeUp ? 0 : (int) Math.max(0, limit - bytesRead);
+    int room = offsetsOnly ? 0 : (int) Math.max(0, limit - bytesRead);
     int wantedBytes = Math.min(room, Math.max(0, wanted.maxBytes()));
     int maxBytes = (int) Math.min(wantedBytes, roomForAborted());
     PartitionRead read =
@@ -323,7 +325,7 @@ final class FetchOperation implements Runnable {
                 wanted.currentLeaderEpoch(),
                 wanted.lastFetchedEpoch(),
                 maxBytes,
-                bytesRead == 0 && !isTimeUp,
+                bytesRead == 0 && !offsetsOnly,
                 readCommitted,
                 // A client that can be redirected to another replica may itself fetch from a
                 // follower (KIP-392).

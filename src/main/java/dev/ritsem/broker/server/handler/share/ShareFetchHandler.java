@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
@@ -14,7 +15,6 @@ import dev.ritsem.broker.server.share.ShareGroupValues;
 import dev.ritsem.broker.server.share.SharePartitions;
 import dev.ritsem.broker.server.share.ShareSession;
 import dev.ritsem.broker.server.share.ShareSessions;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclOperation;
@@ -40,7 +40,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
    * What a {@link ShareFetchOperation} needs.
    *
    * @param responseBytesMax the most that one response carries, except for one larger batch
-   * @param blockingIo reads ahead what may not be in memory
+   * @param readers read ahead what may not be in memory
    */
   public record Parts(
       PartitionLookup partitions,
@@ -49,7 +49,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
       ShareGroupValues values,
       ShareAcknowledgements acknowledgements,
       int responseBytesMax,
-      Executor blockingIo,
+      FairExecutor readers,
       Clock clock) {}
 
   public ShareFetchHandler(ShareVersion version, Parts parts) {

@@ -102,7 +102,7 @@ final class ShareFetchOperation {
     this.reply = reply;
     this.parts = parts;
     this.permissions = new TopicPermissions(context.access(), AclOperation.READ);
-    this.coldReads = new ColdReads(parts.blockingIo(), context.connection().eventLoop());
+    this.coldReads = new ColdReads(parts.readers(), context.connection(), parts.clock());
     ConnectionQuota quota = context.connection().quota();
     int wanted = Math.min(request.maxBytes(), parts.responseBytesMax());
     this.maxBytes =
@@ -290,6 +290,10 @@ final class ShareFetchOperation {
               request.shareAcquireMode() == STRICT_MODE);
       try {
         SharePartition share = share(key);
+        if (coldReads.isLeftOut(share.partition())) {
+          hasNews = true;
+          continue;
+        }
         int limit = ExpiredRecords.responseBytesMax(share.partition().view().config());
         if (maxBytes - bytes >= limit) {
           continue;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.read.LogRead;
@@ -27,11 +28,13 @@ import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -54,7 +57,7 @@ class FetchOperationTest {
       new FetchHandler(
           new PartitionLookup(slowLog.replicas(), new ImagePublisher()),
           new FetchSettings(1_000, 0, false),
-          Runnable::run,
+          FairExecutor.inOrder(Runnable::run),
           MemoryBudget.unlimited(),
           clock,
           new Random(1));
@@ -89,6 +92,7 @@ class FetchOperationTest {
   @Test
   void aResponseEndsBeforeItsAbortedTransactionsFillTheHeap() {
     List<Integer> requestedBytes = new ArrayList<>();
+    SlowLog quickLog = new SlowLog(() -> {}).append(Compression.NONE, 1);
     AbortedTransaction aborted = new AbortedTransaction(1, 0, 1, 2);
     LogView log =
         Replaced.methods(
@@ -98,7 +102,7 @@ class FetchOperationTest {
                 "read",
                 all -> {
                   requestedBytes.add((int) all[1]);
-                  return slowLog.partition().view().leaderLog(-1).read(0, 1_000, true, 1);
+                  return quickLog.partition().view().leaderLog(-1).read(0, 1_000, true, 1);
                 },
                 "abortedTransactions",
                 all -> Collections.nCopies(1_000, aborted)));
@@ -110,20 +114,56 @@ class FetchOperationTest {
         .isEqualTo(requestedBytes.get(0) - 1_000 * RecordBatch.HEADER_BYTES);
   }
 
+  @Test
+  void partitionsThatWereNotReadAheadInTimeAreNotRead() {
+    List<Long> ends = new ArrayList<>();
+    LogView log =
+        Replaced.methods(
+            LogView.class,
+            slowLog.partition().view().leaderLog(-1),
+            Map.of(
+                "mayBlock",
+                all -> true,
+                "readAhead",
+                all -> {
+                  clock.advanceMs(1_000);
+                  return 0;
+                },
+                "read",
+                all -> {
+                  ends.add((long) all[3]);
+                  return LogRead.empty(0);
+                }));
+
+    fetchCommitted(log, 3, 1_000);
+
+    assertThat(ends).containsExactly(1L, 0L, 0L);
+  }
+
   /** From partitions that all have this log. */
   private FetchResponseData fetchCommitted(LogView log, int partitions, int maxBytes) {
     PartitionView view = led.view();
-    Partition partition =
-        Replaced.methods(
-            Partition.class,
-            led,
-            Map.of(
-                "view",
-                all ->
-                    new PartitionView(
-                        view.role(), view.leaderEpoch(), log, view.config(), ErrorCode.NONE, 0)));
+    Supplier<Partition> partition =
+        () ->
+            Replaced.methods(
+                Partition.class,
+                led,
+                Map.of(
+                    "view",
+                    all ->
+                        new PartitionView(
+                            view.role(),
+                            view.leaderEpoch(),
+                            log,
+                            view.config(),
+                            ErrorCode.NONE,
+                            0)));
+    Map<Object, Partition> found = new HashMap<>();
     Replicas replicas =
-        Replaced.methods(Replicas.class, new LedPartitions(), Map.of("find", all -> partition));
+        Replaced.methods(
+            Replicas.class,
+            new LedPartitions(),
+            Map.of("find", all -> found.computeIfAbsent(List.of(all), first -> partition.get())));
     List<FetchPartition> wanted =
         IntStream.range(0, partitions)
             .mapToObj(i -> new FetchPartition().setPartition(i).setPartitionMaxBytes(maxBytes))
@@ -132,9 +172,9 @@ class FetchOperationTest {
         new FetchHandler(
             new PartitionLookup(replicas, new ImagePublisher()),
             new FetchSettings(maxBytes, 0, false),
-            Runnable::run,
+            FairExecutor.inOrder(Runnable::run),
             MemoryBudget.unlimited(),
-            new ManualClock(0),
+            clock,
             new Random(1)),
         12,
         new FetchRequestData()

@@ -109,6 +109,9 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
     private final Map<Map<String, String>, List<DescribeConfigsResourceResult>> byOverrides =
         new HashMap<>();
 
+    /** Never forgets, because each description copies the values, which may be large. */
+    private final Map<String, List<DescribeConfigsResourceResult>> byName = new HashMap<>();
+
     SharedEntries(
         Function<Map<String, String>, List<Described>> describe,
         DescribeConfigsRequestData request) {
@@ -116,7 +119,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
       this.request = request;
     }
 
-    List<DescribeConfigsResourceResult> of(Map<String, String> overrides) {
+    List<DescribeConfigsResourceResult> of(String name, Map<String, String> overrides) {
+      return byName.computeIfAbsent(name, first -> of(overrides));
+    }
+
+    private List<DescribeConfigsResourceResult> of(Map<String, String> overrides) {
       if (defaults.isEmpty()) {
         describe.apply(Map.of()).forEach(config -> defaults.put(config, entry(config, request)));
       }
@@ -148,10 +155,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
       List<String> keys = resource.configurationKeys();
       Set<String> wanted = keys == null ? Set.of() : new HashSet<>(keys);
       requireFew(request);
+      String name = resource.resourceName();
       List<DescribeConfigsResourceResult> all =
           switch (ConfigResource.Type.forId(resource.resourceType())) {
-            case TOPIC -> ofTopics.of(topic(resource.resourceName()).configs());
-            case GROUP -> ofGroups.of(groupOverrides(resource.resourceName()));
+            case TOPIC -> ofTopics.of(name, topic(name).configs());
+            case GROUP -> ofGroups.of(name, groupOverrides(name));
             default -> configs(resource).stream().map(config -> entry(config, request)).toList();
           };
       return result.setConfigs(

@@ -275,6 +275,24 @@ class DescribeConfigsHandlerTest {
     assertThat(config(results.get(0), "segment.ms")).isSameAs(config(results.get(1), "segment.ms"));
   }
 
+  @Test
+  void aResourceIsDescribedOnceHoweverManyOthersLieBetweenItsRepeats() {
+    List<DescribeConfigsResource> resources = new ArrayList<>();
+    resources.add(resource(ConfigResource.Type.TOPIC, "own"));
+    for (int i = 1_000; i < 1_200; i++) {
+      controller.create(new NewTopic("t" + i, 1, 1, Map.of("retention.ms", Integer.toString(i))));
+      resources.add(resource(ConfigResource.Type.TOPIC, "t" + i));
+    }
+    resources.add(resource(ConfigResource.Type.TOPIC, "own"));
+    DescribeConfigsRequestData request = new DescribeConfigsRequestData().setResources(resources);
+
+    List<DescribeConfigsResult> results =
+        ((DescribeConfigsResponseData) start(request).sent().join()).results();
+
+    assertThat(config(results.get(results.size() - 1), "retention.ms"))
+        .isSameAs(config(results.get(0), "retention.ms"));
+  }
+
   private HandlerCalls.FutureReply start(DescribeConfigsRequestData request) {
     return HandlerCalls.start(handler, 4, request, new ClosableConnection());
   }

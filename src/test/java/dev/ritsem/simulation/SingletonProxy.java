@@ -46,7 +46,7 @@ final class SingletonProxy {
   }
 
   private <R> void ask(Ask<R> ask) {
-    send(replyTo -> new Ask<>(ask.request(), replyTo, ask.client()), ask.replyTo());
+    send(replyTo -> new Ask<>(ask.request(), replyTo, ask.client(), ask.account()), ask.replyTo());
   }
 
   private void fetch(ImageFetchRequest fetch) {

@@ -287,9 +287,8 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     timers.startSingleTimer(new Continue(), RESPONSE_LIMIT);
     getContext().getLog().info("Publishing the metadata quorum voters: {}", voters);
     Ask<QuorumStatus> current = request;
-    parts
-        .controller()
-        .tell(new Ask<>(new NameVoters(voters), named, current == null ? null : current.client()));
+    String client = current == null ? null : current.client();
+    parts.controller().tell(new Ask<>(new NameVoters(voters), named, client, null));
   }
 
   private Behavior<Command> onNamed(Named command) {

@@ -28,7 +28,7 @@ public interface Controller {
    * The same controller for the requests of a client, which the history of changes names.
    *
    * @param client as operators read it
-   * @param account whose share of the pending requests they use
+   * @param account whose share of the pending requests, and whose turns, they use
    */
   default Controller onBehalfOf(String client, String account) {
     return this;

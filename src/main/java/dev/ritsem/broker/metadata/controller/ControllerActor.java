@@ -97,15 +97,19 @@ public final class ControllerActor
    * A request with its sender.
    *
    * @param client that has requested it, for the history of changes; null if none has
+   * @param account whose turn it waits for; null if that is the client's own, or it does not wait
    */
   public record Ask<R>(
-      ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo, @Nullable String client)
+      ControllerRequest<R> request,
+      ActorRef<ControllerReply<R>> replyTo,
+      @Nullable String client,
+      @Nullable String account)
       implements Command {
     /** Begins the {@code client} of a node's own report. */
     static final String NODE_PREFIX = "node ";
 
     public Ask(ControllerRequest<R> request, ActorRef<ControllerReply<R>> replyTo) {
-      this(request, replyTo, null);
+      this(request, replyTo, null, null);
     }
 
     boolean isOfClient() {

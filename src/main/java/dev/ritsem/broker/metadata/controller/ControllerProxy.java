@@ -162,7 +162,7 @@ public final class ControllerProxy implements Controller {
     Callbacks.onComplete(
         AskPattern.<Command, ControllerReply<R>>ask(
             controller,
-            replyTo -> new Ask<>(request, replyTo, client),
+            replyTo -> new Ask<>(request, replyTo, client, account),
             timeout,
             system.scheduler()),
         (reply, failure) -> {

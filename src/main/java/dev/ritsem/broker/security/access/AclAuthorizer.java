@@ -193,13 +193,14 @@ public final class AclAuthorizer implements Authorizer {
   @Override
   public List<? extends CompletionStage<AclCreateResult>> createAcls(
       AuthorizableRequestContext request, List<AclBinding> bindings) {
-    return changes.create(RequestAccess.nameOf(request), bindings);
+    return changes.create(
+        RequestAccess.nameOf(request), RequestAccess.accountOf(request), bindings);
   }
 
   @Override
   public List<? extends CompletionStage<AclDeleteResult>> deleteAcls(
       AuthorizableRequestContext request, List<AclBindingFilter> filters) {
-    return changes.delete(RequestAccess.nameOf(request), filters);
+    return changes.delete(RequestAccess.nameOf(request), RequestAccess.accountOf(request), filters);
   }
 
   @Override

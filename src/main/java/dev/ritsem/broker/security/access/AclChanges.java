@@ -33,7 +33,8 @@ final class AclChanges {
   }
 
   /** Creates ACLs for a client, and returns one result for each binding. */
-  List<CompletableFuture<AclCreateResult>> create(String client, List<AclBinding> bindings) {
+  List<CompletableFuture<AclCreateResult>> create(
+      String client, String account, List<AclBinding> bindings) {
     List<CompletableFuture<AclCreateResult>> results = new ArrayList<>();
     List<CompletableFuture<AclCreateResult>> open = new ArrayList<>();
     List<AclRecord> records = new ArrayList<>();
@@ -53,7 +54,7 @@ final class AclChanges {
     }
     if (!records.isEmpty()) {
       Callbacks.onComplete(
-          controller.onBehalfOf(client).ask(new CreateAclRecords(records)),
+          controller.onBehalfOf(client, account).ask(new CreateAclRecords(records)),
           (created, failure) -> {
             AclCreateResult result =
                 created == null ? new AclCreateResult(exception(failure)) : AclCreateResult.SUCCESS;
@@ -64,7 +65,8 @@ final class AclChanges {
   }
 
   /** Deletes ACLs for a client, and returns one result for each filter. */
-  List<CompletableFuture<AclDeleteResult>> delete(String client, List<AclBindingFilter> filters) {
+  List<CompletableFuture<AclDeleteResult>> delete(
+      String client, String account, List<AclBindingFilter> filters) {
     List<CompletableFuture<AclDeleteResult>> results = new ArrayList<>();
     List<CompletableFuture<AclDeleteResult>> open = new ArrayList<>();
     List<AclFilter> valid = new ArrayList<>();
@@ -80,7 +82,7 @@ final class AclChanges {
     }
     if (!valid.isEmpty()) {
       Callbacks.onComplete(
-          controller.onBehalfOf(client).ask(new DeleteAclRecords(valid)),
+          controller.onBehalfOf(client, account).ask(new DeleteAclRecords(valid)),
           (deletions, failure) -> {
             for (int i = 0; i < open.size(); i++) {
               open.get(i)

@@ -111,10 +111,14 @@ final class MetadataAuthorizerPlugin {
   private static InvocationHandler mutatorOf(AclChanges changes) {
     return (proxy, method, arguments) ->
         switch (method.getName()) {
-          case "createAcls" ->
-              all(changes.create(principalOf(arguments[0]), (List<AclBinding>) arguments[1]));
-          case "deleteAcls" ->
-              all(changes.delete(principalOf(arguments[0]), (List<AclBindingFilter>) arguments[1]));
+          case "createAcls" -> {
+            String user = principalOf(arguments[0]);
+            yield all(changes.create(user, user, (List<AclBinding>) arguments[1]));
+          }
+          case "deleteAcls" -> {
+            String user = principalOf(arguments[0]);
+            yield all(changes.delete(user, user, (List<AclBindingFilter>) arguments[1]));
+          }
           default -> method.invoke(changes, arguments); // the methods of Object
         };
   }

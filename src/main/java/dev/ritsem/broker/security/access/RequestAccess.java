@@ -151,6 +151,10 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
 
   /** Whose share of the node's resources the request takes: the user's, or else its network's. */
   public String account() {
+    return accountOf(request);
+  }
+
+  static String accountOf(AuthorizableRequestContext request) {
     KafkaPrincipal user = request.principal();
     return user.equals(KafkaPrincipal.ANONYMOUS)
         ? ClientNetwork.of(request.clientAddress()).toString()

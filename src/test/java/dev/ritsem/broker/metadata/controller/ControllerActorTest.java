@@ -268,17 +268,7 @@ class ControllerActorTest {
   @Test
   void aNodesRequestOvertakesTheWaitingOnesOfClients() throws Exception {
     CompletableFuture<Integer> allSent = new CompletableFuture<>();
-    SubjectControl slow =
-        decisions ->
-            decisions.on(
-                Slow.class, (image, request) -> ControllerResult.unchanged(allSent.join()));
-    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), slow));
-    Controller controller =
-        new ControllerProxy(
-            spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
-            actors.system(),
-            publisher);
-    var unused = controller.ask(new Slow());
+    Controller controller = busyUntil(allSent);
     List<CompletionStage<Long>> ofClient =
         Stream.generate(() -> controller.onBehalfOf("eve").ask(new ReserveProducerIds()))
             .limit(50)
@@ -293,6 +283,40 @@ class ControllerActorTest {
       blocks.add(answer(block));
     }
     assertThat(blocks).isSorted();
+  }
+
+  @Test
+  void accountsTakeTurnsAndTheRequestsOfEachStayInOrder() throws Exception {
+    CompletableFuture<Integer> allSent = new CompletableFuture<>();
+    Controller controller = busyUntil(allSent);
+    List<CompletionStage<Long>> ofEve = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      ofEve.add(controller.onBehalfOf("eve " + i, "eve").ask(new ReserveProducerIds()));
+    }
+    CompletionStage<Long> ofBob = controller.onBehalfOf("bob").ask(new ReserveProducerIds());
+    allSent.complete(1);
+
+    assertThat(answer(ofBob)).isLessThanOrEqualTo(3_000);
+    List<Long> blocks = new ArrayList<>();
+    for (CompletionStage<Long> block : ofEve) {
+      blocks.add(answer(block));
+    }
+    assertThat(blocks).isSorted();
+  }
+
+  private Controller busyUntil(CompletableFuture<Integer> allSent) {
+    SubjectControl slow =
+        decisions ->
+            decisions.on(
+                Slow.class, (image, request) -> ControllerResult.unchanged(allSent.join()));
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), slow));
+    Controller controller =
+        new ControllerProxy(
+            spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
+            actors.system(),
+            publisher);
+    var unused = controller.ask(new Slow());
+    return controller;
   }
 
   /** A request whose decision keeps the controller busy. */

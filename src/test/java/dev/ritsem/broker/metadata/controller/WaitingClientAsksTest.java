@@ -27,7 +27,26 @@ class WaitingClientAsksTest {
     assertThat(waiting.removeOverdue()).isEmpty();
   }
 
+  @Test
+  void aRequestIsOverdueEvenIfLaterOnesOfOtherAccountsWereServed() {
+    add("first", "eve");
+    add("second", "eve");
+    assertThat(waiting.removeOverdue()).isEmpty();
+    add("third", "eve");
+    add("other", "bob");
+
+    assertThat(waiting.next()).extracting(Ask::client).isEqualTo("first");
+    assertThat(waiting.next()).extracting(Ask::client).isEqualTo("other");
+    assertThat(waiting.removeOverdue()).extracting(Ask::client).containsExactly("second");
+    assertThat(waiting.removeOverdue()).extracting(Ask::client).containsExactly("third");
+    assertThat(waiting.isEmpty()).isTrue();
+  }
+
   private void add(String client) {
-    waiting.add(new Ask<>(new ReserveProducerIds(), actors.system().ignoreRef(), client));
+    add(client, client);
+  }
+
+  private void add(String client, String account) {
+    waiting.add(new Ask<>(new ReserveProducerIds(), actors.system().ignoreRef(), client, account));
   }
 }

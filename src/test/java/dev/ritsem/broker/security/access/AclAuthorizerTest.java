@@ -7,9 +7,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.testing.ManualClock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +67,32 @@ class AclAuthorizerTest {
 
   private AclCreateResult create(AclBinding acl) {
     return done(authorizer.createAcls(ANN, List.of(acl)).get(0));
+  }
+
+  /** Otherwise they could pass the earlier requests of their connection at the controller. */
+  @Test
+  void changesWaitInTheTurnsOfTheirUsersAccount() {
+    List<String> accounts = new ArrayList<>();
+    Controller noting =
+        new Controller() {
+          @Override
+          public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+            return controller.ask(request, timeout);
+          }
+
+          @Override
+          public Controller onBehalfOf(String client, String account) {
+            accounts.add(account);
+            return this;
+          }
+        };
+    AclAuthorizer changing =
+        new AclAuthorizer(Set.of(), false, controller.publisher(), noting, new ManualClock(0));
+
+    done(changing.createAcls(ANN, List.of(mayRead("a"))).get(0));
+    done(changing.deleteAcls(ANN, List.of(AclBindingFilter.ANY)).get(0));
+
+    assertThat(accounts).containsExactly("User:ann", "User:ann");
   }
 
   @Test

@@ -18,10 +18,12 @@ import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -108,8 +110,9 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
 
   private CreateTopicsResponseData answer(
       List<CreatableTopicResult> entries, List<TopicResult> results, RequestAccess access) {
-    // Most topics of a request have the same overrides.
-    Map<Map<String, String>, List<CreatableTopicConfigs>> configs = new HashMap<>();
+    // Most topics of a request have the same overrides. Sorted, as a client can choose equal
+    // hashes.
+    Map<String[], List<CreatableTopicConfigs>> configs = new TreeMap<>(Arrays::compare);
     for (TopicResult result : results) {
       CreatableTopicResult topic =
           new CreatableTopicResult()
@@ -123,11 +126,19 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         topic
             .setNumPartitions(result.partitions())
             .setReplicationFactor((short) result.replicationFactor())
-            .setConfigs(configs.computeIfAbsent(result.configs(), this::configs));
+            .setConfigs(
+                configs.computeIfAbsent(
+                    namesAndValues(result.configs()), first -> configs(result.configs())));
       }
       entries.add(topic);
     }
     return response(entries).setThrottleTimeMs(TopicResult.throttleMs(results));
+  }
+
+  private static String[] namesAndValues(Map<String, String> overrides) {
+    return overrides.entrySet().stream()
+        .flatMap(config -> Stream.of(config.getKey(), config.getValue()))
+        .toArray(String[]::new);
   }
 
   private static boolean maySeeConfigs(TopicResult result, RequestAccess access) {

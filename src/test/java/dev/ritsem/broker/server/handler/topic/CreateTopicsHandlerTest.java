@@ -1,20 +1,32 @@
 package dev.ritsem.broker.server.handler.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -37,11 +49,10 @@ class CreateTopicsHandlerTest {
   private static final short FIRST_VERSION_WITH_IDS = 7;
 
   private final CoreController controller = CoreController.ofBrokers(2);
-  private final CreateTopicsHandler handler =
-      new CreateTopicsHandler(
-          controller,
-          new ConfigDescriptions(
-              controller.settingsOf(new BrokerId(1), Settings.defaults()), LogSettings.all()));
+  private final ConfigDescriptions descriptions =
+      new ConfigDescriptions(
+          controller.settingsOf(new BrokerId(1), Settings.defaults()), LogSettings.all());
+  private final CreateTopicsHandler handler = new CreateTopicsHandler(controller, descriptions);
 
   static Stream<Short> versions() {
     return HandlerCalls.versionsOf(ApiKeys.CREATE_TOPICS);
@@ -169,6 +180,44 @@ class CreateTopicsHandlerTest {
   @Test
   void answersARequestWithoutTopics() {
     assertThat(call(7, request()).topics()).isEmpty();
+  }
+
+  @Test
+  void configsWithEqualHashesAreToldApartQuickly() {
+    String name = TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS.name();
+    List<TopicResult> results =
+        IntStream.range(0, 30_000)
+            .mapToObj(
+                i -> TopicResult.success("t" + i, TopicId.ZERO, 1, 1, Map.of(name, colliding(i))))
+            .toList();
+    assertThat(results.get(0).configs()).hasSameHashCodeAs(results.get(1).configs());
+    Controller creating =
+        new Controller() {
+          @Override
+          @SuppressWarnings("unchecked") // it is only asked to create topics
+          public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+            return CompletableFuture.completedFuture((R) results);
+          }
+        };
+    CreateTopicsHandler answering = new CreateTopicsHandler(creating, descriptions);
+
+    CreateTopicsResponseData response =
+        assertTimeoutPreemptively(
+            Duration.ofSeconds(20),
+            () ->
+                (CreateTopicsResponseData)
+                    HandlerCalls.start(answering, 7, request(), new ClosableConnection())
+                        .sent()
+                        .join());
+
+    assertThat(config(response.topics().find("t7"), name).value()).isEqualTo(colliding(7));
+  }
+
+  /** One of 32,768 lists of replicas with equal hashes. */
+  private static String colliding(int number) {
+    return IntStream.range(0, 15)
+        .mapToObj(bit -> bit + ((number >> bit & 1) == 0 ? ":625827147" : ":696106851"))
+        .collect(Collectors.joining(","));
   }
 
   private CreateTopicsResponseData call(int version, CreateTopicsRequestData request) {

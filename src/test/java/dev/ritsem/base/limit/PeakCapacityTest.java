@@ -44,6 +44,7 @@ class PeakCapacityTest {
     "log.producer.ProducerStates, endedAboveHighWatermark",
     "log.producer.UnknownProducerSequences, refused",
     "server.share.KeyOrder, byKey",
+    "replication.role.VerificationGuard, waiting",
     "replication.role.VerificationGuards, guards",
     "replication.role.RefusedBatches, newest",
     "replication.role.WaitingAppends, entries",

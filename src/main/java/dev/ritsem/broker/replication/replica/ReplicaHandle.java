@@ -59,8 +59,11 @@ public final class ReplicaHandle implements Partition {
 
   private static final int REFUSAL_BYTES = 200;
 
-  /** Refusals are charged in steps, so that a few of them take no lock. */
-  private static final int REFUSALS_PER_STEP = 32;
+  /** A verification guard with its key and its tables. */
+  private static final int GUARD_BYTES = 450;
+
+  /** Refusals and guards are charged in steps, so that a few of them take no lock. */
+  private static final int STEP_BYTES = 32 * REFUSAL_BYTES;
 
   /** Leaves room in the owner's mailbox for as many as wait for other replicas. */
   private static final int DELETIONS_MAX = 2 * LeaderRole.WAITING_DELETIONS_MAX;
@@ -322,8 +325,9 @@ public final class ReplicaHandle implements Partition {
   /** Claims the memory of refused batches, and of transactions that await their verification. */
   void chargeRefusals() {
     VerificationGuards guards = guards(status());
-    long count = (long) refusedBatches.size() + (guards == null ? 0 : guards.size());
-    refusalMemory.resize(count / REFUSALS_PER_STEP * REFUSALS_PER_STEP * REFUSAL_BYTES);
+    long guardBytes = guards == null ? 0 : (long) guards.size() * GUARD_BYTES;
+    long bytes = (long) refusedBatches.size() * REFUSAL_BYTES + guardBytes;
+    refusalMemory.resize(bytes / STEP_BYTES * STEP_BYTES);
   }
 
   private void forgetRefusals() {

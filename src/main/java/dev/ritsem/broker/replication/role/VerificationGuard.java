@@ -1,8 +1,9 @@
 package dev.ritsem.broker.replication.role;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.log.producer.TransactionTerms;
-import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ public final class VerificationGuard {
   private final boolean adds;
 
   /** The waiting batches, in order; empty once the verdict is known. */
-  private final ArrayDeque<Consumer<ErrorCode>> waiting = new ArrayDeque<>();
+  private final Deque<Consumer<ErrorCode>> waiting = Shrinking.deque();
 
   private State state = State.UNKNOWN;
   private int lowestSequence;

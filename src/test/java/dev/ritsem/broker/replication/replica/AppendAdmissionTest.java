@@ -97,6 +97,17 @@ class AppendAdmissionTest extends LogOwnerFixture {
   }
 
   @Test
+  void aVerificationGuardIsChargedMoreThanARefusal() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+
+    for (long producer = 0; producer < 30; producer++) {
+      partition.verificationGuard("ada", producer, (short) 0, 0, true);
+    }
+
+    assertThat(memory.transients().used()).isGreaterThan(30 * 400);
+  }
+
+  @Test
   void aBatchThatFollowersCouldNotHoldIsRefused() {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
     ValidatedBatches batches = Batches.of("a");

@@ -35,6 +35,12 @@ public record ConsumerCall(
   /** The HTTP response. Errors are responses, too. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Reply(int status, byte[] body) {
+    private static final int NO_CONTENT = 204;
+
+    static Reply noContent() {
+      return new Reply(NO_CONTENT, new byte[0]);
+    }
+
     static Reply of(HttpReply.Document document) {
       byte[] body = new byte[document.body().remaining()];
       document.body().duplicate().get(body);

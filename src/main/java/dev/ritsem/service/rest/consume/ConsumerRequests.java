@@ -31,9 +31,9 @@ final class ConsumerRequests {
   /** A client that asks for records learns sooner which partitions it has. */
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  private static final int NOT_FOUND = 404;
   private static final int NOT_ACCEPTABLE = 406;
   private static final int WRONG_FORMAT = 40_601;
-  private static final int NO_CONTENT = 204;
   private static final int OK = 200;
 
   private final HttpConsumer consumer;
@@ -49,6 +49,12 @@ final class ConsumerRequests {
   }
 
   CompletionStage<Reply> run(ConsumerCall call, RequestAccess user) {
+    if (consumer.isAborted()) {
+      throw new HttpException(
+          NOT_FOUND,
+          HttpConsumers.UNKNOWN_CONSUMER,
+          "Consumer instance not found: it was closed because this node is short of memory");
+    }
     ConsumerOperation operation = call.operation();
     ConsumerBody body = ConsumerBody.parse(call.body());
     return switch (operation) {
@@ -109,7 +115,7 @@ final class ConsumerRequests {
   }
 
   private static Reply done(@Nullable Void nothing) {
-    return new Reply(NO_CONTENT, new byte[0]);
+    return Reply.noContent();
   }
 
   private static Reply json(Object value) {

@@ -106,6 +106,11 @@ public final class HttpConsumer {
     return memory.isLost();
   }
 
+  /** Thread-safe. */
+  boolean isAborted() {
+    return aborted;
+  }
+
   Options options() {
     return options;
   }

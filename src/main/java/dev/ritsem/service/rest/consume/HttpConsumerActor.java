@@ -21,16 +21,14 @@ final class HttpConsumerActor {
 
   sealed interface Command {}
 
-  private sealed interface Operation extends Command {
-    ActorRef<Reply> replyTo();
-  }
+  private sealed interface Operation extends Command {}
 
   /** A request of the consumer's owner. */
   record Request(ConsumerCall call, RequestAccess user, ActorRef<Reply> replyTo)
       implements Operation {}
 
   /** Ends the consumer after the requests that wait. */
-  record Close(ActorRef<Reply> replyTo) implements Operation {}
+  record Close() implements Operation {}
 
   private record Answered(Reply reply) implements Command {}
 
@@ -96,11 +94,10 @@ final class HttpConsumerActor {
   }
 
   private Behavior<Command> onAnswered(Answered answered) {
-    Operation ended = operations.remove();
-    ended.replyTo().tell(answered.reply());
-    if (ended instanceof Close) {
+    if (!(operations.remove() instanceof Request ended)) {
       return Behaviors.stopped();
     }
+    ended.replyTo().tell(answered.reply());
     if (!operations.isEmpty()) {
       begin(operations.element());
     }

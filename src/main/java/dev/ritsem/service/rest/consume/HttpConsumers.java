@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest.consume;
 
 import akka.Done;
+import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PreRestart;
@@ -22,11 +23,12 @@ import dev.ritsem.broker.supervision.Supervised;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +72,8 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private record Unused(Key key) implements Command {}
 
-  private record MemoryLost(Key key) implements Command {}
+  /** The budget has taken back a claim of some consumer. */
+  private record MemoryLost() implements Command {}
 
   /** What consumers use. */
   public record Parts(
@@ -87,14 +90,23 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
   }
 
   private record Entry(
+      Key key,
       KafkaPrincipal owner,
       HttpConsumer consumer,
       ActorRef<HttpConsumerActor.Command> actor,
-      SharedBudget<String>.Claim memory) {}
+      SharedBudget<String>.Claim memory) {
+    boolean hasLostMemory() {
+      return memory.isLost() || consumer.hasLostMemory();
+    }
+  }
+
+  /** A consumer that has given up its name, and keeps its place and its memory until it ends. */
+  private record Closing(Entry entry, ActorRef<Reply> replyTo) {}
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
   private final Map<Key, Entry> consumers = new HashMap<>();
+  private final Map<ActorPath, Closing> closing = new HashMap<>();
   private final UserLimit limit = new UserLimit("consumers", CONSUMERS_MAX, CONSUMERS_OF_USER_MAX);
 
   /** Waits for the end of the last child; null before {@link Stop}. */
@@ -120,7 +132,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
         .onMessage(Create.class, this::onCreate)
         .onMessage(Request.class, this::onRequest)
         .onMessage(Unused.class, this::onUnused)
-        .onMessage(MemoryLost.class, this::onMemoryLost)
+        .onMessage(MemoryLost.class, lost -> onMemoryLost())
         .onMessage(Stop.class, this::onStop)
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PreRestart.class, signal -> releaseAll())
@@ -138,25 +150,25 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     }
     HttpConsumer consumer =
         new HttpConsumer(
-            key.group(), create.options(), parts.consumers(), create.user(), claim(key, owner, 0));
+            key.group(), create.options(), parts.consumers(), create.user(), claim(owner, 0));
     ActorRef<HttpConsumerActor.Command> actor =
         getContext()
             .spawnAnonymous(
                 HttpConsumerActor.create(new ConsumerRequests(consumer, parts), parts.threads()));
     getContext().watch(actor);
-    consumers.put(key, new Entry(owner, consumer, actor, claim(key, owner, CONSUMER_BYTES)));
+    consumers.put(key, new Entry(key, owner, consumer, actor, claim(owner, CONSUMER_BYTES)));
     limit.add(owner.toString());
     timers.startSingleTimer(new Unused(key), IDLE);
     create.replyTo().tell(Reply.of(HttpReply.json(Map.of())));
     return this;
   }
 
-  private SharedBudget<String>.Claim claim(Key key, KafkaPrincipal owner, long bytes) {
+  private SharedBudget<String>.Claim claim(KafkaPrincipal owner, long bytes) {
     ActorRef<Command> self = getContext().getSelf();
     return parts
         .memory()
         .transients()
-        .claim(owner.toString(), bytes, () -> self.tell(new MemoryLost(key)));
+        .claim(owner.toString(), bytes, () -> self.tell(new MemoryLost()));
   }
 
   private void check(Key key, KafkaPrincipal owner) {
@@ -212,18 +224,20 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     }
   }
 
-  private Behavior<Command> onMemoryLost(MemoryLost lost) {
-    Entry entry = consumers.get(lost.key());
-    if (entry != null && (entry.memory().isLost() || entry.consumer().hasLostMemory())) {
-      // It must not keep its partitions while its requests and a last commit wait.
-      entry.consumer().abort();
-      close(lost.key(), getContext().getSystem().ignoreRef());
-    }
+  private Behavior<Command> onMemoryLost() {
+    // They must not keep their partitions while their requests and a last commit wait.
+    entries().filter(Entry::hasLostMemory).forEach(entry -> entry.consumer().abort());
+    closeAll(entry -> entry.consumer().isAborted());
     return this;
   }
 
+  private Stream<Entry> entries() {
+    return Stream.concat(
+        consumers.values().stream(), closing.values().stream().map(Closing::entry));
+  }
+
   private Behavior<Command> releaseAll() {
-    consumers.values().forEach(entry -> entry.memory().release());
+    entries().forEach(entry -> entry.memory().release());
     return this;
   }
 
@@ -234,17 +248,20 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private Behavior<Command> onStop(Stop stop) {
     stopping = stop.replyTo();
-    List.copyOf(consumers.keySet())
-        .forEach(key -> close(key, getContext().getSystem().ignoreRef()));
+    closeAll(entry -> true);
     return stopIfEmpty();
   }
 
   /** The owner of a consumer that has failed is told that it is unknown, and creates another. */
   private Behavior<Command> onTerminated(Terminated ended) {
-    for (Map.Entry<Key, Entry> consumer : Map.copyOf(consumers).entrySet()) {
-      if (consumer.getValue().actor().path().equals(ended.getRef().path())) {
-        close(consumer.getKey(), getContext().getSystem().ignoreRef());
-      }
+    ActorPath path = ended.getRef().path();
+    closeAll(entry -> entry.actor().path().equals(path));
+    Closing closed = closing.remove(path);
+    if (closed != null) {
+      limit.remove(closed.entry().owner().toString());
+      closed.entry().memory().release();
+      // Only now, so that the client finds room for its next consumer.
+      closed.replyTo().tell(Reply.noContent());
     }
     return stopIfEmpty();
   }
@@ -257,11 +274,16 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     return Behaviors.stopped();
   }
 
+  private void closeAll(Predicate<Entry> condition) {
+    for (Entry entry : consumers.values().stream().filter(condition).toList()) {
+      close(entry.key(), getContext().getSystem().ignoreRef());
+    }
+  }
+
   private void close(Key key, ActorRef<Reply> replyTo) {
     Entry entry = Objects.requireNonNull(consumers.remove(key));
     timers.cancel(new Unused(key));
-    limit.remove(entry.owner().toString());
-    entry.memory().release();
-    entry.actor().tell(new HttpConsumerActor.Close(replyTo));
+    closing.put(entry.actor().path(), new Closing(entry, replyTo));
+    entry.actor().tell(new HttpConsumerActor.Close());
   }
 }

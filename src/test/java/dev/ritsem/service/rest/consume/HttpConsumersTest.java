@@ -1,0 +1,108 @@
+package dev.ritsem.service.rest.consume;
+
+import static dev.ritsem.service.rest.consume.ConsumerOperation.CREATE;
+import static dev.ritsem.service.rest.consume.ConsumerOperation.DELETE;
+import static dev.ritsem.service.rest.consume.ConsumerOperation.SUBSCRIPTION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.security.access.SomeRequest;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import dev.ritsem.testing.ManualClock;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Consumers that are deleted while their requests wait for a thread. */
+class HttpConsumersTest {
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final MemoryBudget memory = new MemoryBudget(100_000_000);
+  private final RequestAccess user = new RequestAccess(new SomeRequest("ada"), null);
+  private final CompletableFuture<Void> threadsAreFree = new CompletableFuture<>();
+
+  @SuppressWarnings({"NullAway", "FutureReturnValueIgnored"})
+  private final ActorRef<HttpConsumers.Command> consumers =
+      kit.spawn(
+          HttpConsumers.create(
+              new HttpConsumers.Parts(
+                  new HttpConsumer.Parts(null, null, owner -> null, null, null),
+                  memory,
+                  new ManualClock(0),
+                  null,
+                  task -> threadsAreFree.thenRun(task))));
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void aDeletedConsumerKeepsItsPlaceAndItsChargeUntilItHasEnded() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(status(send(CREATE, "consumer" + i))).isEqualTo(200);
+    }
+    long ofAll = memory.transients().used();
+
+    TestProbe<Reply> deletion = send(DELETE, "consumer0");
+
+    assertThat(status(send(SUBSCRIPTION, "consumer0"))).isEqualTo(404);
+    assertThat(memory.transients().used()).isEqualTo(ofAll);
+    assertThat(status(send(CREATE, "another"))).isEqualTo(429);
+
+    threadsAreFree.complete(null);
+
+    assertThat(status(deletion)).isEqualTo(204);
+    assertThat(memory.transients().used()).isEqualTo(ofAll / 100 * 99);
+    assertThat(status(send(CREATE, "consumer0"))).isEqualTo(200);
+  }
+
+  @Test
+  void theNameIsFreeAtOnceAndItsNextConsumerOutlivesTheDeletedOne() {
+    send(CREATE, "one");
+    TestProbe<Reply> deletion = send(DELETE, "one");
+    assertThat(status(send(CREATE, "one"))).isEqualTo(200);
+
+    threadsAreFree.complete(null);
+
+    assertThat(status(deletion)).isEqualTo(204);
+    assertThat(status(send(SUBSCRIPTION, "one"))).isEqualTo(200);
+  }
+
+  @Test
+  void aDeletedConsumerThatLosesItsMemoryDropsItsRequests() {
+    send(CREATE, "one");
+    TestProbe<Reply> waiting = send(SUBSCRIPTION, "one");
+    TestProbe<Reply> deletion = send(DELETE, "one");
+    awaitEarlierMessages();
+
+    memory.transients().limitTo(0);
+    awaitEarlierMessages();
+    threadsAreFree.complete(null);
+
+    assertThat(status(waiting)).isEqualTo(404);
+    assertThat(status(deletion)).isEqualTo(204);
+  }
+
+  private void awaitEarlierMessages() {
+    assertThat(status(send(SUBSCRIPTION, "unknown"))).isEqualTo(404);
+  }
+
+  private TestProbe<Reply> send(ConsumerOperation operation, String name) {
+    TestProbe<Reply> client = kit.createTestProbe();
+    ConsumerCall call = new ConsumerCall(operation, "group", name, "", 0, "");
+    consumers.tell(
+        operation == CREATE
+            ? new HttpConsumers.Create(
+                call, ConsumerBody.parse("{}").options(), user, client.getRef())
+            : new HttpConsumers.Request(call, user, client.getRef()));
+    return client;
+  }
+
+  private static int status(TestProbe<Reply> client) {
+    return client.receiveMessage().status();
+  }
+}

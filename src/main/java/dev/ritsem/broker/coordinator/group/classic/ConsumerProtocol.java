@@ -206,13 +206,17 @@ public final class ConsumerProtocol {
 
   private static Set<TopicPartition> partitions(ByteBuffer in) {
     Set<TopicPartition> partitions = new HashSet<>();
+    int entries = 0;
     for (int topics = count(in); topics > 0; topics--) {
       String topic = text(in);
-      for (int left = count(in); left > 0; left--) {
+      int count = count(in);
+      entries += count;
+      // Each entry, even a repeated one, is compared with the names of others with its hash.
+      if (entries > PARTITIONS_MAX || topic.length() > TopicNames.LENGTH_MAX) {
+        throw new IllegalArgumentException("too many partitions, or too long a name");
+      }
+      for (int left = count; left > 0; left--) {
         partitions.add(new TopicPartition(topic, in.getInt()));
-        if (partitions.size() > PARTITIONS_MAX) {
-          throw new IllegalArgumentException("too many partitions");
-        }
       }
     }
     return partitions;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol.Subscription;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.metadata.topic.TopicNames;
 import dev.ritsem.testing.Seeds;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -41,6 +43,28 @@ class ConsumerProtocolTest {
             .toList();
 
     assertThat(ConsumerProtocol.assignment(ConsumerProtocol.writeAssignment(0, many))).isEmpty();
+  }
+
+  @Test
+  void repeatedPartitionsCountTowardsTheLimit() {
+    int count = ConsumerProtocol.PARTITIONS_MAX + 1;
+    // Partition 0 of the topic with an empty name, over and over.
+    ByteBuffer repeated = ByteBuffer.allocate(16 + count * Integer.BYTES);
+    repeated.putShort((short) 0).putInt(1).putShort((short) 0).putInt(count);
+
+    assertThat(ConsumerProtocol.assignment(Bytes.wrap(repeated.array()))).isEmpty();
+  }
+
+  @Test
+  void partitionsOfANameThatIsTooLongForATopicAreNotRead() {
+    String longest = "t".repeat(TopicNames.LENGTH_MAX);
+
+    assertThat(ConsumerProtocol.assignment(assignmentOf(longest))).isPresent();
+    assertThat(ConsumerProtocol.assignment(assignmentOf(longest + "t"))).isEmpty();
+  }
+
+  private static Bytes assignmentOf(String topic) {
+    return ConsumerProtocol.writeAssignment(0, List.of(new TopicPartition(topic, 0)));
   }
 
   @Test

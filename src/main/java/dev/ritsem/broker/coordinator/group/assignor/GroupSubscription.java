@@ -35,7 +35,8 @@ public record GroupSubscription(
     return members.stream().map(MemberSubscription::topics).filter(seen::add).toList();
   }
 
-  boolean homogeneous() {
+  /** Whether all members subscribe to the same topics. */
+  public boolean homogeneous() {
     List<Set<TopicId>> sets = topicSets(members);
     return sets.stream().allMatch(topics -> topics.equals(sets.get(0)));
   }

@@ -139,6 +139,11 @@ final class MemberHeartbeats {
 
   /** Processes held heartbeats whose members have changes. */
   void processChanges(long nowMs, StateMachineOutput<GroupEvent> output) {
+    if (processedChanges != core.intervals().changes()
+        && waiting.members().stream().anyMatch(id -> core.state().find(id) != null)) {
+      // Once for all: an assignment that is refused would be computed again for each.
+      core.updateTargets(nowMs, output);
+    }
     while (processedChanges != core.intervals().changes()) {
       processedChanges = core.intervals().changes();
       for (String memberId : waiting.members()) {
@@ -164,7 +169,6 @@ final class MemberHeartbeats {
       return;
     }
     HeldPartitions had = member.current().assigned();
-    core.updateTargets(nowMs, output);
     core.reconcile(memberId, null, Occasion.CHANGE, nowMs, output);
     Member now = core.require(memberId);
     answer(reply, now, !now.current().assigned().sameAs(had), /* mayHold= */ true, nowMs, output);

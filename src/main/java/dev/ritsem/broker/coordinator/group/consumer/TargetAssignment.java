@@ -24,6 +24,11 @@ import java.util.TreeMap;
  */
 record TargetAssignment(
     int epoch, long size, SortedMap<String, Map<TopicId, SortedSet<Integer>>> changed) {
+  /**
+   * If subscriptions differ, assignors visit each topic of each member. So many of these quick
+   * steps count as one partition.
+   */
+  private static final int VISITS_PER_PARTITION = 10;
 
   static TargetAssignment of(
       ConsumerGroupState state, GroupSubscriptions subscriptions, String assignorName) {
@@ -43,8 +48,11 @@ record TargetAssignment(
       size += topics.size();
       topics.forEach(topic -> partitions.computeIfAbsent(topic, subscriptions::partitions));
     }
-    Map<String, Map<TopicId, SortedSet<Integer>>> targets =
-        assignor.assign(new GroupSubscription(members, partitions));
+    GroupSubscription group = new GroupSubscription(members, partitions);
+    if (!group.homogeneous()) {
+      size += members.stream().mapToLong(one -> one.topics().size()).sum() / VISITS_PER_PARTITION;
+    }
+    Map<String, Map<TopicId, SortedSet<Integer>>> targets = assignor.assign(group);
     SortedMap<String, Map<TopicId, SortedSet<Integer>>> changed = new TreeMap<>();
     for (Member member : state.members()) {
       Map<TopicId, SortedSet<Integer>> target = targets.getOrDefault(member.id(), Map.of());

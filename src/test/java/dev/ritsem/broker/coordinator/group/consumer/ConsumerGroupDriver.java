@@ -5,6 +5,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineDriver;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
 import dev.ritsem.broker.coordinator.group.classic.ClassicGroupSettings;
@@ -47,6 +48,9 @@ final class ConsumerGroupDriver {
 
   int assignmentIntervalMs;
 
+  /** How often the group has considered an assignment: it reads the interval each time. */
+  int assignmentAttempts;
+
   ConsumerGroupDriver() {
     this(MigrationPolicy.BIDIRECTIONAL);
   }
@@ -65,7 +69,10 @@ final class ConsumerGroupDriver {
                         settings,
                         new ClassicGroupSettings(0, 6_000, 1_800_000, MAX_SIZE),
                         new MemberTimers(ConsumerGroup.TYPE, () -> SESSION_MS, () -> HEARTBEAT_MS),
-                        () -> assignmentIntervalMs,
+                        () -> {
+                          assignmentAttempts++;
+                          return assignmentIntervalMs;
+                        },
                         ids,
                         classic,
                         patterns)),
@@ -238,7 +245,7 @@ final class ConsumerGroupDriver {
     }
 
     ConsumerHeartbeat request(
-        Predicate<String> mayDescribe, Answer<ConsumerHeartbeatResult> answer) {
+        Predicate<String> mayDescribe, ResponseCallback<ConsumerHeartbeatResult> answer) {
       return new ConsumerHeartbeat(
           1,
           GROUP,

@@ -6,11 +6,13 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol;
 import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +98,48 @@ class ExpensiveConsumersTest {
     group.log.advanceMs(1_000);
     group.beat("b", epoch, null);
     assertThat(group.describe().group().assignmentEpoch()).isGreaterThan(assigned);
+  }
+
+  @Test
+  void aRefusedAssignmentIsNotRepeatedForEachHeldHeartbeat() {
+    List<String> members = IntStream.range(0, 20).mapToObj(i -> "m" + i).toList();
+    members.forEach(member -> group.join(member, "late"));
+    members.forEach(member -> group.beat(member, group.described(member).epoch(), null));
+    int epoch = group.epoch();
+    group.log.advanceMs(8_000); // only a stable group holds heartbeats
+    members.forEach(member -> group.beat(member, epoch, null));
+    List<Answer<ConsumerHeartbeatResult>> held =
+        members.stream().map(member -> group.tell(Heartbeat.of(member, epoch).waiting())).toList();
+    assertThat(held).allMatch(Answer::isOpen);
+    group.log.memory().heapIsNearlyFull(true);
+    group.assignmentAttempts = 0;
+
+    group.topic("late", 1_000);
+
+    assertThat(group.epoch()).isGreaterThan(epoch);
+    assertThat(group.describe().group().assignmentEpoch()).isEqualTo(epoch);
+    assertThat(held).noneMatch(Answer::isOpen);
+    assertThat(group.assignmentAttempts).isEqualTo(1);
+  }
+
+  @Test
+  void theTopicsOfEachMemberCountTowardsThePauseIfSubscriptionsDiffer() {
+    createTopics(100);
+    group.topic("other", 1);
+    for (int i = 0; i < 30; i++) {
+      group.tell(Heartbeat.join("m" + i).subscribing(null, "t.*")).response();
+    }
+    assertThat(assignmentSize()).as("members, topics and partitions").isEqualTo(30 + 100 + 100);
+
+    group.join("different", "other");
+
+    assertThat(assignmentSize()).isEqualTo(31 + 101 + 101 + 30 * 100 / 10);
+  }
+
+  private long assignmentSize() {
+    ConsumerGroupState state = group.describe().group();
+    GroupSubscriptions subscriptions = new GroupSubscriptions(state, TopicsImage.of(group.image));
+    return TargetAssignment.of(state, subscriptions, "uniform").size();
   }
 
   @Test

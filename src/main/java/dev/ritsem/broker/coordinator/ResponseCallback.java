@@ -19,6 +19,9 @@ public interface ResponseCallback<R> {
     return MemoryBudget.NODE;
   }
 
+  /** Charges the client, until it has its response, for memory that was added to the request. */
+  default void hold(long bytes) {}
+
   /** The same callback with another account. */
   default ResponseCallback<R> paidBy(String payer) {
     ResponseCallback<R> original = this;

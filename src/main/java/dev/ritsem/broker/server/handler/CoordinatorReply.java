@@ -58,6 +58,11 @@ public final class CoordinatorReply<R, T>
   }
 
   @Override
+  public void hold(long bytes) {
+    client.hold(bytes);
+  }
+
+  @Override
   public void send(R response) {
     deliver(response, answer);
   }

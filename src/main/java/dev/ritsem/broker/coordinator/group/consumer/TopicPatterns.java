@@ -34,6 +34,9 @@ public final class TopicPatterns implements TopicMatcher {
   /** A group gets this many matches at a time, because each may list all topics. */
   private static final int MATCHES_AT_ONCE_MAX = 50;
 
+  /** A reference: the names are those of the metadata. */
+  private static final long LISTED_TOPIC_BYTES = 8;
+
   private static final int SHOWN_CHARACTERS_MAX = 200;
 
   private final PatternThread thread;
@@ -76,7 +79,7 @@ public final class TopicPatterns implements TopicMatcher {
         regex == null
             ? CompletableFuture.completedStage(heartbeat)
             : match(heartbeat.reply().account(), regex, heartbeat.mayDescribe())
-                .thenApply(heartbeat::with);
+                .thenApply(match -> charged(heartbeat, match));
     CompletableFuture<Void> passedOn = new CompletableFuture<>();
     CompletableFuture<Void> before = waiting.put(sender, passedOn);
     Callbacks.onComplete(
@@ -90,6 +93,12 @@ public final class TopicPatterns implements TopicMatcher {
           waiting.remove(sender, passedOn);
           passedOn.complete(null);
         });
+  }
+
+  /** The heartbeat may wait long for its group, with a list of all topics. */
+  private static ConsumerHeartbeat charged(ConsumerHeartbeat heartbeat, PatternMatch match) {
+    heartbeat.reply().hold(match.topics().size() * LISTED_TOPIC_BYTES);
+    return heartbeat.with(match);
   }
 
   @Override

@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.broker.coordinator.group.type.GroupRequest;
+import dev.ritsem.broker.server.handler.CoordinatorReply;
+import dev.ritsem.broker.server.handler.HandlerCalls.FutureReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +55,18 @@ class TopicPatternsTest {
 
     assertThat(match(0).topics()).containsExactly("orders-1");
     assertThat(match(0).refusal()).isNull();
+  }
+
+  @Test
+  void theClientPaysForTheTopicsWhileItsHeartbeatWaits() {
+    FutureReply client = new FutureReply(new CompletableFuture<>(), new AtomicLong());
+    ResponseCallback<ConsumerHeartbeatResult> reply =
+        new CoordinatorReply<>(result -> result, refusal -> refusal, response -> {}, client);
+    patterns.tell(Heartbeat.join("a").subscribing(null, "o.*").request(topic -> true, reply));
+
+    runAll();
+
+    assertThat(client.held().get()).isBetween(3 * 4L, 3 * 8L);
   }
 
   private PatternMatch match(int index) {

@@ -89,11 +89,7 @@ final class PartitionCoordinator<
       CoordinatorRequest request, String account, CoordinatorHandle handle, AtomicBoolean claimed)
       implements Command, Undeliverable {
     Request(CoordinatorRequest request, CoordinatorHandle handle) {
-      this(request, accountOf(request.reply()), handle, new AtomicBoolean());
-    }
-
-    private static String accountOf(@Nullable ResponseCallback<?> reply) {
-      return reply == null ? MemoryBudget.NODE : reply.account();
+      this(request, request.account(), handle, new AtomicBoolean());
     }
 
     /**

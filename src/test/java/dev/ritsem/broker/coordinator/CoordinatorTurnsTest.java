@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.CoordinatorTurns.Work;
+import dev.ritsem.broker.coordinator.group.classic.ReleaseHeartbeat;
+import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.testing.ManualClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -178,5 +180,14 @@ class CoordinatorTurnsTest {
         turns.next(account);
       }
     }
+  }
+
+  @Test
+  void requestsWithoutAResponseTakeTheTurnsOfTheirClient() {
+    assertThat(
+            List.of(new ReleaseHeartbeat("g", "m", "ada"), new MemberDisconnected("g", "m", "ada")))
+        .extracting(
+            request -> new PartitionCoordinator.Request(request, new CoordinatorHandle()).account())
+        .containsOnly("ada");
   }
 }

@@ -143,7 +143,7 @@ class WholeGroupTest {
 
   @Test
   void aClosedConnectionOfAMissingGroupHasNoEffect() {
-    group.driver.tell(new MemberDisconnected("whole", MEMBER));
+    group.driver.tell(new MemberDisconnected("whole", MEMBER, "ada"));
     assertThat(group.driver.machine().isEmpty()).isTrue();
   }
 

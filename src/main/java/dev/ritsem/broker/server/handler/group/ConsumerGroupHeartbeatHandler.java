@@ -108,7 +108,9 @@ public final class ConsumerGroupHeartbeatHandler
                 ConsumerGroupHeartbeatHandler::refused)));
     if (mayWait) {
       // The listener outlives the request, so it must not refer to it.
-      ReleaseHeartbeat release = new ReleaseHeartbeat(request.groupId(), request.memberId());
+      ReleaseHeartbeat release =
+          new ReleaseHeartbeat(
+              request.groupId(), request.memberId(), context.connection().account());
       context.connection().onNextRequest(() -> groups.tell(release));
     }
   }

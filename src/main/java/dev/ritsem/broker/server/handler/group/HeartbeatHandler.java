@@ -55,7 +55,9 @@ public final class HeartbeatHandler implements RequestHandler<HeartbeatRequestDa
                 refusal -> answer(refusal.error()))));
     if (mayWait) {
       // The listener outlives the request, so it must not refer to it.
-      ReleaseHeartbeat release = new ReleaseHeartbeat(request.groupId(), request.memberId());
+      ReleaseHeartbeat release =
+          new ReleaseHeartbeat(
+              request.groupId(), request.memberId(), context.connection().account());
       context.connection().onNextRequest(() -> groups.tell(release));
     }
   }

@@ -69,7 +69,7 @@ public final class MemberConnections {
   private void closed(Connection connection) {
     LastMember last = byConnection.remove(connection);
     if (last != null && !last.memberId().isEmpty()) {
-      groups.tell(new MemberDisconnected(last.groupId(), last.memberId()));
+      groups.tell(new MemberDisconnected(last.groupId(), last.memberId(), connection.account()));
     }
   }
 }

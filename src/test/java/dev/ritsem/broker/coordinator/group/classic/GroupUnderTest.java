@@ -205,7 +205,7 @@ final class GroupUnderTest {
   }
 
   void release(String memberId) {
-    driver.tell(new ReleaseHeartbeat(GROUP, memberId));
+    driver.tell(new ReleaseHeartbeat(GROUP, memberId, "ada"));
   }
 
   LeaveGroupResult leave(LeaveGroup.Leaver... leavers) {
@@ -229,7 +229,7 @@ final class GroupUnderTest {
   }
 
   void disconnect(String memberId) {
-    driver.tell(new MemberDisconnected(GROUP, memberId));
+    driver.tell(new MemberDisconnected(GROUP, memberId, "ada"));
   }
 
   void act(Decision decision) {

@@ -149,7 +149,7 @@ class ConsumerGroupTest {
     Answer<ConsumerHeartbeatResult> third = group.tell(Heartbeat.of("b", 3).waiting());
     Answer<ConsumerHeartbeatResult> fourth = group.tell(Heartbeat.of("b", 3).waiting());
     assertThat(third.response().assignment()).as("one of a member waits").isNull();
-    group.log.tell(new ReleaseHeartbeat(ConsumerGroupDriver.GROUP, "b"));
+    group.log.tell(new ReleaseHeartbeat(ConsumerGroupDriver.GROUP, "b", "ada"));
     assertThat(fourth.response().memberEpoch()).isEqualTo(3);
     Answer<ConsumerHeartbeatResult> fifth = group.tell(Heartbeat.of("b", 3).waiting());
     group.log.advanceMs(WaitingHeartbeats.WAIT_MS_MAX);
@@ -280,7 +280,7 @@ class ConsumerGroupTest {
     group.join("b", "one");
     group.tell(Heartbeat.join("static", "one").as("instance"));
     for (String member : List.of("a", "b", "static")) {
-      group.log.tell(new MemberDisconnected(ConsumerGroupDriver.GROUP, member));
+      group.log.tell(new MemberDisconnected(ConsumerGroupDriver.GROUP, member, "ada"));
     }
     group.log.advanceMs(10_000);
     group.beat("b", 3, null);

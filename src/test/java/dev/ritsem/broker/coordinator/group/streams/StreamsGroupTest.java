@@ -259,7 +259,7 @@ class StreamsGroupTest {
   void aDisconnectedMemberIsRemovedAfterThreeOfItsOwnIntervals(
       String promised, int removedAfterMs) {
     group.tell(Beat.join("m", "m").tagged(ClientTags.HEARTBEAT_INTERVAL_MS, promised));
-    group.log.tell(new MemberDisconnected(GROUP, "m"));
+    group.log.tell(new MemberDisconnected(GROUP, "m", "ada"));
     group.log.advanceMs(removedAfterMs - 1);
     assertThat(group.describe().group().members()).hasSize(1);
     group.log.advanceMs(2);

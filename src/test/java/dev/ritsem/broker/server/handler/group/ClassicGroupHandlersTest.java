@@ -140,7 +140,8 @@ class ClassicGroupHandlersTest {
 
     connection.close();
 
-    assertThat(groups.last(MemberDisconnected.class)).isEqualTo(new MemberDisconnected("g", "m-1"));
+    assertThat(groups.last(MemberDisconnected.class))
+        .isEqualTo(new MemberDisconnected("g", "m-1", connection.account()));
   }
 
   @Test
@@ -217,7 +218,8 @@ class ClassicGroupHandlersTest {
     call(heartbeat, 4, beating(), HeartbeatResponseData.class);
     assertThat(groups.last(Heartbeat.class).mayWait()).isTrue();
     connection.nextRequest();
-    assertThat(groups.last(ReleaseHeartbeat.class)).isEqualTo(new ReleaseHeartbeat("g", "m-1"));
+    assertThat(groups.last(ReleaseHeartbeat.class))
+        .isEqualTo(new ReleaseHeartbeat("g", "m-1", connection.account()));
   }
 
   @ParameterizedTest

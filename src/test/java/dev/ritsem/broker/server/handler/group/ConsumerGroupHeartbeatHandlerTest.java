@@ -147,7 +147,8 @@ class ConsumerGroupHeartbeatHandlerTest {
 
     connection.close();
 
-    assertThat(groups.last(MemberDisconnected.class)).isEqualTo(new MemberDisconnected("g", "m"));
+    assertThat(groups.last(MemberDisconnected.class))
+        .isEqualTo(new MemberDisconnected("g", "m", connection.account()));
   }
 
   private ConsumerGroupHeartbeatResponseData call(

@@ -20,7 +20,8 @@ class MemberConnectionsTest {
 
     connection.close();
 
-    assertThat(groups.requests()).containsExactly(new MemberDisconnected("g", "m"));
+    assertThat(groups.requests())
+        .containsExactly(new MemberDisconnected("g", "m", connection.account()));
   }
 
   @Test
@@ -30,7 +31,8 @@ class MemberConnectionsTest {
 
     connection.close();
 
-    assertThat(groups.requests()).containsExactly(new MemberDisconnected("h", "n"));
+    assertThat(groups.requests())
+        .containsExactly(new MemberDisconnected("h", "n", connection.account()));
   }
 
   @Test
@@ -51,7 +53,8 @@ class MemberConnectionsTest {
 
     connection.close();
 
-    assertThat(groups.requests()).containsExactly(new MemberDisconnected("g", "n"));
+    assertThat(groups.requests())
+        .containsExactly(new MemberDisconnected("g", "n", connection.account()));
   }
 
   @Test
@@ -60,6 +63,7 @@ class MemberConnectionsTest {
 
     connections.update(connection, "g", "m");
 
-    assertThat(groups.requests()).containsExactly(new MemberDisconnected("g", "m"));
+    assertThat(groups.requests())
+        .containsExactly(new MemberDisconnected("g", "m", connection.account()));
   }
 }

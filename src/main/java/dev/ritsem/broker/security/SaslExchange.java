@@ -157,6 +157,7 @@ public final class SaslExchange {
     server = chosen.newServer(client.getHostAddress());
     mechanism = chosen;
     raw = rawMessages;
+    lastMessageBytes = 0;
     state = State.AUTHENTICATING;
     return response;
   }

@@ -115,7 +115,7 @@ public interface Connection {
     return null;
   }
 
-  /** The client's authentication has gone on, or is complete. On the event loop. */
+  /** The client's authentication has begun, gone on, or is complete. On the event loop. */
   default void onSaslProgress() {}
 
   /** Stores what the client calls its software; called on the event loop. */

@@ -238,8 +238,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     saslBytes = sasl.heldBytes();
     if (sasl.isAuthenticated()) {
       authenticated(sasl.principal());
-      connection.allowFrames(settings.requestBytesMax());
     }
+    connection.allowFrames(
+        sasl.isAuthenticated() ? settings.requestBytesMax() : settings.saslRequestBytesMax());
   }
 
   /** The client has proved who it is, for the first time or again. */

@@ -11,6 +11,7 @@ import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.server.handler.access.SaslAuthenticateHandler;
 import dev.ritsem.broker.server.handler.access.SaslHandshakeHandler;
 import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that hold memory, before and after they have authenticated, and those beside them. */
 @Timeout(120)
@@ -55,6 +59,8 @@ class UnauthenticatedClientsTest {
   private static final int MEMORY_BYTES = 8 << 20;
 
   private static final int UNAUTHENTICATED_BYTES = MEMORY_BYTES / 8;
+
+  private static final int LOGIN_BYTES_MAX = 524_288;
 
   private final EventLoops loops = EventLoops.of(2);
   private final List<RawClient> clients = new ArrayList<>();
@@ -78,6 +84,8 @@ class UnauthenticatedClientsTest {
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                     + " user_alice=\"secret\" user_bob=\"secret\";",
+                "connections.max.reauth.ms",
+                "86400000",
                 "connections.max.idle.ms",
                 "-1",
                 "queued.max.request.bytes",
@@ -194,6 +202,50 @@ class UnauthenticatedClientsTest {
     client.send(
         ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(first));
     return client;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aSecondLoginHasTheSizeLimitOfTheFirst(int version) throws IOException {
+    start(SystemClock.INSTANCE);
+    RawClient user = login("alice");
+    user.send(ApiKeys.METADATA, 12, largerThanALogin());
+    user.send(
+        ApiKeys.SASL_HANDSHAKE, version, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+    user.receive(ApiKeys.METADATA, 12);
+    user.receive(ApiKeys.SASL_HANDSHAKE, version);
+
+    try (CapturedLog log = new CapturedLog(SocketServer.class.getName())) {
+      user.sendBytes(part(LOGIN_BYTES_MAX + 1, Integer.BYTES));
+
+      assertThat(user.isClosedByServer()).isTrue();
+      assertThat(log.lines()).anyMatch(line -> line.contains("the maximum is " + LOGIN_BYTES_MAX));
+    }
+  }
+
+  @Test
+  void largeRequestsMayComeDirectlyBeforeAndAfterASecondLogin() throws IOException {
+    start(SystemClock.INSTANCE);
+    RawClient user = login("alice");
+    byte[] password = "\0alice\0secret".getBytes(StandardCharsets.UTF_8);
+
+    user.send(ApiKeys.METADATA, 12, largerThanALogin());
+    user.send(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+    user.send(
+        ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(password));
+    int last = user.send(ApiKeys.METADATA, 12, largerThanALogin());
+
+    user.receive(ApiKeys.METADATA, 12);
+    user.receive(ApiKeys.SASL_HANDSHAKE, 1);
+    user.receive(ApiKeys.SASL_AUTHENTICATE, 1);
+    assertThat(user.receive(ApiKeys.METADATA, 12).correlationId()).isEqualTo(last);
+  }
+
+  private static MetadataRequestData largerThanALogin() {
+    return new MetadataRequestData()
+        .setTopics(
+            Collections.nCopies(
+                20, new MetadataRequestData.MetadataRequestTopic().setName("t".repeat(30_000))));
   }
 
   @Test

@@ -24,6 +24,8 @@ public final class SaslHandshakeHandler implements RequestHandler<SaslHandshakeR
     }
     SaslHandshakeResponseData response =
         exchange.handshake(request.mechanism(), context.version() < FIRST_VERSION_WITH_HEADERS);
+    // Before the reply, which may let the connection read its next frame.
+    context.connection().onSaslProgress();
     reply.send(response);
     if (response.errorCode() == ErrorCode.UNSUPPORTED_SASL_MECHANISM.code()) {
       reply.closeConnection("it requested a SASL mechanism that is not enabled");

@@ -45,6 +45,15 @@ final class BoundedReader implements Readable {
   /** Text outside of ASCII can use up its charge as a string, and a response may repeat it. */
   private static final long ECHO_BYTES_PER_BYTE = 3;
 
+  /** No topic has a longer name. */
+  private static final int NAME_BYTES_MAX = 249;
+
+  /**
+   * Longer names in one message, each counted for every element of the array behind it. Handlers
+   * compare a topic's name for each of its partitions, which takes up to 0.2 s for so many bytes.
+   */
+  private static final long REPEATED_NAME_BYTES_MAX = 64_000_000;
+
   private static final int VARINT_BYTES_MAX = 5;
   private static final int VARLONG_BYTES_MAX = 10;
 
@@ -63,6 +72,12 @@ final class BoundedReader implements Readable {
 
   /** The number read last, which may be the length of an array. */
   private int lastNumber;
+
+  /** The length of the last string that is too long for a name, and the number of its field. */
+  private int longNameBytes;
+
+  private int longNameField;
+  private long repeatedNameBytes;
 
   /**
    * For a message of a client.
@@ -131,6 +146,10 @@ final class BoundedReader implements Readable {
     String text = new String(readArray(length), StandardCharsets.UTF_8);
     if (text.length() != length || text.indexOf(REPLACEMENT) >= 0) {
       reserve(ECHO_BYTES_PER_BYTE * length);
+    }
+    if (length > NAME_BYTES_MAX) {
+      longNameBytes = length;
+      longNameField = fields;
     }
     return text;
   }
@@ -209,6 +228,7 @@ final class BoundedReader implements Readable {
   public int remaining() {
     if (lastNumber > 0 && lastNumber <= buffer.remaining()) {
       reserve((long) lastNumber * ELEMENT_BYTES);
+      countRepeatedName(lastNumber);
     }
     if (version != TRUSTED
         && lastNumber >= KeyCollisions.ELEMENTS_MIN
@@ -224,6 +244,15 @@ final class BoundedReader implements Readable {
       checkTime();
     }
     return buffer.remaining();
+  }
+
+  private void countRepeatedName(int elements) {
+    if (version != TRUSTED && fields == longNameField + 1) {
+      repeatedNameBytes += (long) longNameBytes * elements;
+      if (repeatedNameBytes > REPEATED_NAME_BYTES_MAX) {
+        throw malformed("its names are too long for so many entries");
+      }
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.protocol;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,11 +22,24 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignmentCollection;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestDecoderTest {
@@ -50,6 +64,72 @@ class RequestDecoderTest {
         .decode(frame.flip());
 
     assertThat(charged.get()).isGreaterThan(5L * length);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FETCH", "LIST_OFFSETS", "OFFSET_FOR_LEADER_EPOCH", "DESCRIBE_PRODUCERS"})
+  void overlongTopicNamesMayHaveFewPartitions(ApiKeys api) {
+    RequestDecoder patient =
+        new RequestDecoder(ApiVersionTable.of(Set.of(api)), new ManualClock(0));
+
+    assertThat(patient.decode(partitionsOf(api, 1, 32_000, 1_000)).api()).isEqualTo(api);
+    assertThatThrownBy(() -> patient.decode(partitionsOf(api, 3, 32_000, 1_000)))
+        .hasMessageContaining("too long");
+  }
+
+  @Test
+  void theLongestTopicNamesMayHaveAnyNumberOfPartitions() {
+    ApiKeys api = ApiKeys.DESCRIBE_PRODUCERS;
+    RequestDecoder patient =
+        new RequestDecoder(ApiVersionTable.of(Set.of(api)), new ManualClock(0));
+
+    assertThat(patient.decode(partitionsOf(api, 3, 249, 100_000)).api()).isEqualTo(api);
+  }
+
+  private static ByteBuffer partitionsOf(ApiKeys api, int topics, int nameLength, int partitions) {
+    String name = "x".repeat(nameLength);
+    ApiMessage request =
+        switch (api) {
+          case FETCH ->
+              new FetchRequestData()
+                  .setTopics(
+                      nCopies(
+                          topics,
+                          new FetchTopic()
+                              .setTopic(name)
+                              .setPartitions(nCopies(partitions, new FetchPartition()))));
+          case LIST_OFFSETS ->
+              new ListOffsetsRequestData()
+                  .setTopics(
+                      nCopies(
+                          topics,
+                          new ListOffsetsTopic()
+                              .setName(name)
+                              .setPartitions(nCopies(partitions, new ListOffsetsPartition()))));
+          case OFFSET_FOR_LEADER_EPOCH -> {
+            OffsetForLeaderEpochRequestData epochs = new OffsetForLeaderEpochRequestData();
+            for (int i = 0; i < topics; i++) {
+              epochs
+                  .topics()
+                  .add(
+                      new OffsetForLeaderTopic()
+                          .setTopic(name)
+                          .setPartitions(nCopies(partitions, new OffsetForLeaderPartition())));
+            }
+            yield epochs;
+          }
+          default -> {
+            DescribeProducersRequestData producers = new DescribeProducersRequestData();
+            for (int i = 0; i < topics; i++) {
+              producers
+                  .topics()
+                  .add(
+                      new TopicRequest().setName(name).setPartitionIndexes(nCopies(partitions, 0)));
+            }
+            yield producers;
+          }
+        };
+    return RequestEncoder.encode(api, api.oldestVersion(), 1, null, request).position(4).slice();
   }
 
   @Test

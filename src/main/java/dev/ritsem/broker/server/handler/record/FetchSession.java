@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.record;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.wire.protocol.WireIds;
@@ -40,6 +41,9 @@ final class FetchSession {
   private volatile long lastUsedMs;
   private volatile int size;
 
+  /** What the distinct topic names take. */
+  private volatile long nameBytes;
+
   FetchSession(
       int id,
       boolean usesTopicIds,
@@ -52,7 +56,19 @@ final class FetchSession {
     this.partitions = partitions;
     this.createdMs = nowMs;
     this.lastUsedMs = nowMs;
-    this.size = partitions.size();
+    measure();
+  }
+
+  private void measure() {
+    size = partitions.size();
+    if (!usesTopicIds) {
+      nameBytes =
+          partitions.keySet().stream()
+              .map(FetchedPartition.Key::topic)
+              .distinct()
+              .mapToLong(HeapSize::of)
+              .sum();
+    }
   }
 
   int id() {
@@ -71,10 +87,10 @@ final class FetchSession {
     return size;
   }
 
-  /** Claims the memory of the partitions; false if the session has lost it. */
+  /** Claims the memory of the partitions and their names; false if the session has lost it. */
   boolean charge() {
     if (!memory.isLost()) {
-      memory.resize(SESSION_BYTES + (long) size * PARTITION_BYTES);
+      memory.resize(SESSION_BYTES + (long) size * PARTITION_BYTES + nameBytes);
     }
     return !memory.isLost();
   }
@@ -99,8 +115,11 @@ final class FetchSession {
     epoch = epoch == Integer.MAX_VALUE ? FIRST_INCREMENTAL_EPOCH : epoch + 1;
     lastUsedMs = nowMs;
     forget(request.forgottenTopicsData());
+    int kept = partitions.size();
     addAll(partitions, request, usesTopicIds);
-    size = partitions.size();
+    if (kept < size || partitions.size() > kept) {
+      measure();
+    }
     return ErrorCode.NONE;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.metrics.PrometheusText;
@@ -19,6 +20,7 @@ import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +44,7 @@ class FetchSessionsTest {
   @Test
   void allSessionsTogetherHaveLimitedMemory() {
     create(1, 0);
-    assertThat(sessions.create(USER, false, new Sized(10_000), 0)).isNull();
+    assertThat(sessions.create(USER, true, new Sized(10_000), 0)).isNull();
     assertThat(sessions.create(USER, false, partitions(1), 0)).isNotNull();
   }
 
@@ -130,9 +132,9 @@ class FetchSessionsTest {
   @Test
   void theHeaviestUserLosesItsSession() {
     FetchSession large =
-        Objects.requireNonNull(sessions.create("mallory", false, new Sized(6_000), 0));
+        Objects.requireNonNull(sessions.create("mallory", true, new Sized(6_000), 0));
 
-    assertThat(sessions.create(USER, false, new Sized(1_000), 0)).isNotNull();
+    assertThat(sessions.create(USER, true, new Sized(1_000), 0)).isNotNull();
 
     assertThat(sessions.find(large.id())).isNull();
   }
@@ -175,6 +177,40 @@ class FetchSessionsTest {
     FetchContext.of(request, (short) 12, USER, sessions, 0);
 
     assertThat(sessions.count()).isZero();
+  }
+
+  @Test
+  void eachNameIsChargedOnceWhileTheSessionHasIt() {
+    String name = "\u4e00".repeat(249);
+    FetchSession session = create(1, 0);
+    long before = memory.used();
+    FetchRequestData adding = request(2);
+    adding.topics().get(0).setTopic(name);
+    FetchRequestData replacing = request(3);
+    replacing
+        .forgottenTopicsData()
+        .add(new ForgottenTopic().setTopic(name).setPartitions(List.of(0, 1)));
+
+    FetchContext.of(
+        adding.setSessionId(session.id()).setSessionEpoch(1), (short) 12, USER, sessions, 0);
+    long withName = memory.used();
+    FetchContext.of(
+        replacing.setSessionId(session.id()).setSessionEpoch(2), (short) 12, USER, sessions, 0);
+
+    assertThat(session.size()).isEqualTo(3);
+    assertThat(memory.used()).isGreaterThan(before).isEqualTo(withName - HeapSize.of(name));
+  }
+
+  @Test
+  void theNamesOfANewSessionAreCharged() {
+    FetchRequestData request = request(1).setSessionEpoch(0);
+    request.topics().get(0).setTopic("\u4e00".repeat(249));
+    create(1, 0);
+    long withShortName = memory.used();
+
+    FetchContext.of(request, (short) 12, USER, sessions, 0);
+
+    assertThat(memory.used()).isGreaterThan(2 * withShortName + 400);
   }
 
   private FetchSession create(int size, long nowMs) {

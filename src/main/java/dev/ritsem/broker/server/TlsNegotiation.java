@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Starts TLS when the first bytes of a connection are those of a TLS handshake. Other clients cost
@@ -27,6 +28,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
   private final SocketConnection connection;
 
   private boolean begun;
+  private boolean established;
 
   /**
    * @param blocking for the private key's work and the check of certificates
@@ -60,15 +62,28 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     begun = true;
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     SslHandler tls =
-        new SslHandler(security.newEngine(client.getAddress(), client.getPort()), blocking);
+        new SslHandler(
+            security.newEngine(client.getAddress(), client.getPort()), this::runHandshakeTask);
     context.pipeline().addFirst(tls).addAfter(context.name(), null, new SliceChunks());
     context.pipeline().fireChannelRead(message);
+  }
+
+  /**
+   * After the handshake, the JDK's engine has tasks only if the client begins another one with TLS
+   * 1.2. That closes the connection, as in Kafka. BoringSSL refuses it by itself.
+   */
+  private void runHandshakeTask(Runnable task) {
+    if (established) {
+      throw new RejectedExecutionException("TLS renegotiation is not supported");
+    }
+    blocking.execute(task);
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
+        established = true;
         if (!security.authenticates()) {
           authenticate(context);
         } else {

@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.testing.CapturedLog;
+import dev.ritsem.wire.protocol.RequestEncoder;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,6 +31,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.core.ThrowingRunnable;
@@ -166,6 +170,41 @@ class TlsListenersTest {
             attempt.run();
             assertThat(log.lines()).anySatisfy(line);
           });
+    }
+  }
+
+  /** The listener JKS has the JDK's engine, which would renegotiate any number of times. */
+  @Test
+  void aClientThatRenegotiatesIsDisconnected() {
+    assertLogged(
+        TlsListenersTest::renegotiate,
+        line -> assertThat(line).contains("TLS renegotiation is not supported"));
+  }
+
+  private static void renegotiate() throws Exception {
+    ByteBuffer request =
+        RequestEncoder.encode(
+            ApiKeys.API_VERSIONS, (short) 0, 1, null, new ApiVersionsRequestData());
+    byte[] frame = new byte[request.remaining()];
+    request.get(frame);
+    try (SSLSocket socket =
+        (SSLSocket)
+            server
+                .trusted()
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), broker.port("JKS"))) {
+      socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+      DataInputStream responses = new DataInputStream(socket.getInputStream());
+      socket.getOutputStream().write(frame);
+      responses.readFully(new byte[responses.readInt()]);
+
+      assertThatThrownBy(
+              () -> {
+                socket.startHandshake();
+                socket.getOutputStream().write(frame);
+                responses.readInt();
+              })
+          .isInstanceOf(IOException.class);
     }
   }
 

@@ -17,7 +17,8 @@ public final class SaslSettings {
               BrokerSecurityConfigs.DEFAULT_SASL_SERVER_MAX_RECEIVE_SIZE)
           .atLeast(1)
           .unit("bytes")
-          .documentation("Maximum request size before a client has authenticated.")
+          .documentation(
+              "Maximum request size until a client has authenticated or reauthenticated.")
           .build();
 
   public static final Setting<Integer> FAILED_AUTHENTICATION_DELAY_MS =

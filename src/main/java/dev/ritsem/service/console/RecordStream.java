@@ -53,15 +53,17 @@ final class RecordStream {
   private static final Duration POLL = Duration.ofMillis(300);
 
   private final BooleanSupplier mayRead;
-  private final CompletionStage<RecordPager> search;
   private final EventStream stream;
   private final Clock clock;
 
   private final Searches searches;
   private final String owner;
 
-  /** Whether nothing more may be sent. */
-  private volatile boolean ended;
+  /**
+   * Null when nothing more may be sent. The connection keeps this object for as long as its client
+   * does not read, and must not keep the page with it.
+   */
+  private volatile @Nullable CompletionStage<RecordPager> search;
 
   private long sentNanos;
 
@@ -200,7 +202,8 @@ final class RecordStream {
   }
 
   private void step() {
-    if (ended) {
+    CompletionStage<RecordPager> running = search;
+    if (running == null) {
       return;
     }
     if (!stream.isReady()) {
@@ -219,7 +222,7 @@ final class RecordStream {
     long begin = clock.nanoTime();
     PeakMemory memory = new PeakMemory(searches.budget.transients(), owner);
     Callbacks.onComplete(
-        search.thenCompose(pager -> pager.next(memory)),
+        running.thenCompose(pager -> pager.next(memory)),
         (page, failure) -> {
           searches.steps.release(owner, 1);
           try (memory) {
@@ -233,7 +236,7 @@ final class RecordStream {
   }
 
   private void advance(RecordPage page, Duration took) {
-    if (ended) {
+    if (search == null) {
       return;
     }
     if (page.done() || clock.nanoTime() - sentNanos >= INTERIM_INTERVAL.toNanos()) {
@@ -241,6 +244,7 @@ final class RecordStream {
       stream.send("records", HttpReply.jsonBytes(page));
     }
     if (page.done()) {
+      search = null;
       stream.end();
     } else {
       stream.later(took, this::step);
@@ -248,7 +252,7 @@ final class RecordStream {
   }
 
   private void fail(Throwable failure) {
-    ended = true;
+    search = null;
     String reason = String.valueOf(CompletionCause.of(failure).getMessage());
     stream.send("fault", HttpReply.jsonBytes(Map.of("error", reason)));
     stream.end();

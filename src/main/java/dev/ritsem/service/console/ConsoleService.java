@@ -2,6 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
@@ -26,7 +27,7 @@ public final class ConsoleService implements Service {
   /** The history takes a sample in each minute, also if a timer is late. */
   private static final Duration SAMPLE_CHECK = Duration.ofSeconds(20);
 
-  /** Actions that wait for others, for example for a worker of Kafka Connect. */
+  /** Actions that wait for a worker of Kafka Connect. */
   private static final int ACTIONS_WAITING_MAX = 20;
 
   @Override
@@ -69,7 +70,7 @@ public final class ConsoleService implements Service {
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
-                IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
+                new UserThreads(IdleThreads.of("ritsem-console-actions", THREADS), THREADS),
                 IdleThreads.of("ritsem-console-connect", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> monitor.state().thenCompose(monitor::connectors),
                 () -> WorkerEndpoints.clients(node.settings()))));

@@ -40,6 +40,9 @@ final class AvroInput {
 
   private static final int PARTS_MAX = 1_000_000;
 
+  /** The types and fields that are tried. Each part can be tried against a whole schema. */
+  private static final int CHECKS_MAX = 10 * PARTS_MAX;
+
   /** The deepest nesting of records. The default of a field can contain its record, without end. */
   private static final int DEPTH_MAX = 200;
 
@@ -52,6 +55,7 @@ final class AvroInput {
   private final IdentityHashMap<Schema.Field, JsonNode> defaults = new IdentityHashMap<>();
 
   private int parts;
+  private int checks;
   private int depth;
 
   /** The bytes of a value. */
@@ -73,9 +77,7 @@ final class AvroInput {
           String.format(
               Locale.ROOT, "the value exceeds %,d elements or %,d bytes", PARTS_MAX, BYTES_MAX));
     }
-    boolean isExplainedLater =
-        schema.getType() == Schema.Type.UNION
-            || (schema.getType() == Schema.Type.RECORD && value.isObject());
+    boolean isExplainedLater = schema.getType() == Schema.Type.RECORD && value.isObject();
     if (!isExplainedLater && !fits(schema, value)) {
       throw new IOException(
           "%s must be %s, but is %s".formatted(place, schema.getType().getName(), cut(value)));
@@ -108,7 +110,8 @@ final class AvroInput {
   }
 
   /** Whether a value may be of this type, without a look at its parts. */
-  private static boolean fits(Schema schema, JsonNode value) {
+  private boolean fits(Schema schema, JsonNode value) throws IOException {
+    countCheck();
     return switch (schema.getType()) {
       case NULL -> value.isNull();
       case BOOLEAN -> value.isBoolean();
@@ -122,12 +125,29 @@ final class AvroInput {
       case ENUM -> value.isTextual() && schema.hasEnumSymbol(value.textValue());
       case ARRAY -> value.isArray();
       case MAP -> value.isObject();
-      case RECORD ->
-          value.isObject()
-              && schema.getFields().stream()
-                  .allMatch(field -> value.has(field.name()) || field.hasDefaultValue());
-      case UNION -> schema.getTypes().stream().anyMatch(type -> fits(type, value));
+      case RECORD -> value.isObject() && hasRequiredFields(schema, value);
+      case UNION -> true;
     };
+  }
+
+  private boolean hasRequiredFields(Schema schema, JsonNode value) throws IOException {
+    for (Schema.Field field : schema.getFields()) {
+      countCheck();
+      if (!field.hasDefaultValue() && !value.has(field.name())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void countCheck() throws IOException {
+    if (++checks > CHECKS_MAX) {
+      throw new IOException(
+          String.format(
+              Locale.ROOT,
+              "finding the types of the value takes more than %,d checks",
+              CHECKS_MAX));
+    }
   }
 
   // These buffers are arrays of their own.

@@ -6,6 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.admin.AdminConnection;
@@ -18,20 +19,28 @@ import dev.ritsem.service.console.FaultyCluster;
 import dev.ritsem.service.console.action.ConsoleActions;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.registryclient.RegistryReply;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.Retries;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -40,19 +49,26 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBrok
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What one user of the console can make a node do at the same time. No broker responds by itself.
  */
 class ConsoleLoadTest {
   private static final BrokerId NODE = new BrokerId(1);
+  private static final BrokerClient REGISTRY =
+      (broker, api, request, version) ->
+          CompletableFuture.completedFuture(
+              RegistryReply.json(Map.of("schema", "\"int\"")).toEnvelope());
 
   private final FaultyCluster cluster = new FaultyCluster();
   private final ManualClock clock = new ManualClock(0);
   private final List<ApiMessage> requests = new CopyOnWriteArrayList<>();
+  private final List<Runnable> schemaTasks = new CopyOnWriteArrayList<>();
   private final CompletableFuture<ApiMessage> response = new CompletableFuture<>();
   private final BrokerClient brokers =
       (broker, api, request, version) -> {
@@ -101,19 +117,67 @@ class ConsoleLoadTest {
   }
 
   @Test
-  void theStepsOfSearchesCountAfterTheirClientsHaveLeft() {
+  void aUserHasOneThreadForSchemas() {
+    HttpRoutes routes = actions();
+    var unused = call(routes, "ada", "GET", "/api/topics/a/schema", Map.of());
+    unused = call(routes, "ada", "GET", "/api/topics/b/schema", Map.of());
+    assertThat(schemaTasks).hasSize(1);
+
+    unused = call(routes, "bob", "GET", "/api/topics/c/schema", Map.of());
+    assertThat(schemaTasks).hasSize(2);
+  }
+
+  /** Only the pager of a search, which has the page, refers to its decoder. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSearchThatHasEndedIsNotKeptByAClientThatDoesNotRead(boolean isEvicted) {
+    List<WeakReference<SchemaDecoder>> decoders = new ArrayList<>();
     HttpRoutes routes =
-        new HttpRoutes(
-            ConsoleRoutes.of(
-                NODE,
-                () -> "c",
-                new ClusterMonitor(new ClusterReader(brokers, NODE, Runnable::run), clock),
-                new RecordBrowser(brokers, NODE, Runnable::run, clock),
-                MemoryBudget.unlimited(),
-                List::of,
-                user -> null,
-                clock,
-                Runnable::run));
+        views(
+            user -> {
+              SchemaDecoder decoder =
+                  SchemaDecoder.of(new RemoteRegistry(REGISTRY, NODE), Duration.ZERO, 1_000, clock);
+              decoders.add(new WeakReference<>(decoder));
+              return decoder;
+            });
+    response.completeExceptionally(new InvalidRequestException("refused"));
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    for (int i = 0; i < (isEvicted ? 9 : 1); i++) {
+      EmbeddedChannel channel =
+          new EmbeddedChannel(
+              new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void flush(ChannelHandlerContext context) {}
+              });
+      channel.unsafe().outboundBuffer().setUserDefinedWritability(1, !isEvicted);
+      channels.add(channel);
+      search(routes, channel);
+    }
+
+    System.gc();
+
+    assertThat(channels).allMatch(EmbeddedChannel::isActive);
+    assertThat(decoders.get(0).get()).isNull();
+    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+  }
+
+  private HttpRoutes views(Function<RequestAccess, @Nullable SchemaDecoder> schemas) {
+    return new HttpRoutes(
+        ConsoleRoutes.of(
+            NODE,
+            () -> "c",
+            new ClusterMonitor(new ClusterReader(brokers, NODE, Runnable::run), clock),
+            new RecordBrowser(brokers, NODE, Runnable::run, clock),
+            MemoryBudget.unlimited(),
+            List::of,
+            schemas,
+            clock,
+            Runnable::run));
+  }
+
+  @Test
+  void theStepsOfSearchesCountAfterTheirClientsHaveLeft() {
+    HttpRoutes routes = views(user -> null);
     search(routes);
     int ofOneStep = requests.size();
 
@@ -127,16 +191,20 @@ class ConsoleLoadTest {
 
   /** Of a client that leaves at once. */
   private static void search(HttpRoutes routes) {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    search(routes, channel);
+    channel.finishAndReleaseAll();
+  }
+
+  private static void search(HttpRoutes routes, EmbeddedChannel channel) {
     HttpReply reply =
         call(routes, "ada", "GET", "/api/records/orders", Map.of("partition", List.of("0"))).join();
-    EmbeddedChannel channel = new EmbeddedChannel();
     new ChannelEventStream(
             channel,
             Runnable::run,
             new SharedBudget<String>(1_000).claim("ada", 0, () -> {}),
             () -> true)
         .begin((HttpReply.Events) reply);
-    channel.finishAndReleaseAll();
   }
 
   private static ApiMessage withBroker(ApiMessage response) {
@@ -155,11 +223,19 @@ class ConsoleLoadTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {ServiceContext.class},
                 (proxy, method, arguments) ->
-                    AdminConnection.over(new ClusterClient(brokers, NODE), retries, 1));
+                    switch (method.getName()) {
+                      case "nodeId" -> NODE;
+                      case "brokersOf" -> REGISTRY;
+                      default -> AdminConnection.over(new ClusterClient(brokers, NODE), retries, 1);
+                    });
     return new HttpRoutes(
         ConsoleActions.of(
             new ConsoleActions.Parts(
-                node, Runnable::run, Runnable::run, CompletableFuture::new, List::of)));
+                node,
+                new UserThreads(schemaTasks::add, 2),
+                Runnable::run,
+                CompletableFuture::new,
+                List::of)));
   }
 
   private static CompletableFuture<HttpReply> call(

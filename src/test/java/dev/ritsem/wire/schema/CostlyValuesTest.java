@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -42,6 +44,21 @@ class CostlyValuesTest {
 
     // 393,216 records.
     assertThat(schema.problemOf(ByteBuffer.wrap(HexFormat.of().parseHex("80803000")))).isEmpty();
+  }
+
+  @Test
+  void theFieldsOfRejectedBranchesCount() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.AVRO,
+            "{'type':'array','items':[{'type':'record','name':'R','fields':[%s,{'name':'last','type':'int'}]},{'type':'map','values':'int'}]}"
+                .formatted(each(2_000, ",", "{'name':'f%s','type':'int','default':0}"::formatted)));
+    ArrayNode value = JsonNodeFactory.instance.arrayNode();
+    IntStream.range(0, 3_000).forEach(i -> value.addObject());
+    assertThat(schema.readJson(value).hasRemaining()).isTrue();
+
+    IntStream.range(0, 3_000).forEach(i -> value.addObject());
+    assertThatThrownBy(() -> schema.readJson(value)).hasMessageContaining("10,000,000 checks");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
@@ -51,7 +52,7 @@ public final class ConsoleActions {
   /**
    * What the actions need of their node.
    *
-   * @param threads wait for schemas
+   * @param threads wait for schemas, and encode values with them
    * @param connectThreads wait for Kafka Connect workers, so that a hung worker delays no other
    *     action
    * @param connectors reads what runs in Kafka Connect
@@ -59,7 +60,7 @@ public final class ConsoleActions {
    */
   public record Parts(
       ServiceContext node,
-      Executor threads,
+      UserThreads threads,
       Executor connectThreads,
       Supplier<CompletionStage<Connectors>> connectors,
       Supplier<List<ConnectRest>> connectWorkers) {}

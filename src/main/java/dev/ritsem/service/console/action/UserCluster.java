@@ -46,7 +46,7 @@ record UserCluster(RequestAccess user, Parts parts) {
 
   /** The latest schema of a topic's values, to write with; empty if there is none. */
   CompletionStage<Optional<ValueEncoder>> schema(String topic) {
-    return ValueEncoder.ofValues(topic, registry(), parts.threads());
+    return ValueEncoder.ofValues(topic, registry(), parts.threads().of(user.account()));
   }
 
   RecordWriter writer() {

@@ -10,10 +10,14 @@ import dev.ritsem.broker.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.broker.registry.RegistryEvent.SettingStored;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectCleared;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,21 +78,41 @@ public record RegistryState(
 
   /** The versions that use one of these, without themselves. */
   Stream<SchemaVersion> usersOf(Set<SubjectAndVersion> used) {
-    return subjects.values().stream()
-        .flatMap(subject -> subject.versions().values().stream())
-        .filter(one -> one.usesOneOf(used) && !used.contains(one.place()));
+    Function<SchemaVersion, Boolean> isUser = oncePerContent(one -> one.usesOneOf(used));
+    return withReferences().filter(one -> isUser.apply(one) && !used.contains(one.place()));
   }
 
   /** Those of these versions that no other one uses, in order. */
   Set<SubjectAndVersion> unusedOf(List<SubjectAndVersion> places) {
     Set<SubjectAndVersion> unused = new TreeSet<>(places);
     if (!unused.isEmpty()) {
-      subjects.values().stream()
-          .flatMap(subject -> subject.versions().values().stream())
+      // Two versions of a content are enough: the second one counts if the first uses itself.
+      Function<SchemaVersion, AtomicInteger> scans = oncePerContent(user -> new AtomicInteger());
+      withReferences()
+          .filter(user -> scans.apply(user).incrementAndGet() <= 2)
           .flatMap(user -> user.used().filter(used -> !used.equals(user.place())))
           .forEach(unused::remove);
     }
     return unused;
+  }
+
+  private Stream<SchemaVersion> withReferences() {
+    return subjects.values().stream()
+        .flatMap(subject -> subject.versions().values().stream())
+        .filter(one -> !one.content().references().isEmpty());
+  }
+
+  /**
+   * Keeps the result for all versions of a context that share a content. Its references are charged
+   * once, so they must not be scanned for each version.
+   */
+  private static <T> Function<SchemaVersion, T> oncePerContent(Function<SchemaVersion, T> compute) {
+    Map<String, IdentityHashMap<SchemaContent, T>> byContext = new HashMap<>();
+    return version ->
+        byContext
+            .computeIfAbsent(
+                SubjectName.of(version.subject()).context(), context -> new IdentityHashMap<>())
+            .computeIfAbsent(version.content(), content -> compute.apply(version));
   }
 
   PersistentMap<String, Setting> settings(SettingKind kind) {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,10 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
 
   private static List<SchemaReference> references(
       RegistrySession session, String subject, JsonNode given) {
+    if (given.size() > SchemaType.REFERENCES_MAX) {
+      throw RegistryException.badSchema(
+          "it has more than %s references".formatted(SchemaType.REFERENCES_MAX));
+    }
     List<SchemaReference> references = new ArrayList<>();
     String context = SubjectName.of(subject).context();
     for (JsonNode one : given) {

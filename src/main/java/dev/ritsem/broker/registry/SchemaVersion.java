@@ -44,7 +44,7 @@ public record SchemaVersion(
 
   /** Whether this refers to one of the versions. */
   boolean usesOneOf(Set<SubjectAndVersion> others) {
-    return !content.references().isEmpty() && used().anyMatch(others::contains);
+    return used().anyMatch(others::contains);
   }
 
   /** The versions that this refers to. */

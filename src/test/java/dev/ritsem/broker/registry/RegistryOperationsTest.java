@@ -139,6 +139,19 @@ class RegistryOperationsTest {
   }
 
   @Test
+  void repeatedReferencesCountTowardTheLimit() {
+    registry.register("ride", RIDE);
+    String reference = "{\"name\":\"Ride\",\"subject\":\"ride\",\"version\":1}";
+    String body = "{\"schema\":\"\\\"int\\\"\",\"references\":[%s" + reference + "]}";
+
+    assertThat(registry.post("/subjects/a/versions", body.formatted((reference + ",").repeat(199))))
+        .startsWith("200 ");
+    assertThat(registry.post("/subjects/b/versions", body.formatted((reference + ",").repeat(200))))
+        .startsWith("422 ")
+        .contains("more than 200 references");
+  }
+
+  @Test
   void schemasAreReadByIdSubjectAndGlobalId() {
     registry.register("rides-value", RIDE);
     String schema = "\"schema\":\"" + RIDE.replace("\"", "\\\"") + "\"";

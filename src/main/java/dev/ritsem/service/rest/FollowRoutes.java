@@ -10,6 +10,7 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.EventStream;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -53,6 +54,7 @@ final class FollowRoutes {
   private final Function<RequestAccess, SchemaDecoder> schemas;
   private final UserQuotas quotas;
   private final ActorSystem<?> system;
+  private final Clock clock;
   private final FairExecutor turns;
   private final UserLimit streams =
       new UserLimit("event streams", STREAMS_MAX, STREAMS_OF_USER_MAX);
@@ -61,12 +63,14 @@ final class FollowRoutes {
       UserTopics topics,
       TopicReader reader,
       ActorSystem<?> system,
+      Clock clock,
       Function<RequestAccess, SchemaDecoder> schemas,
       UserQuotas quotas,
       FairExecutor turns) {
     this.topics = topics;
     this.reader = reader;
     this.system = system;
+    this.clock = clock;
     this.newRecords = new NewRecords(reader, system);
     this.schemas = schemas;
     this.quotas = quotas;
@@ -129,7 +133,7 @@ final class FollowRoutes {
       return;
     }
     UniqueKillSwitch end =
-        new TopicFollower(topic, client, reader, newRecords, position, system)
+        new TopicFollower(topic, client, reader, newRecords, position, system, clock)
             .events()
             .viaMat(KillSwitches.single(), Keep.right())
             .to(sinkOf(stream))

@@ -2,6 +2,8 @@ package dev.ritsem.service.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import dev.ritsem.base.limit.TimeSlice;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.client.internal.browse.FoundRecord;
 import dev.ritsem.service.rest.format.ReadableRecord;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param schemas null to return all values in Base64
  */
-record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
+record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas, Clock clock) {
   /** A page ends at this size, because a schema can expand a few bytes into much more JSON. */
   static final int PAGE_BYTES = 1_000_000;
 
@@ -37,6 +39,9 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
   private static final int DECODED_BYTES_MAX = 4_000_000;
 
   private static final int OK = 200;
+
+  /** A response with the first {@code records} of a page. */
+  private record WrittenPage(HttpReply reply, int records) {}
 
   /** The bytes that count toward the reader's quota. */
   long storedBytes(KeyPage page) {
@@ -46,16 +51,22 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
             .sum();
   }
 
-  /** Writes the page, and writes it again if it needs schemas that were not cached. */
+  /**
+   * Writes the page, and writes it again if it needs schemas that were not cached. It does not grow
+   * then, because later records may need other schemas.
+   */
   CompletionStage<HttpReply> of(KeyPage page, Executor threads) {
     Set<Integer> missing = new TreeSet<>();
-    HttpReply reply = write(page, missing);
+    WrittenPage first = write(page, page.records().size(), missing);
+    int seen = first.records();
     return schemas == null || missing.isEmpty()
-        ? CompletableFuture.completedFuture(reply)
-        : schemas.read(missing).thenApplyAsync(done -> write(page, missing), threads);
+        ? CompletableFuture.completedFuture(first.reply())
+        : schemas.read(missing).thenApplyAsync(done -> write(page, seen, missing).reply(), threads);
   }
 
-  private HttpReply write(KeyPage page, Set<Integer> missing) {
+  private WrittenPage write(KeyPage page, int recordsMax, Set<Integer> missing) {
+    TimeSlice time = new TimeSlice(clock, TimeSlice.RESPONSE_NANOS);
+    int written = 0;
     ByteArrayBuilder body = new ByteArrayBuilder();
     try (JsonGenerator json = RecordText.generator(body)) {
       json.writeStartObject();
@@ -66,9 +77,13 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
       }
       json.writeArrayFieldStart("records");
       long reached = page.lastSequence();
-      for (int i = 0; i < page.records().size() && body.size() < PAGE_BYTES; i++) {
-        write(json, page.records().get(i), missing);
-        reached = page.records().get(i).sequence();
+      for (KeyPage.KeyRecord record : page.records().subList(0, recordsMax)) {
+        write(json, record, missing);
+        written++;
+        reached = record.sequence();
+        if (body.size() >= PAGE_BYTES || time.isOver()) {
+          break;
+        }
       }
       json.writeEndArray();
       if (reached < page.lastSequence()) {
@@ -78,8 +93,9 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write JSON", e);
     }
-    return new HttpReply.Document(
-        OK, HttpReply.JSON, ByteBuffer.wrap(body.toByteArray()), Map.of());
+    return new WrittenPage(
+        new HttpReply.Document(OK, HttpReply.JSON, ByteBuffer.wrap(body.toByteArray()), Map.of()),
+        written);
   }
 
   private void write(JsonGenerator json, KeyPage.KeyRecord stored, Set<Integer> missing)

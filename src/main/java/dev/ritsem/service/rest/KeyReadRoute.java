@@ -50,7 +50,7 @@ record KeyReadRoute(
     KeyRead read = request(call);
     KeyReader reader = new KeyReader(PayerTag.on(ApiKeys.ENVELOPE, leaders, call::owner), threads);
     KeyPageReply reply =
-        new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()));
+        new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()), node.clock());
     return pending.during(
         call.owner(),
         READING_BYTES,

@@ -59,6 +59,7 @@ final class RestRoutes {
             topics,
             reader,
             node.system(),
+            node.clock(),
             node::schemasOf,
             quotas,
             FairExecutor.inOrder(threads, RestService.THREADS));
@@ -77,7 +78,9 @@ final class RestRoutes {
                             node.nodeId(),
                             node.clock()),
                     node::schemasOf,
-                    Materializer.matFromSystem(node.system())),
+                    Materializer.matFromSystem(node.system()),
+                    node.clock(),
+                    threads),
                 node.memory(),
                 node.clock(),
                 PatternThread.start(),

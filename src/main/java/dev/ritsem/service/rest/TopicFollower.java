@@ -11,6 +11,8 @@ import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.TimeSlice;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.browse.FoundRecord;
 import dev.ritsem.client.internal.browse.RecordFilter;
@@ -18,7 +20,6 @@ import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.service.rest.format.CloudEvents;
 import dev.ritsem.service.rest.format.ReadableRecord;
 import dev.ritsem.service.rest.format.RecordText;
-import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
@@ -69,6 +70,7 @@ final class TopicFollower {
   private final TopicReader reader;
   private final NewRecords newRecords;
   private final ActorSystem<?> system;
+  private final Clock clock;
   private final StreamPosition position;
 
   /** The partitions that may have more records, in the order of their turns. */
@@ -112,8 +114,10 @@ final class TopicFollower {
       TopicReader reader,
       NewRecords newRecords,
       StreamPosition position,
-      ActorSystem<?> system) {
+      ActorSystem<?> system,
+      Clock clock) {
     this.system = system;
+    this.clock = clock;
     this.topic = topic;
     this.client = client;
     this.reader = reader;
@@ -212,24 +216,29 @@ final class TopicFollower {
 
   /** Decodes records; reads schemas that are not known before. */
   private CompletionStage<DecodedStep> decode(TopicPartition partition, ReadRecords read) {
-    DecodedStep first = decodeNow(partition, read);
+    DecodedStep first = decodeNow(partition, read.records());
+    // Later records may need other schemas.
+    List<ReadRecord> seen = read.records().subList(0, first.records().size());
     return first.missingSchemas().isEmpty()
         ? CompletableFuture.completedFuture(first)
         : topic
             .schemas()
             .read(first.missingSchemas())
-            .thenApplyAsync(done -> decodeNow(partition, read), client.turns());
+            .thenApplyAsync(done -> decodeNow(partition, seen), client.turns());
   }
 
-  private DecodedStep decodeNow(TopicPartition partition, ReadRecords read) {
+  private DecodedStep decodeNow(TopicPartition partition, List<ReadRecord> records) {
     Set<Integer> missing = new TreeSet<>();
     List<FoundRecord> found = new ArrayList<>();
     long characters = 0;
-    while (found.size() < read.records().size() && characters < STEP_CHARACTERS) {
-      LogRecord record = read.records().get(found.size()).record();
-      FoundRecord one = FoundRecord.of(partition, record, topic.schemas(), missing);
+    TimeSlice time = new TimeSlice(clock, TimeSlice.STEP_NANOS);
+    for (ReadRecord next : records) {
+      FoundRecord one = FoundRecord.of(partition, next.record(), topic.schemas(), missing);
       found.add(one);
       characters += one.characters();
+      if (characters >= STEP_CHARACTERS || time.isOver()) {
+        break;
+      }
     }
     return new DecodedStep(found, missing);
   }

@@ -8,6 +8,7 @@ import akka.stream.javadsl.Sink;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -17,15 +18,18 @@ import dev.ritsem.client.internal.browse.RecordFilter;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.node.internal.feature.ImageMetadata;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.SteppingClock;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
@@ -47,6 +51,8 @@ class TopicFollowerTest {
   private final ActorTestKit kit = ActorTestKit.create();
   private final MemoryBudget memory = new MemoryBudget(20 << 20);
   private SimpleRecord record = new SimpleRecord("needle".getBytes(UTF_8));
+  private int copies = 1;
+  private Clock clock = new ManualClock(0);
   private final BrokerClient brokers =
       (broker, api, request, version) -> CompletableFuture.completedFuture(oneRecord());
 
@@ -65,6 +71,25 @@ class TopicFollowerTest {
     filtering.run();
 
     assertThat(new String(last.get(LIMIT_S, TimeUnit.SECONDS), UTF_8)).contains("needle");
+  }
+
+  @Test
+  void slowRecordsTakeATurnEach() throws Exception {
+    copies = 3;
+    clock = new SteppingClock(1_000);
+    AtomicInteger turns = new AtomicInteger();
+
+    byte[] last =
+        follow(
+                /* cloudEvents= */ false,
+                task -> {
+                  turns.incrementAndGet();
+                  task.run();
+                })
+            .get(LIMIT_S, TimeUnit.SECONDS);
+
+    assertThat(turns).hasValue(3);
+    assertThat(new String(last, UTF_8)).startsWith("id: 0:3").containsOnlyOnce("needle");
   }
 
   @Test
@@ -118,12 +143,14 @@ class TopicFollowerTest {
         SchemaDecoder.of(
             new RemoteRegistry(brokers, BROKER), Duration.ZERO, 1_000, new ManualClock(0));
     return new TopicFollower(
-            new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, 1),
+            new TopicFollower.Topic(
+                TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, copies),
             new TopicFollower.Client("ada", () -> true, bytes -> 0, turns),
             reader,
             new NewRecords(reader, kit.system()),
             StreamPosition.parse("0:0"),
-            kit.system())
+            kit.system(),
+            clock)
         .events()
         .runWith(Sink.last(), kit.system())
         .toCompletableFuture();
@@ -142,7 +169,11 @@ class TopicFollowerTest {
 
   private FetchResponseData oneRecord() {
     PartitionData partition =
-        new PartitionData().setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+        new PartitionData()
+            .setRecords(
+                MemoryRecords.withRecords(
+                    Compression.NONE,
+                    Collections.nCopies(copies, record).toArray(SimpleRecord[]::new)));
     return new FetchResponseData()
         .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(partition))));
   }

@@ -49,6 +49,6 @@ public final class RecordBrowser {
       PageQuery query,
       @Nullable SchemaDecoder schemas,
       Timers timers) {
-    return new RecordPager(reader.forUser(user), state, query, schemas, timers, threads);
+    return new RecordPager(reader.forUser(user), state, query, schemas, clock, timers, threads);
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.browse;
 
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -56,6 +57,7 @@ public final class RecordPager {
   private final ClusterReader reader;
   private final PageQuery query;
   private final @Nullable SchemaDecoder schemas;
+  private final Clock clock;
   private final Timers timers;
   private final Executor threads;
   private final Topic topic;
@@ -121,6 +123,7 @@ public final class RecordPager {
       ClusterState state,
       PageQuery query,
       @Nullable SchemaDecoder schemas,
+      Clock clock,
       Timers timers,
       Executor threads) {
     Topic found = state.topics().get(query.topic());
@@ -136,6 +139,7 @@ public final class RecordPager {
     this.state = state;
     this.query = query;
     this.schemas = schemas;
+    this.clock = clock;
     this.timers = timers;
     this.threads = threads;
     this.topic = found;
@@ -262,15 +266,18 @@ public final class RecordPager {
       return finished();
     }
     long to = query.backward() ? lane.position : Math.min(reached, lane.end);
-    Supplier<WindowScan> scan =
-        () ->
-            new WindowScan(query, lane.partition, schemas, from, to)
+    LongFunction<WindowScan> scan =
+        end ->
+            new WindowScan(query, lane.partition, schemas, clock, from, end)
                 .scan(fetched, isStable, memory);
-    WindowScan first = scan.get();
-    if (schemas != null && !first.missingSchemas().isEmpty()) {
+    WindowScan first = scan.apply(to);
+    boolean isInVain = query.backward() && first.earlyEnd().isPresent();
+    if (schemas != null && !first.missingSchemas().isEmpty() && !isInVain) {
+      // Later records may need other schemas.
+      long seen = first.earlyEnd().orElse(to);
       return schemas
           .read(first.missingSchemas())
-          .thenRunAsync(() -> merge(lane, scan.get()), threads);
+          .thenRunAsync(() -> merge(lane, scan.apply(seen)), threads);
     }
     merge(lane, first);
     return finished();

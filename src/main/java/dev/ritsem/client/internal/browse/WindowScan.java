@@ -1,6 +1,8 @@
 package dev.ritsem.client.internal.browse;
 
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.TimeSlice;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.browse.RecordPage.TransactionOutcome;
 import dev.ritsem.wire.protocol.AbortedTransactions;
@@ -39,10 +41,14 @@ final class WindowScan {
   private final PageQuery query;
   private final TopicPartition partition;
   private final @Nullable SchemaDecoder schemas;
+  private final Clock clock;
   private final Set<Integer> missingSchemas = new HashSet<>();
 
   /** All matches from {@link #from} up to {@link #to}, in the direction of reading. */
   private final Deque<PageRow> rows = new ArrayDeque<>();
+
+  /** Begins with the first record in the range: those before it are skipped again in each scan. */
+  private @Nullable TimeSlice time;
 
   private long from;
   private long to;
@@ -57,11 +63,13 @@ final class WindowScan {
       PageQuery query,
       TopicPartition partition,
       @Nullable SchemaDecoder schemas,
+      Clock clock,
       long from,
       long to) {
     this.query = query;
     this.partition = partition;
     this.schemas = schemas;
+    this.clock = clock;
     this.from = from;
     this.to = to;
   }
@@ -98,7 +106,9 @@ final class WindowScan {
         if (record.offset() < from) {
           continue;
         }
-        if (decodedBytes >= DECODED_BYTES_MAX) {
+        if (time == null) {
+          time = new TimeSlice(clock, TimeSlice.STEP_NANOS);
+        } else if (decodedBytes >= DECODED_BYTES_MAX || time.isOver()) {
           to = record.offset();
           endedEarly = true;
           return;
@@ -178,8 +188,13 @@ final class WindowScan {
     return endedEarly ? OptionalLong.of(to) : OptionalLong.empty();
   }
 
-  /** Whether twice as many records would fit into a fetch, and into a scan. */
+  /**
+   * Whether twice as many records would fit into a fetch, and into a scan. On the thread of the
+   * scan.
+   */
   boolean isSmall(int fetchBytes) {
-    return bytes < fetchBytes / 2 && decodedBytes < DECODED_BYTES_MAX / 2;
+    return bytes < fetchBytes / 2
+        && decodedBytes < DECODED_BYTES_MAX / 2
+        && (time == null || time.leftNanos() > TimeSlice.STEP_NANOS / 2);
   }
 }

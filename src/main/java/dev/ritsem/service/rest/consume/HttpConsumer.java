@@ -2,6 +2,7 @@ package dev.ritsem.service.rest.consume;
 
 import akka.stream.Materializer;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.PolledGroupMember;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,13 +49,16 @@ public final class HttpConsumer {
    * What consumers use.
    *
    * @param connectors reach the cluster with the permissions of a user
+   * @param threads decode records
    */
   public record Parts(
       LocalMetadata metadata,
       TopicReader reader,
       Function<RequestAccess, NodeConnector> connectors,
       Function<RequestAccess, SchemaDecoder> schemas,
-      Materializer materializer) {}
+      Materializer materializer,
+      Clock clock,
+      Executor threads) {}
 
   private final Options options;
   private final Parts parts;
@@ -209,7 +214,8 @@ public final class HttpConsumer {
     if (current == null) {
       return done(records);
     }
-    RecordPoll poll = new RecordPoll(parts.reader(), positions, records);
+    RecordPoll poll =
+        new RecordPoll(parts.reader(), positions, records, parts.clock(), parts.threads());
     return current
         .autoCommit()
         .thenCompose(committed -> parts.reader().inTurn(account, poll::run))

@@ -1,6 +1,8 @@
 package dev.ritsem.service.rest.consume;
 
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.TimeSlice;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.TopicPartition;
 
 /** Fills one response of a consumer, from one partition after the other. */
@@ -16,15 +19,28 @@ final class RecordPoll {
   private final TopicReader reader;
   private final Map<TopicPartition, Long> positions;
   private final ConsumedRecords records;
+  private final Clock clock;
+  private final Executor threads;
   private final Map<TopicPartition, Long> reached = new LinkedHashMap<>();
+
+  /** For decoding, in all partitions together. */
+  private long leftNanos = TimeSlice.RESPONSE_NANOS;
 
   /**
    * @param positions where to read, in the order in which to read
+   * @param threads decode the records; schemas and permissions may arrive on an event loop
    */
-  RecordPoll(TopicReader reader, Map<TopicPartition, Long> positions, ConsumedRecords records) {
+  RecordPoll(
+      TopicReader reader,
+      Map<TopicPartition, Long> positions,
+      ConsumedRecords records,
+      Clock clock,
+      Executor threads) {
     this.reader = reader;
     this.positions = positions;
     this.records = records;
+    this.clock = clock;
+    this.threads = threads;
   }
 
   /** Returns the next offset of each partition that it has read. */
@@ -49,7 +65,8 @@ final class RecordPoll {
     TopicPartition partition = starts.get(0).getKey();
     return reader
         .read(partition, starts.get(0).getValue(), Math.max(1, records.room()), memory)
-        .thenCompose(read -> records.prepare(read).thenApply(prepared -> add(partition, read)))
+        .thenCompose(
+            read -> records.prepare(read).thenApplyAsync(prepared -> add(partition, read), threads))
         .thenCompose(
             hasRoom ->
                 hasRoom
@@ -57,15 +74,17 @@ final class RecordPoll {
                     : CompletableFuture.completedFuture(null));
   }
 
-  /** Returns whether all records have fitted. */
+  /** Returns whether all records have fitted, in size and in time. */
   private boolean add(TopicPartition partition, ReadRecords read) {
+    TimeSlice time = new TimeSlice(clock, leftNanos);
     for (ReadRecord one : read.records()) {
-      if (!records.add(partition, one)) {
+      if ((!records.isEmpty() && time.isOver()) || !records.add(partition, one)) {
         return false;
       }
       reached.put(partition, one.record().offset() + 1);
     }
     reached.put(partition, read.next());
+    leftNanos = time.leftNanos();
     return true;
   }
 

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.testing.SteppingClock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,8 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Paging against a fake broker. {@code ConsoleActionsTest} covers transactions on a real node. */
 class RecordPagerTest {
@@ -52,6 +57,7 @@ class RecordPagerTest {
       new ClusterReader(this::respond, new BrokerId(1), Runnable::run);
   private final SharedBudget<String> budget = new SharedBudget<>(1_000);
   private final PeakMemory memory = new PeakMemory(budget, "ada");
+  private Clock clock = new ManualClock(0);
   private int recordsPerFetch = 100;
   private int size = 10;
   private int unavailable = -1;
@@ -192,6 +198,20 @@ class RecordPagerTest {
     assertThat(readAll(true, List.of(2L, 2L))).containsExactly("4", "3", "1", "0");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowRecordsTakeAStepEachAndAreAllFound(boolean backward) {
+    fill(30);
+    size = 50;
+    List<String> all = readAll(backward, List.of());
+    fetches = 0;
+
+    clock = new SteppingClock(1_000);
+
+    assertThat(readAll(backward, List.of())).hasSize(30).isEqualTo(all);
+    assertThat(fetches).isBetween(30, 45);
+  }
+
   private void fill(int count) {
     for (int i = 0; i < count; i++) {
       append(i % logs.size(), i / logs.size(), i, Integer.toString(i));
@@ -239,6 +259,7 @@ class RecordPagerTest {
         reader.state().toCompletableFuture().join(),
         query,
         null,
+        clock,
         (delayMs, task) -> task.run(),
         Runnable::run);
   }

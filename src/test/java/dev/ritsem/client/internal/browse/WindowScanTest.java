@@ -3,6 +3,7 @@ package dev.ritsem.client.internal.browse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.FetchedBatches;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,7 @@ class WindowScanTest {
             RecordDecoder.AUTO);
 
     WindowScan scan =
-        new WindowScan(query, new TopicPartition("orders", 0), null, 0, 6)
+        new WindowScan(query, new TopicPartition("orders", 0), null, new ManualClock(0), 0, 6)
             .scan(
                 new FetchedBatches((short) 0, false, batch.buffer(), 6, 6, List.of()),
                 true,

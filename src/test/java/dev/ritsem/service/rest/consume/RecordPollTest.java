@@ -8,6 +8,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -17,11 +18,15 @@ import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.node.internal.feature.ImageMetadata;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.SteppingClock;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -49,6 +54,8 @@ class RecordPollTest {
   /** Fetch requests that succeed before all others fail. */
   private int fetchesLeft = Integer.MAX_VALUE;
 
+  private Clock clock = new ManualClock(0);
+  private Executor threads = Runnable::run;
   private TopicReader reader;
 
   @BeforeEach
@@ -82,10 +89,36 @@ class RecordPollTest {
     assertThatThrownBy(this::poll).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
   }
 
+  @Test
+  void aSlowPollEndsAfterItsFirstRecord() {
+    assertThat(poll()).hasSize(2);
+
+    clock = new SteppingClock(1_000);
+    assertThat(poll()).isEqualTo(Map.of(PARTITIONS.get(0), 1L));
+  }
+
+  @Test
+  void recordsAreNotDecodedOnTheThreadThatBringsTheirSchemas() {
+    AtomicInteger tasks = new AtomicInteger();
+    threads =
+        task -> {
+          tasks.incrementAndGet();
+          task.run();
+        };
+
+    assertThat(poll()).hasSize(2);
+    assertThat(tasks).hasValue(2);
+  }
+
   private Map<TopicPartition, Long> poll() {
     Map<TopicPartition, Long> starts = new LinkedHashMap<>();
     PARTITIONS.forEach(partition -> starts.put(partition, 0L));
-    return new RecordPoll(reader, starts, new ConsumedRecords(EmbeddedFormat.BINARY, null, 10_000))
+    return new RecordPoll(
+            reader,
+            starts,
+            new ConsumedRecords(EmbeddedFormat.BINARY, null, 10_000),
+            clock,
+            threads)
         .run(PeakMemory.uncharged())
         .toCompletableFuture()
         .join();

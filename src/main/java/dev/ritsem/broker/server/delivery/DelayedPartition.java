@@ -228,9 +228,6 @@ final class DelayedPartition {
 
   /** Returns after how many ms the next step is due, or {@link #ENDED}. */
   CompletionStage<Long> step() {
-    if (schedule != null) {
-      memory.charge(schedule);
-    }
     long bytes = last == null ? COPIES * READ_BYTES : last.wantedBytes;
     return budget
         .transients()
@@ -240,8 +237,15 @@ final class DelayedPartition {
             bytes,
             blocking,
             turn -> {
+              memory.use();
               last = new Step(turn);
               return last.run();
+            })
+        .whenComplete(
+            (nextMs, failure) -> {
+              if (schedule != null) {
+                memory.rest(schedule);
+              }
             });
   }
 

@@ -56,6 +56,7 @@ class DelayedPartitionTest {
 
   private final CoreController controller = CoreController.ofBrokers(1);
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final MemoryBudget budget = MemoryBudget.unlimited();
   private final TopicImage delayed = created("t.delayed");
   private final LedPartition target =
       new LedPartition(new TopicIdPartition(created("t").id(), "t", 0));
@@ -96,6 +97,27 @@ class DelayedPartitionTest {
                 .boxed()
                 .sorted(Comparator.comparingLong(offset -> rankOf(offset)))
                 .toList());
+  }
+
+  @Test
+  void recordsThatGiveWayBetweenStepsAreDeliveredOnce() {
+    long dueInMs = 100_000;
+    DelayedPartition partition = leading(dueInMs);
+    while (fetchedTo < RECORDS) {
+      step(partition);
+    }
+    long limit = budget.transients().limit();
+    long half = budget.transients().used() / 2;
+
+    budget.transients().limitTo(half);
+
+    assertThat(budget.transients().used()).as("what is kept is charged").isBetween(1L, half);
+    budget.transients().limitTo(limit);
+    for (int i = 0; i < 10 * RECORDS; i++) {
+      step(partition);
+      clock.advanceMs(dueInMs / RECORDS);
+    }
+    assertThat(delivered()).hasSize(RECORDS).doesNotHaveDuplicates();
   }
 
   @Test
@@ -184,12 +206,7 @@ class DelayedPartitionTest {
             new CoordinatorLocator(groups, controller.publisher(), controller, clock),
             Runnable::run);
     return new DelayedPartition(
-        source,
-        target,
-        target.view().leaderEpoch(),
-        MemoryBudget.unlimited(),
-        clock,
-        Runnable::run);
+        source, target, target.view().leaderEpoch(), budget, clock, Runnable::run);
   }
 
   private ApiMessage answer(ApiMessage request, long firstDueMs) {

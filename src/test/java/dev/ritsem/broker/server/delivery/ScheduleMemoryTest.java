@@ -34,12 +34,44 @@ class ScheduleMemoryTest {
     assertThat(modest.isLost()).isFalse();
   }
 
+  @Test
+  void schedulesThatLoseTheirClaimBetweenStepsShrinkAtOnce() {
+    for (int i = 0; i < 200; i++) {
+      DeliverySchedule schedule = scheduleOf(RECORDS * 7 / 10);
+      ScheduleMemory memory = new ScheduleMemory(budget);
+      memory.rest(schedule);
+      partitions.put(schedule, memory);
+    }
+
+    assertThat(partitions.keySet().stream().mapToInt(DeliverySchedule::size).sum())
+        .isLessThan(2 * RECORDS);
+  }
+
+  @Test
+  void aScheduleKeepsItsRecordsUntilItsStepEnds() {
+    DeliverySchedule schedule = scheduleOf(RECORDS);
+    ScheduleMemory memory = new ScheduleMemory(budget);
+    memory.rest(schedule);
+    memory.use();
+
+    budget.limitTo(0);
+    assertThat(schedule.size()).isEqualTo(RECORDS);
+
+    memory.rest(schedule);
+    assertThat(schedule.size()).isBetween(1, 32);
+  }
+
+  private static DeliverySchedule scheduleOf(int records) {
+    DeliverySchedule schedule = new DeliverySchedule(DeliveredRecords.NONE, 0, 100_000, 5_000);
+    for (int offset = 0; offset < records; offset++) {
+      schedule.add(new WaitingRecord(1_000, offset));
+    }
+    return schedule;
+  }
+
   private void addPartitions(int count, int records) {
     for (int i = 0; i < count; i++) {
-      DeliverySchedule schedule = new DeliverySchedule(DeliveredRecords.NONE, 0, 100_000, 5_000);
-      for (int offset = 0; offset < records; offset++) {
-        schedule.add(new WaitingRecord(1_000, offset));
-      }
+      DeliverySchedule schedule = scheduleOf(records);
       ScheduleMemory memory = new ScheduleMemory(budget);
       memory.charge(schedule);
       partitions.put(schedule, memory);

@@ -83,6 +83,10 @@ public final class ShareSession {
     return List.copyOf(partitions);
   }
 
+  public boolean has(SharePartitionKey key) {
+    return partitions.contains(key);
+  }
+
   /** Any thread. */
   public int size() {
     return size;

@@ -27,9 +27,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * 1 and 2; from 2 on with a strict limit (KIP-1206) and renewals (KIP-1222).
  */
 public final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
-  /** What a request holds for each partition of its session, although it may name none. */
-  private static final int WAITING_PARTITION_BYTES = 500;
-
   private static final int REFUSAL_WAIT_MS_MAX = 5_000;
 
   private final ShareVersion version;
@@ -83,7 +80,6 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
               parts,
               new ReadingTurns(rounds, parts.clock(), context.connection()));
       operation.addPartitions();
-      reply.hold((long) session.size() * WAITING_PARTITION_BYTES);
     } catch (WireException e) {
       refuse(e, request, context, reply);
       return;

@@ -62,6 +62,9 @@ final class ShareFetchOperation {
   private static final Logger log = LoggerFactory.getLogger(ShareFetchOperation.class);
   private static final byte STRICT_MODE = 1;
 
+  /** What a request holds for each partition of its session, although it may name none. */
+  private static final int WAITING_PARTITION_BYTES = 500;
+
   private final ShareFetchRequestData request;
   private final ShareSession session;
   private final RequestContext context;
@@ -84,6 +87,7 @@ final class ShareFetchOperation {
   private final AtomicBoolean woken = new AtomicBoolean();
   private final Runnable onClose = this::onClose;
   private @Nullable ScheduledFuture<?> deadline;
+  private int chargedPartitions;
   private int openAcknowledgements;
   private boolean isFetched;
   private boolean isEnded;
@@ -111,7 +115,7 @@ final class ShareFetchOperation {
   }
 
   /**
-   * Adds the partitions of the request to its session; the first call.
+   * Adds the partitions of the request to its session, and charges for all; the first call.
    *
    * @throws WireException as {@link ShareSessions#add}
    */
@@ -121,6 +125,13 @@ final class ShareFetchOperation {
       topic.partitions().forEach(one -> keys.add(key(topic.topicId(), one.partitionIndex())));
     }
     parts.sessions().add(session, keys);
+    chargedPartitions = session.size();
+    reply.hold((long) chargedPartitions * WAITING_PARTITION_BYTES);
+  }
+
+  /** Whether later requests have added partitions, for which this one is not charged. */
+  private boolean isOutgrown() {
+    return session.size() > chargedPartitions;
   }
 
   void start() {
@@ -194,7 +205,7 @@ final class ShareFetchOperation {
   }
 
   private void begin() {
-    if (request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH) {
+    if (request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH && !isOutgrown()) {
       // The first response of a session names all its partitions, as in Kafka.
       session.partitions().forEach(this::answer);
     }
@@ -264,11 +275,12 @@ final class ShareFetchOperation {
    * @param bytesMin records that are worth a response
    */
   private void read(int bytesMin) {
-    if (session.hasEnded()) {
-      // Acquired records would not be released any more.
+    // After the end of the session, acquired records would not be released any more.
+    if (session.hasEnded() || isOutgrown()) {
       fetched();
       return;
     }
+    awaited.keySet().removeIf(key -> !session.has(key));
     List<SharePartitionKey> keys = session.partitions();
     Map<SharePartition, Acquired> empty = new LinkedHashMap<>();
     int records = request.maxRecords();

@@ -37,7 +37,8 @@ public final class TurnOrder<K> {
     }
   }
 
-  void remove(K owner) {
+  /** The owner waits no longer. */
+  public void remove(K owner) {
     cheap.remove(owner);
     others.remove(owner);
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.base.limit;
 
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.TimedExecutor;
 import dev.ritsem.base.concurrent.TurnOrder;
 import java.util.ArrayDeque;
@@ -94,6 +95,14 @@ public final class BackgroundWork<K> {
       }
     }
 
+    private void withdraw(Turn turn) {
+      Queue<Turn> turns = waiting.get(turn.owner);
+      if (turns != null && turns.remove(turn) && turns.isEmpty()) {
+        waiting.remove(turn.owner);
+        order.remove(turn.owner);
+      }
+    }
+
     private Turn begin(K owner) {
       Queue<Turn> turns = Objects.requireNonNull(waiting.get(owner));
       Turn turn = turns.remove();
@@ -172,18 +181,34 @@ public final class BackgroundWork<K> {
    * The caller must bound the steps that wait.
    *
    * @param executor if it is a {@link TimedExecutor}, an owner with cheap steps goes first
+   * @return the result; cancelling it removes a step that still waits
    */
-  public <T> CompletionStage<T> run(
+  public <T> CompletableFuture<T> run(
       K owner, long bytes, Executor executor, Function<Turn, CompletionStage<T>> step) {
     Turn turn = new Turn(owner, bytes, executor);
-    CompletionStage<T> result =
-        turn.begun.thenComposeAsync(step, executor).whenComplete((done, fault) -> turn.resize(0));
+    // A copy, so that a step that has begun gives its memory back although it is cancelled.
+    CompletableFuture<T> result =
+        turn.begun
+            .thenComposeAsync(step, executor)
+            .whenComplete((done, fault) -> turn.resize(0))
+            .copy();
+    Callbacks.onComplete(
+        result,
+        (done, fault) -> {
+          if (result.isCancelled()) {
+            withdraw(turn);
+          }
+        });
     synchronized (this) {
       turn.lane.waiting.computeIfAbsent(owner, first -> new ArrayDeque<>()).add(turn);
       turn.lane.order.add(owner, TimedExecutor.recentNanosOf(executor));
     }
     admit();
     return result;
+  }
+
+  private synchronized void withdraw(Turn turn) {
+    turn.lane.withdraw(turn);
   }
 
   private Lane laneFor(long bytes) {

@@ -1,12 +1,14 @@
 package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.limit.BackgroundWork;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.wire.record.RecordIterator;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +43,9 @@ final class DeadLetterSender {
   private final Consumer<List<GivenUpRecord>> written;
   private final AtomicBoolean isSending = new AtomicBoolean();
 
+  /** Ends the wait of the last step for its turn. */
+  private volatile Waiter step = () -> {};
+
   /**
    * @param next the first dead letters that are not written yet
    * @param written receives those that are written now
@@ -62,19 +67,19 @@ final class DeadLetterSender {
 
   /** There may be dead letters. */
   void send() {
-    while (!next.get().isEmpty() && isSending.compareAndSet(false, true)) {
-      List<GivenUpRecord> letters = next.get();
-      if (!letters.isEmpty()) {
-        send(letters, RETRY_MS_MIN);
-        return;
-      }
-      isSending.set(false);
+    if (!next.get().isEmpty() && isSending.compareAndSet(false, true)) {
+      send(RETRY_MS_MIN);
     }
   }
 
-  private void send(List<GivenUpRecord> letters, long retryMs) {
+  /** The share partition has ended, so no step should wait for it. */
+  void cancel() {
+    step.cancel();
+  }
+
+  private void send(long retryMs) {
     DeadLetterQueue.Target target = parts.values().deadLetterTarget(key.groupId());
-    CompletionStage<Integer> done =
+    CompletableFuture<List<GivenUpRecord>> done =
         parts
             .memory()
             .background()
@@ -82,21 +87,23 @@ final class DeadLetterSender {
                 account,
                 target.copiesRecords() ? COPYING_BATCH_BYTES : BATCH_BYTES,
                 parts.blockingIo().of(account),
-                turn -> write(letters, target, turn));
-    Callbacks.onComplete(done, (count, fault) -> ended(letters, count, fault, retryMs));
+                turn -> write(target, turn));
+    step = () -> done.cancel(false);
+    Callbacks.onComplete(done, (letters, fault) -> ended(letters, fault, retryMs));
   }
 
-  private CompletionStage<Integer> write(
-      List<GivenUpRecord> letters,
-      DeadLetterQueue.Target target,
-      BackgroundWork<String>.Turn turn) {
-    if (next.get().isEmpty()) {
-      return CompletableFuture.completedStage(0); // another broker leads now
+  /** Returns the letters that are written. They are listed only now, when they are charged. */
+  private CompletionStage<List<GivenUpRecord>> write(
+      DeadLetterQueue.Target target, BackgroundWork<String>.Turn turn) {
+    List<GivenUpRecord> letters = next.get();
+    if (letters.isEmpty()) {
+      return CompletableFuture.completedStage(letters); // another broker leads now
     }
     long bytesMax = recordBytesMax(parts.memory().limit(), OperationLimit.STORED_BATCH.bytes());
     return parts
         .deadLetters()
-        .write(key, account, target, partition, letters, bytesMax, turn::resize);
+        .write(key, account, target, partition, letters, bytesMax, turn::resize)
+        .thenApply(count -> letters.subList(0, count));
   }
 
   /** A record that no batch may hold would be copied only to be refused. */
@@ -106,23 +113,16 @@ final class DeadLetterSender {
   }
 
   private void ended(
-      List<GivenUpRecord> letters,
-      @Nullable Integer count,
-      @Nullable Throwable fault,
-      long retryMs) {
-    if (count != null) {
-      written.accept(letters.subList(0, count));
+      @Nullable List<GivenUpRecord> letters, @Nullable Throwable fault, long retryMs) {
+    step = () -> {}; // its result has the letters
+    if (letters != null) {
+      written.accept(letters);
       isSending.set(false);
       send();
-      return;
+    } else if (!(fault instanceof CancellationException)) {
+      logger.warn("{}: failed to write dead letters; retrying in {} ms", key, retryMs, fault);
+      repeatIn(retryMs, Math.min(2 * retryMs, RETRY_MS_MAX));
     }
-    logger.warn(
-        "{}: failed to write {} dead letters; retrying in {} ms",
-        key,
-        letters.size(),
-        retryMs,
-        fault);
-    repeatIn(retryMs, Math.min(2 * retryMs, RETRY_MS_MAX));
   }
 
   private void repeatIn(long delayMs, long nextRetryMs) {
@@ -132,11 +132,10 @@ final class DeadLetterSender {
             delayMs,
             () -> {
               // None if another broker leads now, which sends them.
-              List<GivenUpRecord> again = next.get();
-              if (again.isEmpty()) {
+              if (next.get().isEmpty()) {
                 isSending.set(false);
               } else {
-                send(again, nextRetryMs);
+                send(nextRetryMs);
               }
             });
   }

@@ -104,6 +104,8 @@ public final class SharePartition {
   /** When the timer runs that releases records with an expired lock. */
   private long timerMs = SharePartitionCore.NEVER;
 
+  private Waiter timer = () -> {};
+
   /** Whether no member has a session here, so that this object is forgotten when it is idle. */
   private boolean isUnused;
 
@@ -475,7 +477,8 @@ public final class SharePartition {
   private void setTimer(long deadlineMs) {
     if (deadlineMs < timerMs) {
       timerMs = deadlineMs;
-      parts.timer().runIn(Math.max(1, deadlineMs - nowMs()), () -> onTimer(deadlineMs));
+      timer.cancel();
+      timer = parts.timer().runIn(Math.max(1, deadlineMs - nowMs()), () -> onTimer(deadlineMs));
     }
   }
 
@@ -581,15 +584,21 @@ public final class SharePartition {
           default -> error;
         };
     synchronized (this) {
-      failure = forClients;
-      // Timers and waiting requests still refer to this object.
-      core = null;
+      end(forClients);
       lost = responses.take(Long.MAX_VALUE);
     }
     logger.debug("{}: discarding the state: {}", key, error);
+    deadLetters.cancel();
     forget.accept(this);
     lost.forEach(one -> one.complete(forClients));
     changed();
+  }
+
+  /** Nothing is charged from now on, but waiting requests still refer to this object. */
+  private void end(ErrorCode forClients) {
+    failure = forClients;
+    core = null;
+    timer.cancel();
   }
 
   private synchronized boolean isUnused() {
@@ -604,7 +613,7 @@ public final class SharePartition {
         return;
       }
       // A request that still has this object tries again and gets another one.
-      failure = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      end(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
     forget.accept(this);
   }

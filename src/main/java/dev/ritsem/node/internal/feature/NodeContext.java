@@ -9,6 +9,7 @@ import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.PeriodicTask;
+import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -184,16 +185,20 @@ public record NodeContext(
 
   /** The scheduler of an actor system, for code that does not know Akka. */
   public static Timers timersOf(ActorSystem<?> system) {
-    return (delayMs, task) -> {
-      try {
-        var unused =
-            system
-                .scheduler()
-                .scheduleOnce(Duration.ofMillis(delayMs), task, system.executionContext());
-      } catch (IllegalStateException terminated) {
-        throw new RejectedExecutionException("The node has stopped", terminated);
-      }
-    };
+    return (delayMs, task) -> afterMs(system, delayMs, task);
+  }
+
+  /** Like {@link Timers#afterMs}, for a task that may be cancelled. */
+  static Waiter afterMs(ActorSystem<?> system, long delayMs, Runnable task) {
+    try {
+      Cancellable timer =
+          system
+              .scheduler()
+              .scheduleOnce(Duration.ofMillis(delayMs), task, system.executionContext());
+      return timer::cancel;
+    } catch (IllegalStateException terminated) {
+      throw new RejectedExecutionException("The node has stopped", terminated);
+    }
   }
 
   /** What the coordinators of any kind need; they are spread over the event loops. */

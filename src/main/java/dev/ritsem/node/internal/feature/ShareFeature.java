@@ -126,7 +126,7 @@ public final class ShareFeature implements Feature {
                 values,
                 metrics,
                 node.memory().transients(),
-                node.timers()::afterMs,
+                (delayMs, task) -> NodeContext.afterMs(node.system(), delayMs, task),
                 node.clock(),
                 FairExecutor.inOrder(node.blockingReads(), LogView.TIME_LOOKUPS_MAX)));
     addStateHandlers(node, states, stateMetrics);

@@ -40,6 +40,7 @@ import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
@@ -74,6 +76,7 @@ class ShareCostsTest {
   private static final String LONG_ID = "g".repeat(30_000);
   private static final int INFLATED_BYTES = 50 << 20;
   private static final int RESPONSE_BYTES_MAX = 1 << 20;
+  private static final byte ACCEPT = 1;
   private static final byte REJECT = 3;
   private static final byte RENEW = 4;
 
@@ -131,7 +134,10 @@ class ShareCostsTest {
             values,
             metrics,
             memory.transients(),
-            (delayMs, task) -> timers.add(task),
+            (delayMs, task) -> {
+              timers.add(task);
+              return () -> timers.remove(task);
+            },
             clock,
             FairExecutor.inOrder(blocking::add, 1)));
   }
@@ -370,6 +376,100 @@ class ShareCostsTest {
     rejectUpTo(0);
 
     assertThat(payers).containsExactly("mallory");
+  }
+
+  @Test
+  void aWaitingFetchEndsIfItsSessionHasGrown() {
+    IntStream.range(0, 3).forEach(i -> share("g", i, "mallory"));
+    finishWork();
+    var waiting = HandlerCalls.start(handler, 2, request(0, 0).setMaxWaitMs(60_000), connection);
+    loop.runScheduled();
+    fetch(request(1, 1, 2));
+    assertThat(waiting.sent()).isNotDone();
+
+    share("g", 0, "mallory").release("another member");
+    loop.runScheduled();
+
+    assertThat(waiting.sent()).isCompleted();
+  }
+
+  @Test
+  void aWaitingFetchKeepsNoPartitionThatItsSessionHasForgotten() {
+    var first = new WeakReference<>(share("g", 0, "mallory"));
+    share("g", 1, "mallory");
+    finishWork();
+    var waiting = HandlerCalls.start(handler, 2, request(0, 0).setMaxWaitMs(60_000), connection);
+    loop.runScheduled();
+    var forgotten = new ForgottenTopic().setTopicId(WireIds.uuid(TOPIC)).setPartitions(List.of(0));
+    fetch(request(1).setForgottenTopicsData(List.of(forgotten)));
+    fetch(request(2, 1));
+
+    share("g", 0, "mallory").fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    loop.runScheduled();
+    System.gc();
+
+    assertThat(waiting.sent()).isNotDone();
+    assertThat(first.get()).isNull();
+  }
+
+  @Test
+  void aClosedSharePartitionLeavesNeitherItsRecordsNorATimer() {
+    log.append(Compression.NONE, 1);
+    SharePartition share = share("g", 0, "mallory");
+    finishWork();
+    fetch(request(0, 0));
+    assertThat(timers).hasSize(1);
+
+    fetch(acknowledging(request(ShareSessions.FINAL_EPOCH, 0), 0, ACCEPT));
+
+    assertThat(shares.all()).isEmpty();
+    assertThat(timers).isEmpty();
+    assertThat(share.sample()).isNull();
+  }
+
+  @Test
+  void deadLettersAreListedInTheirTurn() {
+    log.append(Compression.NONE, 1).append(Compression.NONE, 1);
+    CompletableFuture<Void> earlier = earlierStep();
+    rejectUpTo(0);
+    var second = acknowledging(request(2, 0), 1, REJECT);
+    second
+        .topics()
+        .iterator()
+        .next()
+        .partitions()
+        .iterator()
+        .next()
+        .acknowledgementBatches()
+        .get(0)
+        .setFirstOffset(1);
+    fetch(second);
+
+    earlier.complete(null);
+    finishWork();
+
+    assertThat(RecordBatch.at(letters.get(0), 0).recordsCount()).isEqualTo(2);
+  }
+
+  @Test
+  void aFailedSharePartitionWaitsForNoTurn() {
+    log.append(Compression.NONE, 1);
+    CompletableFuture<Void> earlier = earlierStep();
+    rejectUpTo(0);
+
+    share("g", 0, "mallory").fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    earlier.complete(null);
+
+    assertThat(blocking).isEmpty();
+    assertThat(timers).isEmpty();
+  }
+
+  /** Further steps of the user wait until this is completed. */
+  private CompletableFuture<Void> earlierStep() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    var unused =
+        memory.transients().background().run("mallory", 20 << 20, Runnable::run, turn -> end);
+    return end;
   }
 
   private void rejectUpTo(long lastOffset) {

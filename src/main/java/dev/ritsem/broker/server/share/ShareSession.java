@@ -26,7 +26,7 @@ public final class ShareSession {
   private final Connection connection;
   private final String account;
   private final SharedBudget<String>.Claim memory;
-  private final Set<SharePartitionKey> partitions = new LinkedHashSet<>();
+  private volatile Set<SharePartitionKey> partitions = new LinkedHashSet<>();
   private int nextEpoch = 1;
   private volatile int size;
   private volatile boolean hasEnded;
@@ -133,7 +133,12 @@ public final class ShareSession {
 
   void end() {
     hasEnded = true;
+  }
+
+  /** Drops the partitions too, because fetches that wait still refer to this object. Any thread. */
+  void releaseMemory() {
     memory.release();
+    partitions = new LinkedHashSet<>();
   }
 
   /** Checks the epoch of a request and expects the next one. */

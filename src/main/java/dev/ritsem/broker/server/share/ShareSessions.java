@@ -82,7 +82,7 @@ public final class ShareSessions {
             opened -> memory.transients().claim(connection.account(), 0, () -> evictSoon(opened)));
     ShareSession replaced = sessions.put(member, session);
     if (replaced != null) {
-      replaced.memory().release();
+      replaced.releaseMemory();
     }
     charge(session);
     if (watched.add(connection)) {
@@ -173,7 +173,9 @@ public final class ShareSessions {
       return;
     }
     session.end();
-    for (SharePartitionKey key : session.partitions()) {
+    List<SharePartitionKey> keys = session.partitions();
+    session.releaseMemory();
+    for (SharePartitionKey key : keys) {
       SharePartition partition = partitions.find(key);
       if (partition != null) {
         partition.release(session.memberId());

@@ -74,6 +74,16 @@ class ShareSessionsTest {
     assertThat(session.size()).isEqualTo(ShareSession.PARTITIONS_MAX - 1);
   }
 
+  @Test
+  void anEndedOrReplacedSessionKeepsNoPartitionsForFetchesThatStillWait() {
+    ShareSession replaced = openWithMany("member");
+    ShareSession ended = openWithMany("member");
+
+    sessions.end(ended);
+
+    assertThat(List.of(replaced, ended)).allMatch(session -> session.partitions().isEmpty());
+  }
+
   private ShareSession openWithMany(String memberId) {
     ShareSession session = sessions.open("g", memberId, connection);
     sessions.add(session, MANY);

@@ -33,7 +33,7 @@ final class FetchSession {
   private final long createdMs;
 
   /** In the order in which they are read: those that had records last come last. */
-  private final Map<FetchedPartition.Key, FetchedPartition> partitions;
+  private Map<FetchedPartition.Key, FetchedPartition> partitions;
 
   /** What the next request must carry; from 1, and 1 again after the largest int. */
   private int epoch = FIRST_INCREMENTAL_EPOCH;
@@ -95,8 +95,12 @@ final class FetchSession {
     return !memory.isLost();
   }
 
+  /** Drops the partitions too, because fetches that wait still refer to this object. */
   void release() {
     memory.release();
+    synchronized (this) {
+      partitions = Shrinking.linkedMap();
+    }
   }
 
   /**

@@ -48,6 +48,15 @@ class FetchSessionsTest {
     assertThat(sessions.create(USER, false, partitions(1), 0)).isNotNull();
   }
 
+  @Test
+  void aRemovedSessionKeepsNoPartitionsForFetchesThatStillWait() {
+    FetchSession session = create(10, 0);
+
+    sessions.remove(session.id());
+
+    assertThat(session.snapshot()).isEmpty();
+  }
+
   /** Too large to be made. */
   private static final class Sized extends AbstractMap<FetchedPartition.Key, FetchedPartition> {
     private final int size;

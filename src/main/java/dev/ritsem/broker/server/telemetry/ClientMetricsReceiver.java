@@ -111,11 +111,15 @@ public final class ClientMetricsReceiver {
     /** Whether the memory was needed for others. */
     private volatile boolean lost;
 
+    /** Null once it is read or lost: the worker's queue must not keep its bytes. */
+    private volatile @Nullable Request unread;
+
     /** Empty until they are read. */
     private volatile Map<Series, Double> values = Map.of();
 
     Push(Request request) {
       this.instance = request.instance();
+      this.unread = request;
       this.expiryNanos =
           clock.nanoTime()
               + TimeUnit.MILLISECONDS.toNanos((long) INTERVALS_KEPT * request.intervalMs());
@@ -125,13 +129,16 @@ public final class ClientMetricsReceiver {
 
     private void lose() {
       lost = true;
+      unread = null;
       synchronized (ClientMetricsReceiver.this) {
         pushes.remove(instance, this);
       }
     }
 
-    ErrorCode read(Request request) {
-      if (!lost) {
+    ErrorCode read() {
+      Request request = unread;
+      unread = null;
+      if (request != null) {
         try {
           values = valuesOf(request);
         } catch (WireException e) {
@@ -169,7 +176,7 @@ public final class ClientMetricsReceiver {
   public CompletionStage<ErrorCode> receive(Request request) {
     Push push = new Push(request);
     try {
-      return CompletableFuture.supplyAsync(() -> push.read(request), worker);
+      return CompletableFuture.supplyAsync(push::read, worker);
     } catch (RejectedExecutionException e) {
       push.claim.release();
       return CompletableFuture.completedFuture(ErrorCode.THROTTLING_QUOTA_EXCEEDED);

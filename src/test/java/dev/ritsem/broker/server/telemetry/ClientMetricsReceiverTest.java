@@ -9,8 +9,11 @@ import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -95,6 +98,31 @@ class ClientMetricsReceiverTest {
     push(charging, "alice", CompressionType.NONE, new byte[] {0x0A, 0});
 
     assertThat(memory.used()).isGreaterThan(200);
+  }
+
+  @Test
+  void aPushThatLosesItsMemoryWhileItWaitsKeepsNoBytes() {
+    SharedBudget<String> memory = new SharedBudget<>(1_000_000);
+    List<Runnable> waiting = new ArrayList<>();
+    var slow = new ClientMetricsReceiver(new ManualClock(0), 1_000, memory, waiting::add);
+    List<ByteBuffer> bytes = new ArrayList<>(List.of(ByteBuffer.allocate(1_000)));
+    var kept = new WeakReference<>(bytes.get(0));
+    var result =
+        slow.receive(
+            new ClientMetricsReceiver.Request(
+                Uuid.randomUuid(),
+                "alice",
+                CLIENT,
+                CompressionType.NONE.id,
+                bytes.remove(0),
+                1_000));
+
+    memory.limitTo(0);
+    System.gc();
+
+    assertThat(kept.get()).isNull();
+    waiting.forEach(Runnable::run);
+    assertThat(result).isCompletedWithValue(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   }
 
   @Test

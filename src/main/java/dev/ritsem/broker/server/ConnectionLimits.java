@@ -79,10 +79,23 @@ public record ConnectionLimits(
   }
 
   /** The process's limit. A log that cannot open a file fails, so connections get half of it. */
-  private static int openFilesMax() {
+  static int openFilesMax() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
         ? (int) Math.min(Integer.MAX_VALUE, system.getMaxFileDescriptorCount())
         : Integer.MAX_VALUE;
+  }
+
+  /** How many files and sockets the process has open. Takes longer the more there are. */
+  static long openFiles() {
+    try {
+      return ManagementFactory.getOperatingSystemMXBean()
+              instanceof UnixOperatingSystemMXBean system
+          ? system.getOpenFileDescriptorCount()
+          : 0;
+    } catch (InternalError e) {
+      // Counting needs a descriptor itself.
+      return openFilesMax();
+    }
   }
 
   /** A limit of 0 without exceptions would lock out all, also those that could change it. */

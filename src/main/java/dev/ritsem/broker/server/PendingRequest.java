@@ -61,6 +61,8 @@ final class PendingRequest implements Reply, Runnable {
   /** What the response takes while it waits for earlier ones. */
   private long waitingBytes;
 
+  private int waitingFileSlices;
+
   /** What the objects of the request and of its handling take. */
   private long objectBytes;
 
@@ -216,6 +218,7 @@ final class PendingRequest implements Reply, Runnable {
   // A response that cannot be encoded closes the connection when it is its turn.
   long waitForEarlier(LongPredicate fits) {
     ApiMessage waiting = response;
+    waitingFileSlices = waiting == null ? 0 : WireRecords.countInFiles(waiting);
     try {
       waitingBytes =
           waiting == null || version == RAW_MESSAGE
@@ -229,6 +232,10 @@ final class PendingRequest implements Reply, Runnable {
 
   long waitingBytes() {
     return waitingBytes;
+  }
+
+  int waitingFileSlices() {
+    return waitingFileSlices;
   }
 
   /** Whether the response has yet to be made, although its handler has returned. */

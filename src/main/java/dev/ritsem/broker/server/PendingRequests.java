@@ -104,6 +104,7 @@ final class PendingRequests {
       long bytes = request.waitForEarlier(fits);
       boolean unused = memory.encoding(0);
       memory.waiting(bytes);
+      memory.fileSlices(request.waitingFileSlices());
     }
   }
 
@@ -186,5 +187,6 @@ final class PendingRequests {
     frameBytes -= request.frameBytes();
     memory.release(request.frameBytes());
     memory.waiting(-request.waitingBytes());
+    memory.fileSlices(-request.waitingFileSlices());
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.HeldFiles;
 import dev.ritsem.wire.transport.RequestMemory;
 
 /**
@@ -15,6 +16,7 @@ record ServerParts(
     RequestMemory memory,
     SharedBudget<String> unauthenticated,
     SharedBudget<String> known,
+    HeldFiles files,
     ServerCounters counters,
     RequestMetrics requests,
     BoundedLog log,

@@ -214,13 +214,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private SharedBudget<String>.Claim claim(
       SharedBudget<String> budget, Object owner, String reasonIfLost) {
-    return budget.claim(
-        owner.toString(),
-        CONNECTION_BYTES,
-        () -> {
-          evictions.add(this::abandonRequests);
-          connection.drop(reasonIfLost);
-        });
+    return budget.claim(owner.toString(), CONNECTION_BYTES, () -> evict(reasonIfLost));
+  }
+
+  private void evict(String reason) {
+    evictions.add(this::abandonRequests);
+    connection.drop(reason);
   }
 
   @Override
@@ -259,6 +258,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             owner,
             "connections, pending requests and unread responses exceed the memory budget, and"
                 + " this client uses the most"));
+    String reason = "file descriptors are short, and this client's unsent responses hold the most";
+    memory.countFilesIn(parts.files().holder(account, () -> evict(reason)));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);
     }

@@ -14,6 +14,7 @@ import dev.ritsem.wire.transport.BindFaults;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
 import dev.ritsem.wire.transport.EventLoops;
+import dev.ritsem.wire.transport.HeldFiles;
 import dev.ritsem.wire.transport.PendingBytes;
 import dev.ritsem.wire.transport.RequestMemory;
 import dev.ritsem.wire.transport.StartNotice;
@@ -134,6 +135,7 @@ public final class SocketServer {
                     CONNECTIONS_BYTES_MIN,
                     settings.queuedRequestBytesMax() / UNAUTHENTICATED_PART)),
             memory.transients(),
+            new HeldFiles(ConnectionLimits.openFilesMax(), ConnectionLimits::openFiles),
             new ServerCounters(),
             new RequestMetrics(clock),
             new BoundedLog(log, clock),

@@ -4,6 +4,7 @@ import dev.ritsem.wire.record.RecordsSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -84,6 +85,19 @@ public final class WireRecords implements BaseRecords {
   /** Releases all records of a response. */
   public static void releaseAll(ApiMessage response) {
     forEach(response, WireRecords::release);
+  }
+
+  /** How many records fields of a response are slices of files. */
+  public static int countInFiles(ApiMessage response) {
+    AtomicInteger count = new AtomicInteger();
+    forEach(
+        response,
+        records -> {
+          if (records instanceof WireRecords wire && !wire.slice().isInMemory()) {
+            count.incrementAndGet();
+          }
+        });
+    return count.get();
   }
 
   /** Passes on the records fields of a response; only those of Fetch and ShareFetch have any. */

@@ -29,6 +29,9 @@ public final class ConnectionMemory {
   /** Without a claim the connection is one that this node has made. */
   private SharedBudget<String>.@Nullable Claim claim;
 
+  /** Null unless the connection is that of a known client. */
+  private HeldFiles.@Nullable Holder files;
+
   private final RequestMemory requests;
   private Share share;
 
@@ -97,6 +100,31 @@ public final class ConnectionMemory {
     }
   }
 
+  /**
+   * Counts the files that responses keep open from now on.
+   *
+   * @param holder is released when the connection has ended
+   */
+  public void countFilesIn(HeldFiles.Holder holder) {
+    if (!ended) {
+      files = holder;
+    }
+  }
+
+  /** Responses hold more slices of files, or fewer if it is negative. */
+  public void fileSlices(long more) {
+    if (files != null && more != 0) {
+      files.add(more);
+    }
+  }
+
+  private void releaseFiles() {
+    if (files != null) {
+      files.release();
+      files = null;
+    }
+  }
+
   private void replaceClaim(SharedBudget<String>.Claim held) {
     if (claim != null) {
       claim.release();
@@ -113,9 +141,10 @@ public final class ConnectionMemory {
     return anonymous;
   }
 
-  /** The connection reads on even if there is no memory. */
+  /** The connection reads on even if there is no memory, and is not closed for its files. */
   void neverWait() {
     waits = false;
+    releaseFiles();
   }
 
   public void reserve(long more) {
@@ -226,6 +255,7 @@ public final class ConnectionMemory {
   void end() {
     if (!ended) {
       ended = true;
+      releaseFiles();
       share.leave();
       if (claim != null) {
         claim.release();

@@ -18,9 +18,13 @@ public final class FrameSender {
   /** Room for a few dozen small frames. */
   private static final int BUFFER_BYTES = 4_096;
 
-  /** Small responses are not measured, and large ones leave before the end of the turn. */
-  private static final int MEASURED_BYTES = 65_536;
+  /** Less is not measured: the charge for the connection itself covers it. */
+  private static final int MEASURED_BYTES = 16_384;
 
+  /** The objects of a slice, and of the bytes before it, in the channel's queue. */
+  private static final int SLICE_BYTES = 400;
+
+  /** More leaves before the end of the turn. */
   private static final int UNFLUSHED_BYTES_MAX = 262_144;
 
   private final Channel channel;
@@ -36,10 +40,16 @@ public final class FrameSender {
   /** Bytes in memory that the system had not taken when that was last known. */
   private long unsentBytes;
 
+  /** The same for slices of files, and their size. */
+  private long unsentFileSlices;
+
+  private long unsentFileBytes;
+
+  private long chargedFileSlices;
   private long unflushedBytes;
 
-  /** Whether many bytes have gone to the channel since {@link #flush} last charged them. */
-  private boolean hasFlushedEarly;
+  /** Whether many bytes or a file have gone to the channel since the last {@link #flush}. */
+  private boolean isChargeDue;
 
   /** Whether {@link #unsentBytes} will be corrected when the system has taken some. */
   private boolean measuring;
@@ -95,9 +105,18 @@ public final class FrameSender {
   public void transfer(RecordsSlice records) {
     ByteBuf buffer = pending;
     if (buffer != null && buffer.isReadable()) {
-      write(buffer.readRetainedSlice(buffer.readableBytes()));
+      int bytes = buffer.readableBytes();
+      write(buffer.readRetainedSlice(bytes), bytes);
     }
-    write(new SliceRegion(records));
+    unsentBytes += SLICE_BYTES;
+    if (records.isInMemory()) {
+      write(new SliceRegion(records), records.sizeInBytes());
+    } else {
+      unsentFileSlices++;
+      unsentFileBytes += records.sizeInBytes();
+      isChargeDue = true;
+      write(new SliceRegion(records), 0);
+    }
     flushLater();
   }
 
@@ -112,7 +131,7 @@ public final class FrameSender {
    * Between frames: a large one is charged to its connection at once, not at the end of the turn.
    */
   public void flushIfLarge() {
-    if (hasFlushedEarly || (pending != null && pending.readableBytes() > UNFLUSHED_BYTES_MAX)) {
+    if (isChargeDue || (pending != null && pending.readableBytes() > UNFLUSHED_BYTES_MAX)) {
       flush();
     }
   }
@@ -122,27 +141,44 @@ public final class FrameSender {
     flushComes = false;
     handOver();
     unflushedBytes = 0;
-    hasFlushedEarly = false;
-    if (unsentBytes > MEASURED_BYTES && !measuring) {
+    isChargeDue = false;
+    if (isWorthMeasuring() && !measuring) {
       measure();
     }
     channel.flush();
     if (measuring) {
-      memory.unread(unsentBytes);
+      charge();
     }
+  }
+
+  private boolean isWorthMeasuring() {
+    return unsentBytes > MEASURED_BYTES || unsentFileSlices > 0;
+  }
+
+  private void charge() {
+    long encrypted =
+        unsentFileBytes == 0 ? 0 : Math.min(unsentFileBytes, SliceChunks.bytesMax(channel));
+    memory.unread(unsentBytes + encrypted);
+    long more = unsentFileSlices - chargedFileSlices;
+    chargedFileSlices = unsentFileSlices;
+    memory.fileSlices(more);
   }
 
   private void measure() {
     measuring = true;
-    long before = unsentBytes;
+    long bytes = unsentBytes;
+    long fileSlices = unsentFileSlices;
+    long fileBytes = unsentFileBytes;
     channel
         .write(Unpooled.EMPTY_BUFFER)
         .addListener(
             taken -> {
               measuring = false;
-              unsentBytes -= before;
-              memory.unread(unsentBytes);
-              if (unsentBytes > MEASURED_BYTES) {
+              unsentBytes -= bytes;
+              unsentFileSlices -= fileSlices;
+              unsentFileBytes -= fileBytes;
+              charge();
+              if (isWorthMeasuring()) {
                 flushLater();
               }
             });
@@ -167,8 +203,10 @@ public final class FrameSender {
     ByteBuf buffer = pending;
     if (buffer != null) {
       pending = null;
+      // A small frame keeps its whole buffer.
+      unsentBytes += buffer.writableBytes();
       if (buffer.isReadable()) {
-        write(buffer);
+        write(buffer, buffer.readableBytes());
       } else {
         buffer.release();
       }
@@ -176,18 +214,14 @@ public final class FrameSender {
   }
 
   /** A failed write closes the channel, so no listener is needed for a single one. */
-  private void write(Object message) {
-    int bytes =
-        message instanceof ByteBuf buffer
-            ? buffer.readableBytes()
-            : message instanceof SliceRegion slice ? slice.bytesInMemory() : 0;
+  private void write(Object message, int bytes) {
     unsentBytes += bytes;
     unflushedBytes += bytes;
     ChannelFuture unused = channel.write(message, channel.voidPromise());
     if (unflushedBytes > UNFLUSHED_BYTES_MAX) {
       // With TLS only flushed bytes show that the client does not read.
       unflushedBytes = 0;
-      hasFlushedEarly = true;
+      isChargeDue = true;
       channel.flush();
     }
   }

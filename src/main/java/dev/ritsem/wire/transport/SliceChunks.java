@@ -2,6 +2,7 @@ package dev.ritsem.wire.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.stream.ChunkedInput;
@@ -15,6 +16,13 @@ import java.io.IOException;
 public final class SliceChunks extends ChunkedWriteHandler {
   /** Four TLS records. */
   private static final int CHUNK_BYTES = 65_536;
+
+  /** The most that the pieces take while the client does not read; 0 without TLS. */
+  static long bytesMax(Channel channel) {
+    return channel.pipeline().get(SliceChunks.class) == null
+        ? 0
+        : (long) channel.config().getWriteBufferHighWaterMark() + CHUNK_BYTES;
+  }
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise)

@@ -43,11 +43,6 @@ public final class SliceRegion extends AbstractReferenceCounted implements FileR
     return count;
   }
 
-  /** What it takes of this node's memory until it has been sent. */
-  int bytesInMemory() {
-    return slice.isInMemory() ? count : 0;
-  }
-
   /** A file that has become too short throws, which closes the connection instead of spinning. */
   @Override
   public long transferTo(WritableByteChannel target, long position) throws IOException {

@@ -29,7 +29,7 @@ class HttpConsumersTest {
       kit.spawn(
           HttpConsumers.create(
               new HttpConsumers.Parts(
-                  new HttpConsumer.Parts(null, null, owner -> null, null, null),
+                  new HttpConsumer.Parts(null, null, owner -> null, null, null, null, null),
                   memory,
                   new ManualClock(0),
                   null,

@@ -25,9 +25,8 @@ final class RecordsCheck {
 
   private final BatchRules rules;
   private final boolean createTime;
-  private final boolean batchHasLogAppendTime;
+  private final boolean isTimestampTypeRefused;
   private final long baseTimestamp;
-  private final long batchTimestamp;
   private final long oldestMs;
   private final long newestMs;
 
@@ -46,9 +45,10 @@ final class RecordsCheck {
     this.schemas = schemas;
     this.rules = rules;
     this.createTime = rules.timestampType() == TimestampType.CREATE_TIME;
-    this.batchHasLogAppendTime = batch.hasLogAppendTime();
+    this.isTimestampTypeRefused =
+        batch.hasLogAppendTime()
+            && (!createTime || batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP);
     this.baseTimestamp = batch.baseTimestamp();
-    this.batchTimestamp = batch.maxTimestamp();
     this.oldestMs = saturatedSubtract(nowMs, rules.timestampBeforeMaxMs());
     this.newestMs = saturatedAdd(nowMs, rules.timestampAfterMaxMs());
   }
@@ -156,18 +156,18 @@ final class RecordsCheck {
   }
 
   private void apply(int index, long timestampDelta, boolean hasKey) {
-    // A batch that claims the broker's time has that one time for all its records.
-    long timestamp = batchHasLogAppendTime ? batchTimestamp : baseTimestamp + timestampDelta;
+    // Also if the batch claims the broker's time: it is stored without that claim.
+    long timestamp = baseTimestamp + timestampDelta;
     if (rules.compacted() && !hasKey) {
       reject(index, "Compacted topic cannot accept message without key");
+    } else if (isTimestampTypeRefused) {
+      timestampError = true;
+      reject(index, "Producer should not set timestamp type to LogAppendTime");
     } else if (createTime && timestamp != RecordBatch.NO_TIMESTAMP) {
       if (timestamp < oldestMs || timestamp > newestMs) {
         timestampError = true;
         reject(index, errorCount < RECORD_ERRORS_MAX ? outOfRange(index, timestamp) : "");
       }
-    } else if (batchHasLogAppendTime) {
-      timestampError = true;
-      reject(index, "Producer should not set timestamp type to LogAppendTime");
     }
     if (schemas != null && schemas.isOpen()) {
       checkSchemas(index, schemas.problem());

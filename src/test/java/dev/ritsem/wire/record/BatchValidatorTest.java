@@ -254,6 +254,19 @@ class BatchValidatorTest {
     }
   }
 
+  @Test
+  void aClaimOfLogAppendTimeDoesNotHideTheTimestampsOfRecords() {
+    ByteBuffer recent = batch(Compression.ZSTD, NOW_MS - 9, NOW_MS - 5);
+    RecordBatch.at(recent, 0).setMaxTimestamp(TimestampType.LOG_APPEND_TIME, NOW_MS);
+    RecordBatch stored = RecordBatch.at(validate(recent).buffer(), 0);
+    assertThat(stored.hasLogAppendTime()).isFalse();
+    assertThat(stored.maxTimestamp()).isEqualTo(NOW_MS - 5);
+
+    ByteBuffer future = batch(Compression.ZSTD, NOW_MS + 2 * HOUR_MS);
+    RecordBatch.at(future, 0).setMaxTimestamp(TimestampType.LOG_APPEND_TIME, NOW_MS);
+    assertRejected(future, ErrorCode.INVALID_TIMESTAMP);
+  }
+
   @ParameterizedTest
   @EnumSource(Compression.class)
   void logAppendTimeReplacesTheProducersTimestamps(Compression compression) {

@@ -22,7 +22,14 @@ import org.jspecify.annotations.Nullable;
  * that are not in the page cache.
  */
 public final class TimeLookup {
+  /**
+   * How many batches a search opens in vain before it trusts their headers. That happens once if
+   * the log starts within a batch, and otherwise only if a header is newer than its records.
+   */
+  static final int MISSES_MAX = 8;
+
   private final PublishedView view;
+  private int misses;
 
   public TimeLookup(PublishedView view) {
     this.view = view;
@@ -151,6 +158,9 @@ public final class TimeLookup {
     }
     TimeIndex.Entry last =
         isClosed(index) ? segment.timeIndex().last() : lastTimeBelow(index, Long.MAX_VALUE);
+    if (last == null && isClosed(index) && hasNoTimestamps(index, file)) {
+      return RecordBatch.NO_TIMESTAMP;
+    }
     if (last == null || !isConfirmed(index, file, last)) {
       return largestFrom(index, file, segment.baseOffset());
     }
@@ -160,6 +170,16 @@ public final class TimeLookup {
     return hasLostEntries(index, file, last)
         ? largestFrom(index, file, segment.baseOffset())
         : last.timestampMs();
+  }
+
+  /** Whether a closed segment's time index is intact and empty, and its last batches agree. */
+  private boolean hasNoTimestamps(int index, DiskFile file) throws IOException {
+    Segment segment = view.segments().get(index);
+    // A rebuild of the index may begin or end meanwhile.
+    return !segment.hasDamagedIndex()
+        && segment.timeIndex().last() == null
+        && largestFrom(index, file, lastIndexedOffset(segment)) == RecordBatch.NO_TIMESTAMP
+        && !segment.hasDamagedIndex();
   }
 
   private static long lastIndexedOffset(Segment segment) throws IOException {
@@ -247,14 +267,24 @@ public final class TimeLookup {
         break;
       }
       if (batches.batch().newestRecordTimestamp() >= timestampMs) {
-        Optional<TimestampAndOffset> found = firstInBatch(batches.wholeBatch(), timestampMs);
+        Optional<TimestampAndOffset> found =
+            misses < MISSES_MAX
+                ? firstInBatch(batches.wholeBatch(), timestampMs)
+                : Optional.of(byHeader(batches.batch()));
         if (found.isPresent()) {
           confirmPlace(index, file, found.get().offset(), batches.position());
           return found;
         }
+        misses++;
       }
     }
     return Optional.empty();
+  }
+
+  /** The start of a batch, from which a consumer misses no record. */
+  private static TimestampAndOffset byHeader(RecordBatch batch) {
+    return new TimestampAndOffset(
+        batch.maxTimestamp(), batch.baseOffset(), batch.partitionLeaderEpoch());
   }
 
   /** No checksum covers a batch's offsets and epoch. If they are wrong, the segment is suspect. */

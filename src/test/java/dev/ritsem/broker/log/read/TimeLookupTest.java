@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.broker.log.segment.SegmentIndexer;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.TimestampType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +27,24 @@ class TimeLookupTest extends LogFixture {
 
     assertThat(lookup().largestIndexedTimestamp(0)).hasValue(RecordBatch.NO_TIMESTAMP);
     assertThat(log.derivedFiles().prepareRebuild()).isFalse();
+  }
+
+  @Test
+  void aSearchReadsOnlyTheEndOfASegmentWithoutTimestamps() {
+    config = config.with(TopicSettings.SEGMENT_BYTES, 4 << 20);
+    closeAndReopen();
+    String value = "v".repeat(10_000);
+    for (int i = 0; i < 200; i++) {
+      log.appendAsLeader(TestBatches.validated(TestBatches.placed(0, 0, -1, value), NOW_MS), 0);
+    }
+    log.roll();
+    append("timed");
+    long before = disk.bytesRead();
+
+    assertThat(lookup().firstAtOrAfter(0)).map(TimestampAndOffset::offset).hasValue(200L);
+    assertThat(lookup().newest()).map(TimestampAndOffset::offset).hasValue(200L);
+
+    assertThat(disk.bytesRead() - before).isLessThan(500_000);
   }
 
   @Test
@@ -49,6 +70,19 @@ class TimeLookupTest extends LogFixture {
     log.deleteRecordsBefore(1);
 
     assertThat(lookup().newest()).map(TimestampAndOffset::offset).hasValue(1L);
+  }
+
+  /** Each of them may inflate to a hundred megabytes. */
+  @Test
+  void aSearchOpensOnlyAFewBatchesWhoseHeadersAreNewerThanTheirRecords() {
+    for (int offset = 0; offset < 2 * TimeLookup.MISSES_MAX; offset++) {
+      ByteBuffer batch = TestBatches.placed(offset, 0, NOW_MS - 5, "value");
+      RecordBatch.at(batch, 0).setMaxTimestamp(TimestampType.CREATE_TIME, NOW_MS);
+      log.appendAsFollower(batch);
+    }
+
+    assertThat(lookup().firstAtOrAfter(NOW_MS))
+        .hasValue(new TimestampAndOffset(NOW_MS, TimeLookup.MISSES_MAX, 0));
   }
 
   /** Retention would take the segment for older than it is. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Lz4Compression;
@@ -42,32 +43,48 @@ public enum Compression {
 
   /** Allocating a codec's buffers costs more than decompressing a small batch. */
   private static final ThreadLocal<BufferSupplier> BUFFERS =
-      ThreadLocal.withInitial(SmallBuffers::new);
+      ThreadLocal.withInitial(ThreadBuffers::new);
 
-  /** Keeps the usual blocks and windows of one thread. Its streams may move to other threads. */
-  private static final class SmallBuffers extends BufferSupplier {
-    private static final int KEPT_BYTES_MAX = 256 * 1024;
+  /**
+   * Keeps the blocks and windows of one thread. Its streams may move to other threads.
+   *
+   * <p>Large ones stay only until the garbage collector finds them. They cannot be dropped at once,
+   * because each of thousands of tiny LZ4 batches may announce blocks of 4 MB.
+   */
+  private static final class ThreadBuffers extends BufferSupplier {
+    private static final int SMALL_BYTES_MAX = 256 * 1024;
 
     private final Thread owner = Thread.currentThread();
-    private final BufferSupplier kept = BufferSupplier.create();
+    private final BufferSupplier small = BufferSupplier.create();
+    private WeakReference<BufferSupplier> large = new WeakReference<>(BufferSupplier.create());
 
     @Override
     public ByteBuffer get(int capacity) {
       return Thread.currentThread().equals(owner)
-          ? kept.get(capacity)
+          ? kept(capacity).get(capacity)
           : ByteBuffer.allocate(capacity);
     }
 
     @Override
     public void release(ByteBuffer buffer) {
-      if (buffer.capacity() <= KEPT_BYTES_MAX && Thread.currentThread().equals(owner)) {
-        kept.release(buffer);
+      if (Thread.currentThread().equals(owner)) {
+        kept(buffer.capacity()).release(buffer);
       }
+    }
+
+    private BufferSupplier kept(int capacity) {
+      BufferSupplier kept = capacity <= SMALL_BYTES_MAX ? small : large.get();
+      if (kept == null) {
+        kept = BufferSupplier.create();
+        large = new WeakReference<>(kept);
+      }
+      return kept;
     }
 
     @Override
     public void close() {
-      kept.close();
+      small.close();
+      large.clear();
     }
   }
 

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream.BLOCKSIZE;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -200,6 +202,23 @@ class HostileBatchTest {
                     Origin.CLIENT));
     assertThat(rejected.error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     assertThat(allocatedBytes() - before).isLessThan(ALLOCATED_BYTES_MAX);
+  }
+
+  @Test
+  void anAnnouncedLz4BlockIsNotAllocatedForEachBatch() throws IOException {
+    ByteBuffer plain = uncompressed(new byte[1], 1);
+    ByteArrayOutputStream frame = new ByteArrayOutputStream();
+    try (OutputStream lz4 = new LZ4FrameOutputStream(frame, BLOCKSIZE.SIZE_4MB)) {
+      lz4.write(bytesOf(RecordBatch.at(plain, 0).recordsBytes()));
+    }
+    RecordBatch batch = RecordBatch.at(withRecords(plain, Compression.LZ4, frame.toByteArray()), 0);
+
+    long before = allocatedBytes();
+    for (int i = 0; i < 200; i++) {
+      assertThat(RecordIterator.toList(batch)).hasSize(1);
+    }
+
+    assertThat(allocatedBytes() - before).isLessThan(10 * ALLOCATED_BYTES_MAX);
   }
 
   @Test

@@ -36,7 +36,7 @@ public final class ExpiredRecords {
   /** The records pass through the heap, twice, before the response is charged. */
   private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
-  /** After this time, a response with rewritten batches gets no further ones. */
+  /** After this time, a response gets no further batches. */
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final SharedBudget<String> budget;
@@ -91,10 +91,10 @@ public final class ExpiredRecords {
     DecompressedBytes decompressed = new DecompressedBytes();
     long keptBytes = 0;
     boolean changed = false;
+    boolean isWorkUsedUp = false;
     int position = all.position();
     while (RecordBatch.fits(all, position)) {
-      boolean isTimeUp = changed && !kept.isEmpty() && clock.nanoTime() - startNanos > NANOS_MAX;
-      if (isTimeUp || decompressed.areTooMany() || keptBytes > RESPONSE_BYTES_MAX) {
+      if (isWorkUsedUp || keptBytes > RESPONSE_BYTES_MAX) {
         // The consumer gets the rest with its next request.
         changed = true;
         break;
@@ -103,6 +103,7 @@ public final class ExpiredRecords {
       position += batch.sizeInBytes();
       RecordBatch remaining = remaining(batch, config, nowMs, decompressed, memory);
       changed |= remaining != batch;
+      isWorkUsedUp = decompressed.areTooMany() || clock.nanoTime() - startNanos > NANOS_MAX;
       if (remaining != null) {
         if (changed && !kept.isEmpty() && remaining.sizeInBytes() > RESPONSE_BYTES_MAX) {
           // As the first batch of the next response, it needs no copy.
@@ -111,7 +112,7 @@ public final class ExpiredRecords {
         kept.add(bytes(remaining));
         keptBytes += remaining.sizeInBytes();
       } else if (!RecordBatch.fits(all, position)
-          || decompressed.areTooMany()
+          || isWorkUsedUp
           || (kept.isEmpty() && IntactBatches.mayHaveMoved(RecordBatch.at(all, position), batch))) {
         // Readers trust the offset of the first batch, so the log must confirm that of the next
         // one.

@@ -79,6 +79,36 @@ class ExpiredRecordsTest {
 
   @Test
   void aResponseEndsWhenRewritingItsBatchesHasTakenLong() throws IOException {
+    RecordsSlice slice =
+        slice(
+            batch(Compression.GZIP, 11, new Timed(oldMs, 0), new Timed(nowMs, 0)),
+            batch(Compression.GZIP, 13, new Timed(oldMs, 0), new Timed(nowMs, 0)));
+
+    assertThat(offsets(removeSlowly(slice))).containsExactly(12L);
+  }
+
+  @Test
+  void aResponseEndsWhenReadingUnchangedBatchesHasTakenLong() throws IOException {
+    RecordsSlice slice =
+        slice(
+            batch(Compression.LZ4, 10, new Timed(nowMs, 0)),
+            batch(Compression.LZ4, 11, new Timed(nowMs, 0)));
+
+    assertThat(offsets(removeSlowly(slice))).containsExactly(10L);
+  }
+
+  @Test
+  void aResponseThatEndsAmongExpiredBatchesMovesTheConsumerOn() throws IOException {
+    RecordsSlice slice =
+        slice(
+            batch(Compression.LZ4, 10, new Timed(nowMs, nowMs)),
+            batch(Compression.LZ4, 11, new Timed(nowMs, nowMs)));
+
+    assertThat(removeSlowly(slice)).map(RecordBatch::nextOffset).containsExactly(11L);
+  }
+
+  /** A second passes whenever the time is read. */
+  private List<RecordBatch> removeSlowly(RecordsSlice slice) throws IOException {
     Clock hasty =
         new Clock() {
           @Override
@@ -92,14 +122,7 @@ class ExpiredRecordsTest {
             return clock.nanoTime();
           }
         };
-    RecordsSlice slice =
-        slice(
-            batch(Compression.GZIP, 10, new Timed(oldMs, 0)),
-            batch(Compression.GZIP, 11, new Timed(oldMs, 0), new Timed(nowMs, 0)),
-            batch(Compression.GZIP, 13, new Timed(oldMs, 0), new Timed(nowMs, 0)));
-
-    assertThat(offsets(batches(new ExpiredRecords(budget, hasty).removeFrom(slice, CONFIG, USER))))
-        .containsExactly(12L);
+    return batches(new ExpiredRecords(budget, hasty).removeFrom(slice, CONFIG, USER));
   }
 
   @Test

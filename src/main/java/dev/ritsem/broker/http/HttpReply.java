@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.base.limit.ResponseBytes;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -128,7 +129,7 @@ public sealed interface HttpReply {
    */
   static byte[] jsonBytes(Object value) {
     try {
-      ResponseBytes bytes = new ResponseBytes();
+      ResponseBytes bytes = new ResponseBytes(HttpException::responseTooLarge);
       Json.MAPPER.writeValue(bytes, value);
       return bytes.toByteArray();
     } catch (IOException e) {

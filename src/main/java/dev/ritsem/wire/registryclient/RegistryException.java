@@ -14,6 +14,7 @@ public final class RegistryException extends RuntimeException {
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
+  private static final int TOO_LONG = 413;
   private static final int UNUSABLE = 422;
   private static final int TOO_MANY = 429;
   private static final int FAILED = 500;
@@ -171,6 +172,13 @@ public final class RegistryException extends RuntimeException {
 
   public static RegistryException tooLarge(String reason) {
     return new RegistryException(UNUSABLE, 42209, reason);
+  }
+
+  static RegistryException responseTooLarge() {
+    return new RegistryException(
+        TOO_LONG,
+        TOO_LONG,
+        "The response is too large for this node's heap; ask for fewer items with offset and limit.");
   }
 
   /** Clients try again after this status. */

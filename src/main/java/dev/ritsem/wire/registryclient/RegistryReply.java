@@ -1,12 +1,13 @@
 package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ResponseBytes;
 import dev.ritsem.wire.schema.UntrustedJson;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -26,6 +27,11 @@ public record RegistryReply(int status, ByteBuffer body) {
   /** There is nothing to say. */
   public static final RegistryReply DONE = new RegistryReply(NO_CONTENT, ByteBuffer.allocate(0));
 
+  /**
+   * A value as JSON.
+   *
+   * @throws RegistryException if it would take too much of the heap
+   */
   public static RegistryReply json(Object value) {
     return json(OK, value);
   }
@@ -46,8 +52,13 @@ public record RegistryReply(int status, ByteBuffer body) {
 
   private static RegistryReply json(int status, Object value) {
     try {
-      return new RegistryReply(status, ByteBuffer.wrap(JSON.writeValueAsBytes(value)));
-    } catch (JsonProcessingException e) {
+      ResponseBytes bytes = new ResponseBytes(RegistryException::responseTooLarge);
+      JSON.writeValue(bytes, value);
+      return new RegistryReply(status, ByteBuffer.wrap(bytes.toByteArray()));
+    } catch (IOException e) {
+      if (e.getCause() instanceof RegistryException tooLarge) {
+        throw tooLarge;
+      }
       throw new IllegalStateException("cannot serialize the response as JSON", e);
     }
   }

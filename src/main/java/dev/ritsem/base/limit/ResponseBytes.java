@@ -1,14 +1,22 @@
-package dev.ritsem.broker.http;
+package dev.ritsem.base.limit;
 
-import dev.ritsem.base.limit.OperationLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.util.function.Supplier;
 
 /** The body of a response while it is built, which is before the memory budget knows of it. */
-final class ResponseBytes extends OutputStream {
+public final class ResponseBytes extends OutputStream {
   private static final long BYTES_MAX = OperationLimit.HTTP_RESPONSE.bytes();
 
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+  private final Supplier<RuntimeException> tooLarge;
+
+  /**
+   * @param tooLarge is thrown by a write beyond {@link OperationLimit#HTTP_RESPONSE}
+   */
+  public ResponseBytes(Supplier<RuntimeException> tooLarge) {
+    this.tooLarge = tooLarge;
+  }
 
   @Override
   public void write(int one) {
@@ -22,13 +30,13 @@ final class ResponseBytes extends OutputStream {
     written.write(bytes, from, length);
   }
 
-  byte[] toByteArray() {
+  public byte[] toByteArray() {
     return written.toByteArray();
   }
 
   private void checkRoom(int more) {
     if (more > BYTES_MAX - written.size()) {
-      throw HttpException.responseTooLarge();
+      throw tooLarge.get();
     }
   }
 }

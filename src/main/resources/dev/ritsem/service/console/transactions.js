@@ -21,5 +21,5 @@ function Row({ row }) {
   const isOpen = row.state === 'Ongoing';
   return html`<tr><td><b>${row.id}</b><div class="small muted">Producer ${row.producerId}, epoch ${row.producerEpoch}, coordinator ${row.coordinator}</div></td>
     <td class=${isOpen ? 'warn' : ''}>${row.state}</td><td>${isOpen ? time(row.startMs) : '–'}</td><td class="minor">${duration(row.timeoutMs / 1000)}</td>
-    <td class="minor small">${row.partitions.slice(0, 5).join(', ') || '–'}${row.partitions.length > 5 && ` and ${row.partitions.length - 5} more`}</td></tr>`;
+    <td class="minor small">${row.partitions.slice(0, 5).join(', ') || '–'}${row.partitions.length > 5 && ` and ${count(row.partitions.length - 5 + row.morePartitions)} more`}</td></tr>`;
 }

@@ -103,7 +103,7 @@ public final class ConsoleActions {
             actions.read(
                 HttpRoute.get(
                         "/api/transactions",
-                        "Lists up to 50 transactional IDs, open transactions first.")
+                        "Lists up to 50 transactional IDs, open transactions first, each with up to 100 partitions.")
                     .option("search", "Only IDs that contain this text."),
                 TransactionViews::list),
             actions.read(

@@ -27,11 +27,17 @@ final class TransactionViews {
   /** Each row costs a request to its coordinator. */
   private static final int ROWS_MAX = 50;
 
+  /** A transaction may have a hundred thousand partitions with long names. */
+  private static final int PARTITIONS_MAX = 100;
+
   private static final int COORDINATOR_TIMEOUT_S = 5;
 
   private TransactionViews() {}
 
-  private record TransactionRow(
+  /**
+   * @param morePartitions how many are left out of {@code partitions}
+   */
+  record TransactionRow(
       String id,
       String state,
       int coordinator,
@@ -39,7 +45,8 @@ final class TransactionViews {
       int producerEpoch,
       long timeoutMs,
       @Nullable Long startMs,
-      List<String> partitions) {
+      List<String> partitions,
+      int morePartitions) {
     static TransactionRow of(String id, TransactionDescription found) {
       long startMs = found.transactionStartTimeMs().orElse(-1);
       return new TransactionRow(
@@ -50,7 +57,14 @@ final class TransactionViews {
           found.producerEpoch(),
           found.transactionTimeoutMs(),
           startMs < 0 ? null : startMs,
-          found.topicPartitions().stream().map(TopicPartition::toString).sorted().toList());
+          found.topicPartitions().stream()
+              .sorted(
+                  Comparator.comparing(TopicPartition::topic)
+                      .thenComparingInt(TopicPartition::partition))
+              .limit(PARTITIONS_MAX)
+              .map(TopicPartition::toString)
+              .toList(),
+          Math.max(0, found.topicPartitions().size() - PARTITIONS_MAX));
     }
   }
 

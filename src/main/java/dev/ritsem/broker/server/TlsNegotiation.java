@@ -61,10 +61,12 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     }
     begun = true;
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
+    HandshakeTasks tasks = new HandshakeTasks(context.channel(), blocking);
     SslHandler tls =
         new SslHandler(
-            security.newEngine(client.getAddress(), client.getPort()), this::runHandshakeTask);
-    context.pipeline().addFirst(tls).addAfter(context.name(), null, new SliceChunks());
+            security.newEngine(client.getAddress(), client.getPort()),
+            task -> runHandshakeTask(task, tasks));
+    context.pipeline().addFirst(tasks, tls).addAfter(context.name(), null, new SliceChunks());
     context.pipeline().fireChannelRead(message);
   }
 
@@ -72,11 +74,11 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
    * After the handshake, the JDK's engine has tasks only if the client begins another one with TLS
    * 1.2. That closes the connection, as in Kafka. BoringSSL refuses it by itself.
    */
-  private void runHandshakeTask(Runnable task) {
+  private void runHandshakeTask(Runnable task, HandshakeTasks tasks) {
     if (established) {
       throw new RejectedExecutionException("TLS renegotiation is not supported");
     }
-    blocking.execute(task);
+    tasks.execute(task);
   }
 
   @Override
@@ -84,6 +86,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
         established = true;
+        context.pipeline().remove(HandshakeTasks.class);
         if (!security.authenticates()) {
           authenticate(context);
         } else {

@@ -1,0 +1,72 @@
+package dev.ritsem.broker.server;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A handshake whose task waits for a thread. */
+class HandshakeTasksTest {
+  private static final int MORE_THAN_SOCKETS_HOLD = 32 << 20;
+
+  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+  @AfterEach
+  void stop() {
+    loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+  }
+
+  @Test
+  void whatFollowsTheClientHelloIsNotRead() throws Exception {
+    ByteBuffer bytes = ByteBuffer.allocateDirect(MORE_THAN_SOCKETS_HOLD);
+    engine(true).wrap(ByteBuffer.allocate(0), bytes);
+    CompletableFuture<Runnable> waiting = new CompletableFuture<>();
+    try (ServerSocketChannel server =
+            ServerSocketChannel.open()
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        SocketChannel client = SocketChannel.open(server.getLocalAddress())) {
+      Channel accepted = new NioSocketChannel(server.accept());
+      HandshakeTasks tasks = new HandshakeTasks(accepted, waiting::complete);
+      SslHandler tls = new SslHandler(engine(false), tasks);
+      tls.setHandshakeTimeoutMillis(0);
+      accepted.pipeline().addFirst(tasks, tls);
+      loop.register(accepted).sync();
+      var unused = waiting.thenRun(() -> closeSoon(accepted));
+
+      assertThatThrownBy(() -> writeAll(client, bytes.clear())).isInstanceOf(IOException.class);
+    }
+  }
+
+  private void closeSoon(Channel channel) {
+    var unused =
+        loop.schedule(() -> channel.pipeline().firstContext().close(), 1, TimeUnit.SECONDS);
+  }
+
+  private static void writeAll(SocketChannel to, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      to.write(bytes);
+    }
+  }
+
+  private static SSLEngine engine(boolean ofClient) throws Exception {
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(ofClient);
+    return engine;
+  }
+}

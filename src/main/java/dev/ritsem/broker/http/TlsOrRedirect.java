@@ -3,9 +3,11 @@ package dev.ritsem.broker.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 
 /**
  * Begins TLS if the client does. {@link HttpConnection} redirects the others, who have typed {@code
@@ -25,8 +27,18 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
     if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
       InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
-      context.pipeline().addAfter(context.name(), "tls", new SslHandler(login.newEngine(client)));
+      SslHandler tls = new SslHandler(login.newEngine(client));
+      tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
+      context.pipeline().addAfter(context.name(), "tls", tls);
     }
     context.pipeline().remove(this);
+  }
+
+  /** Without cipher suites, another handshake fails. BoringSSL and TLS 1.3 never renegotiate. */
+  private static void forbidRenegotiation(SSLEngine engine) {
+    if (!(engine instanceof OpenSslEngine)
+        && !engine.getSession().getProtocol().equals("TLSv1.3")) {
+      engine.setEnabledCipherSuites(new String[0]);
+    }
   }
 }

@@ -1,12 +1,14 @@
 package dev.ritsem.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -21,6 +23,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -78,8 +82,12 @@ class HttpLoginTest {
 
   @BeforeEach
   void start() throws Exception {
-    Settings settings =
-        NodeSettings.of(
+    startWith(Map.of());
+  }
+
+  private void startWith(Map<String, String> more) throws Exception {
+    Map<String, String> all =
+        new HashMap<>(
             Map.of(
                 "listeners", "INSIDE://localhost:0,READERS://localhost:0,OUTSIDE://localhost:0",
                 "listener.security.protocol.map", "INSIDE:PLAINTEXT,READERS:SSL,OUTSIDE:SASL_SSL",
@@ -89,6 +97,8 @@ class HttpLoginTest {
                 "listener.name.outside.plain.sasl.jaas.config",
                     "org.apache.kafka.common.security.plain.PlainLoginModule required"
                         + " user_paula=\"plain secret\";"));
+    all.putAll(more);
+    Settings settings = NodeSettings.of(all);
     server =
         new HttpServer(
             new HttpAddress("localhost", 0),
@@ -365,6 +375,39 @@ class HttpLoginTest {
     assertThat(moved.statusCode()).isEqualTo(308);
     assertThat(moved.headers().firstValue("Location"))
         .contains("https://localhost:" + url.getPort() + "/who?a=b");
+  }
+
+  /** The JDK's engine would renegotiate any number of times. */
+  @Test
+  void aClientThatRenegotiatesIsDisconnected() throws Exception {
+    server.stop().toCompletableFuture().join();
+    startWith(Map.of("ssl.provider", "SunJSSE"));
+    try (SSLSocket once = connectWithTls12();
+        SSLSocket twice = connectWithTls12()) {
+      assertThat(firstByteOfResponse(once)).isEqualTo('H');
+      assertThatThrownBy(
+              () -> {
+                twice.startHandshake();
+                firstByteOfResponse(twice);
+              })
+          .isInstanceOf(IOException.class);
+    }
+    assertThat(get("/who", "paula", "plain secret").statusCode()).isEqualTo(200);
+  }
+
+  private SSLSocket connectWithTls12() throws IOException {
+    SSLSocket socket =
+        (SSLSocket) trusting.getSocketFactory().createSocket(url.getHost(), url.getPort());
+    socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+    socket.startHandshake();
+    return socket;
+  }
+
+  private static char firstByteOfResponse(SSLSocket socket) throws IOException {
+    socket
+        .getOutputStream()
+        .write("GET /who HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+    return (char) new DataInputStream(socket.getInputStream()).readByte();
   }
 
   private HttpResponse<String> get(String path, String user, String password) throws Exception {

@@ -50,6 +50,8 @@ public enum OperationLimit {
   LISTED_NAMES(32),
   /** The requests that wait for the controller. */
   CONTROLLER_REQUESTS(32),
+  /** The topics that patterns have matched again, until their groups have received them. */
+  MATCHED_TOPICS(16),
   /** The state of the share partitions that one account initializes. */
   SHARE_INITIALIZATIONS(16),
   /** A schema and its references, parsed. One user can have four in work. */

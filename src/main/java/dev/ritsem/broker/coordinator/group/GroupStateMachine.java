@@ -123,7 +123,8 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       describe(describe, nowMs, output);
     } else if (request instanceof MemberDisconnected || request instanceof ReleaseHeartbeat) {
       tellPresent(request, nowMs, output);
-    } else if (request instanceof PatternsMatched) {
+    } else if (request instanceof PatternsMatched matched) {
+      matched.taken().complete(null);
       if (consumer.isPresent()) {
         consumer.handle(request, nowMs, output);
       }

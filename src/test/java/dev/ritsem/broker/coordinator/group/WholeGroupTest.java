@@ -8,12 +8,15 @@ import dev.ritsem.broker.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.broker.coordinator.group.classic.JoinGroupResult;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerHeartbeatResult;
+import dev.ritsem.broker.coordinator.group.consumer.PatternsMatched;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
 import dev.ritsem.broker.coordinator.group.type.GroupListing;
 import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -154,5 +157,16 @@ class WholeGroupTest {
 
   private @Nullable GroupListing listing() {
     return group.driver.machine().listing();
+  }
+
+  /** Otherwise they would keep the room of later results for good. */
+  @Test
+  void matchedPatternsAreTakenEvenIfTheGroupHasGone() {
+    PatternsMatched result =
+        new PatternsMatched(WholeGroup.GROUP, List.of(), new CompletableFuture<>());
+
+    group.driver.tell(result);
+
+    assertThat(result.taken()).isCompleted();
   }
 }

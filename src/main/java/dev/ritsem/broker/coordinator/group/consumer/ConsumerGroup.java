@@ -121,6 +121,9 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
         output.schedule(TOPICS_TIMER, PATTERNS_EVERY_MS);
       }
     } else if (request instanceof PatternsMatched matched) {
+      if (matched.matches().isEmpty()) {
+        output.schedule(TOPICS_TIMER, PATTERNS_EVERY_MS);
+      }
       // Without memory the patterns keep their topics until they are matched again.
       if (output.hasMemory(matched.matches().stream().mapToLong(core::growthBy).sum())) {
         matched.matches().forEach(match -> core.matched(match, nowMs, output));

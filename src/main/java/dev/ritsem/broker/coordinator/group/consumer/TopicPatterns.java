@@ -4,7 +4,9 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -43,6 +45,11 @@ public final class TopicPatterns implements TopicMatcher {
   private final Supplier<ClusterImage> images;
   private final Consumer<GroupRequest> groups;
 
+  /** By account: the bytes of each {@link PatternsMatched} that waits for its group. */
+  private final Limiter<String> results = new Limiter<>();
+
+  private final long resultBytesMax;
+
   /** Members whose heartbeats wait for a match; later ones of the same member wait behind them. */
   private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
@@ -59,6 +66,15 @@ public final class TopicPatterns implements TopicMatcher {
    */
   public TopicPatterns(
       PatternThread thread, Supplier<ClusterImage> images, Consumer<GroupRequest> groups) {
+    this(thread, images, groups, OperationLimit.MATCHED_TOPICS.bytes());
+  }
+
+  TopicPatterns(
+      PatternThread thread,
+      Supplier<ClusterImage> images,
+      Consumer<GroupRequest> groups,
+      long resultBytesMax) {
+    this.resultBytesMax = resultBytesMax;
     this.thread = thread;
     this.images = images;
     this.groups = groups;
@@ -122,9 +138,23 @@ public final class TopicPatterns implements TopicMatcher {
         CompletableFuture.allOf(matches.toArray(CompletableFuture<?>[]::new))
             .thenRun(
                 () ->
-                    groups.accept(
-                        new PatternsMatched(
-                            groupId, matches.stream().map(CompletableFuture::join).toList()))));
+                    passOn(
+                        groupId,
+                        subscriber.account(),
+                        matches.stream().map(CompletableFuture::join).toList())));
+  }
+
+  /** An account has half of the room, and a larger result takes all of that. */
+  private void passOn(String groupId, String account, List<PatternMatch> matches) {
+    long ofAccountMax = resultBytesMax / 2;
+    long topics = matches.stream().mapToLong(match -> match.topics().size()).sum();
+    long bytes = Math.min(ofAccountMax, (matches.size() + topics) * LISTED_TOPIC_BYTES);
+    CompletableFuture<Void> taken = new CompletableFuture<>();
+    boolean fits = results.tryAcquire(account, bytes, resultBytesMax, ofAccountMax);
+    if (fits) {
+      Callbacks.onSuccess(taken, () -> results.release(account, bytes));
+    }
+    groups.accept(new PatternsMatched(groupId, fits ? matches : List.of(), taken));
   }
 
   /** In one task, so that no list of topics waits for the thread. */

@@ -132,6 +132,39 @@ class TopicPatternsTest {
     assertThat(matchedAgain()).containsExactlyInAnyOrderElementsOf(many);
   }
 
+  @Test
+  void fewResultsOfAnAccountWaitForASlowCoordinator() {
+    TopicPatterns limited =
+        new TopicPatterns(
+            new PatternThread(Runnable::run, () -> 0), () -> cluster.image, received::add, 128);
+    TopicMatcher.Subscriber mallory = new TopicMatcher.Subscriber("mallory", topic -> true);
+    for (int i = 0; i < 10; i++) {
+      limited.match("group", Set.of(".*"), mallory);
+    }
+    limited.match("other", Set.of("o.*"), new TopicMatcher.Subscriber("ada", topic -> true));
+    assertThat(matchedAgain()).containsExactly(".*", ".*", "o.*");
+
+    received.forEach(result -> result.refuse(ErrorCode.NOT_COORDINATOR, null));
+    received.clear();
+    limited.match("group", Set.of(".*"), mallory);
+    assertThat(matchedAgain()).containsExactly(".*");
+  }
+
+  @Test
+  void aGroupWhoseResultWasDroppedAsksAgain() {
+    Set<String> allowed = new HashSet<>(Set.of("orders-1"));
+    cluster.tell(Heartbeat.join("a").subscribing(null, "orders-.*"), allowed::contains);
+    cluster.log.advanceMs(2 * ConsumerGroup.PATTERNS_EVERY_MS);
+    int epoch = cluster.epoch();
+    allowed.add("orders-2");
+
+    cluster.log.tell(
+        new PatternsMatched(ConsumerGroupDriver.GROUP, List.of(), new CompletableFuture<>()));
+    cluster.log.advanceMs(ConsumerGroup.PATTERNS_EVERY_MS);
+
+    assertThat(cluster.epoch()).isGreaterThan(epoch);
+  }
+
   private List<String> matchedAgain() {
     return received.stream()
         .flatMap(request -> ((PatternsMatched) request).matches().stream())

@@ -34,6 +34,8 @@ public enum OperationLimit {
   DECODED_VALUE(192),
   /** The pages that reads by key build at once. */
   KEY_PAGES(8),
+  /** The reads by key of one account whose records are located, but not read yet. */
+  LOCATED_PAGES(32),
   /** An index of a remote segment. */
   REMOTE_INDEX(16),
   /** The remote segments of the metadata partitions that are read from their beginning at once. */

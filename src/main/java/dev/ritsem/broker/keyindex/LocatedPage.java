@@ -30,6 +30,9 @@ public final class LocatedPage {
   /** A page also ends after this many bytes of batches, which may mostly contain other keys. */
   private static final int BATCH_BYTES = 16 << 20;
 
+  /** An entry, its hash and the reference to it. */
+  private static final int ENTRY_BYTES = 68;
+
   private final Log log;
   private final LogView view;
   private final long lastSequence;
@@ -54,6 +57,10 @@ public final class LocatedPage {
     this.erasedTo = erasedTo;
     this.firstSequence = firstSequence;
     this.entries = entries;
+  }
+
+  long bytesInMemory() {
+    return (long) ENTRY_BYTES * entries.size();
   }
 
   /**

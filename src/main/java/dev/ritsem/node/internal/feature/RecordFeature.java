@@ -81,7 +81,12 @@ public final class RecordFeature implements Feature {
         .addRead(
             RitsemCalls.READ_KEY,
             KeyRead::topic,
-            new ReadKeyHandler(partitions, confirmation, keyReaders.apply(node))::read);
+            new ReadKeyHandler(
+                    partitions,
+                    confirmation,
+                    keyReaders.apply(node),
+                    OperationLimit.LOCATED_PAGES.bytes())
+                ::read);
     FetchHandler fetch =
         new FetchHandler(
             partitions,

@@ -10,10 +10,12 @@ import dev.ritsem.wire.record.Compression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -78,7 +80,35 @@ public final class ClientMetricsReceiver {
   /** By the client's instance id, the oldest push first. Guarded by this. */
   private final Map<Uuid, Push> pushes = new LinkedHashMap<>();
 
-  private record Series(String name, Kind kind, Map<String, String> labels) {
+  /** Sorted instead of hashed, as a client can choose equal hashes. */
+  private record Series(String name, Kind kind, SortedMap<String, String> labels)
+      implements Comparable<Series> {
+    private static final Comparator<Series> ORDER =
+        Comparator.comparing(Series::name)
+            .thenComparing(Series::kind)
+            .thenComparing(Series::labels, Series::compareLabels);
+
+    @Override
+    public int compareTo(Series other) {
+      return ORDER.compare(this, other);
+    }
+
+    private static int compareLabels(
+        SortedMap<String, String> some, SortedMap<String, String> others) {
+      int order = Integer.compare(some.size(), others.size());
+      Iterator<Map.Entry<String, String>> left = some.entrySet().iterator();
+      Iterator<Map.Entry<String, String>> right = others.entrySet().iterator();
+      while (order == 0 && left.hasNext()) {
+        Map.Entry<String, String> one = left.next();
+        Map.Entry<String, String> other = right.next();
+        order = one.getKey().compareTo(other.getKey());
+        if (order == 0) {
+          order = one.getValue().compareTo(other.getValue());
+        }
+      }
+      return order;
+    }
+
     long bytes() {
       long bytes = SERIES_BYTES + name.length();
       for (Map.Entry<String, String> label : labels.entrySet()) {
@@ -111,15 +141,15 @@ public final class ClientMetricsReceiver {
     /** Whether the memory was needed for others. */
     private volatile boolean lost;
 
-    /** Null once it is read or lost: the worker's queue must not keep its bytes. */
+    /** Null once it is read or lost: a push may wait long, and must not keep lost memory. */
     private volatile @Nullable Request unread;
 
     /** Empty until they are read. */
     private volatile Map<Series, Double> values = Map.of();
 
     Push(Request request) {
-      this.instance = request.instance();
       this.unread = request;
+      this.instance = request.instance();
       this.expiryNanos =
           clock.nanoTime()
               + TimeUnit.MILLISECONDS.toNanos((long) INTERVALS_KEPT * request.intervalMs());
@@ -184,7 +214,7 @@ public final class ClientMetricsReceiver {
   }
 
   private Map<Series, Double> valuesOf(Request request) {
-    Map<Series, Double> values = new HashMap<>();
+    Map<Series, Double> values = new TreeMap<>();
     MetricsData metrics = parse(request.compression(), request.bytes());
     for (ResourceMetrics resource : metrics.getResourceMetricsList()) {
       Map<String, String> common = new TreeMap<>();
@@ -259,7 +289,7 @@ public final class ClientMetricsReceiver {
       if (values.size() >= SERIES_MAX) {
         return;
       }
-      Map<String, String> labels = new TreeMap<>(common);
+      SortedMap<String, String> labels = new TreeMap<>(common);
       addLabels(point.getAttributesList(), labels);
       values.put(
           new Series(nameOf(metric.getName()), counter ? Kind.COUNT : Kind.GAUGE, labels),

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.ErrorCode;
@@ -12,12 +13,15 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
+import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Gauge;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
@@ -101,31 +105,6 @@ class ClientMetricsReceiverTest {
   }
 
   @Test
-  void aPushThatLosesItsMemoryWhileItWaitsKeepsNoBytes() {
-    SharedBudget<String> memory = new SharedBudget<>(1_000_000);
-    List<Runnable> waiting = new ArrayList<>();
-    var slow = new ClientMetricsReceiver(new ManualClock(0), 1_000, memory, waiting::add);
-    List<ByteBuffer> bytes = new ArrayList<>(List.of(ByteBuffer.allocate(1_000)));
-    var kept = new WeakReference<>(bytes.get(0));
-    var result =
-        slow.receive(
-            new ClientMetricsReceiver.Request(
-                Uuid.randomUuid(),
-                "alice",
-                CLIENT,
-                CompressionType.NONE.id,
-                bytes.remove(0),
-                1_000));
-
-    memory.limitTo(0);
-    System.gc();
-
-    assertThat(kept.get()).isNull();
-    waiting.forEach(Runnable::run);
-    assertThat(result).isCompletedWithValue(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-  }
-
-  @Test
   void aHostileLengthIsRefusedWithoutAllocatingIt() {
     for (int length : new int[] {-1, 1 << 29, Integer.MAX_VALUE}) {
       byte[] bytes =
@@ -192,6 +171,56 @@ class ClientMetricsReceiverTest {
                 .filter(line -> line.startsWith("greedy{")))
         .as("one push of 11 KB fits")
         .hasSize(30);
+  }
+
+  @Test
+  void aWaitingPushThatLosesItsMemoryKeepsNoBytes() {
+    List<Runnable> waiting = new ArrayList<>();
+    var busy =
+        new ClientMetricsReceiver(
+            new ManualClock(0), 10_000, new SharedBudget<>(5_000), waiting::add);
+    ByteBuffer bytes = ByteBuffer.allocate(10_000);
+    WeakReference<ByteBuffer> kept = new WeakReference<>(bytes);
+
+    CompletionStage<ErrorCode> result =
+        busy.receive(
+            new ClientMetricsReceiver.Request(
+                Uuid.randomUuid(), "alice", CLIENT, CompressionType.NONE.id, bytes, 1_000));
+    bytes = null;
+    System.gc();
+
+    assertThat(kept.get()).isNull();
+    waiting.forEach(Runnable::run);
+    assertThat(result).isCompletedWithValue(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  }
+
+  @Test
+  void seriesWithEqualHashesAreToldApartQuickly() {
+    int count = ClientMetricsReceiver.SERIES_MAX - 1;
+    Gauge.Builder series = Gauge.newBuilder();
+    for (int i = 0; i < 15 * count; i++) {
+      String bits = Integer.toBinaryString(4096 + i % count);
+      AnyValue.Builder colliding =
+          AnyValue.newBuilder().setStringValue(bits.replace("0", "Aa").replace("1", "BB"));
+      series.addDataPoints(
+          NumberDataPoint.newBuilder()
+              .addAttributes(KeyValue.newBuilder().setKey("z").setValue(colliding)));
+    }
+    MetricsData.Builder metrics = gauge("some").toBuilder();
+    ResourceMetrics.Builder resource = metrics.getResourceMetricsBuilder(0);
+    resource.getScopeMetricsBuilder(0).getMetricsBuilder(0).setGauge(series);
+    for (int i = 1; i < ClientMetricsReceiver.LABELS_MAX; i++) {
+      resource.getResourceBuilder().addAttributes(KeyValue.newBuilder().setKey("l" + i));
+    }
+    byte[] bytes = metrics.build().toByteArray();
+    ClientMetricsReceiver large = receiver(2 << 20, 100_000_000);
+
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(15), () -> push(large, "alice", CompressionType.NONE, bytes));
+
+    assertThat(large.text(PrometheusText.EVERYTHING).toString().lines())
+        .filteredOn(line -> line.startsWith("some{"))
+        .hasSize(count);
   }
 
   private static MetricsData gauge(String name) {
